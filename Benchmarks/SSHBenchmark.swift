@@ -183,7 +183,7 @@ struct SSHBenchmark {
             let outcome = try await connection.upload(file, to: target)
             await connection.close()
             try FileManager.default.removeItem(atPath: target)
-            return outcome != .alreadyThere
+            return outcome != .alreadyUploaded
         }
         let gigabytes = Double(hosts.count) * Double(file.size) / 1e9
         let row = row(.push, hosts.count, failed, start, units: gigabytes)

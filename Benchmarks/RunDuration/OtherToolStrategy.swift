@@ -27,7 +27,7 @@ struct OtherToolStrategy: Sendable {
     func simulate(_ plan: Plan, limit: Int, on fleet: SimulatedCluster) -> (SimulatedCluster, isDone: Bool) {
         var run = OtherToolRun(fleet, waiting: order(plan, fleet), maxOut: maxOut ?? limit, isGrouped: isGrouped)
         run.advance()
-        while !run.isDone, let event = run.fleet.step() {
+        while !run.isDone, let event = run.fleet.performNextEvent() {
             if run.fleet.now.since(SimulatedCluster.start) > Self.timeout { break }
             run.handle(event)
             run.advance()
@@ -38,7 +38,7 @@ struct OtherToolStrategy: Sendable {
     /// Returns the nodes in drain order, control plane nodes first.
     private func order(_ plan: Plan, _ fleet: SimulatedCluster) -> [Int] {
         let planned = Set(plan.nodes.compactMap(fleet.input.node))
-        let nodes = (isShuffled ? fleet.times.shuffled : Array(fleet.podsOnNode.indices)).filter(planned.contains)
+        let nodes = (isShuffled ? fleet.times.shuffledNodes : Array(fleet.podsOnNode.indices)).filter(planned.contains)
         return nodes.filter { fleet.input.isControlPlane[$0] } + nodes.filter { !fleet.input.isControlPlane[$0] }
     }
 }
@@ -86,7 +86,7 @@ private struct OtherToolRun {
         for node in empty.sorted() {
             draining.remove(node)
             inMaintenance.insert(node)
-            fleet.schedule(.maintenanceDone(node: node), after: fleet.times.maintenance[node])
+            fleet.schedule(.maintenanceDone(node: node), after: fleet.times.maintenanceSeconds[node])
         }
     }
 

@@ -90,7 +90,7 @@ private struct RunDurationComparison {
                 "evenkeel, \(name)",
                 { fleet in
                     let names = fleet.input.cluster.nodes.map(\.name)
-                    let times = zip(names, fleet.times.previousMaintenance.map { Duration.seconds($0) })
+                    let times = zip(names, fleet.times.previousMaintenanceSeconds.map { Duration.seconds($0) })
                     let history = Dictionary(uniqueKeysWithValues: hasHistory ? Array(times) : [])
                     let expected = ExpectedDurations(maintenanceByNode: history)
                     let played = SimulatedRunBackend.simulate(

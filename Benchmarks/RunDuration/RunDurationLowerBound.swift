@@ -24,21 +24,21 @@ struct RunDurationLowerBound {
         func leaving(_ workload: Int, _ pods: [Int]) -> Double {
             let allowed = pods.map { ground.maxUnavailable(with: $0) ?? .max }.max() ?? .max
             let atOnce = max(1, min(allowed, pods.count))
-            let readiness = pods.map { times.readiness(of: $0, visit: 0) }.sorted(by: >)
-            let grace = pods.reduce(0) { $0 + times.grace(of: $1, visit: 0) }
+            let readiness = pods.map { times.secondsUntilReady(of: $0, visit: 0) }.sorted(by: >)
+            let grace = pods.reduce(0) { $0 + times.terminationSeconds(of: $1, visit: 0) }
             return (grace + readiness.dropFirst(atOnce).reduce(0, +)) / Double(atOnce)
         }
         func out(_ node: Int) -> Double {
             let drains = onNode[node, default: [:]].map { workload, pods in
-                max(leaving(workload, pods), pods.map { times.grace(of: $0, visit: 0) }.max() ?? 0)
+                max(leaving(workload, pods), pods.map { times.terminationSeconds(of: $0, visit: 0) }.max() ?? 0)
             }
-            return times.maintenance[node] + (drains.max() ?? 0)
+            return times.maintenanceSeconds[node] + (drains.max() ?? 0)
         }
         workers = nodes.filter { !ground.isControlPlane[$0] }.map(out)
         controlPlane = nodes.filter { ground.isControlPlane[$0] }.map(out).reduce(0, +)
         self.limit = limit
         let budgets = ofWorkload.map { workload, pods in
-            leaving(workload, pods) + (pods.map { times.maintenance[ground.initialNode[$0]] }.min() ?? 0)
+            leaving(workload, pods) + (pods.map { times.maintenanceSeconds[ground.initialNode[$0]] }.min() ?? 0)
         }
         let parts = [workers.reduce(0, +) / Double(limit), workers.max() ?? 0, budgets.max() ?? 0]
         seconds = controlPlane + (parts.max() ?? 0)

@@ -22,12 +22,12 @@ extension SimulatedRunRandomValues {
         // The duration in an earlier run is mostly within 25% of the duration in this run.
         let earlier = service.map { $0 * exp(bell() / 4) }
         self.init(
-            maintenance: service,
-            previousMaintenance: earlier,
-            grace: grace,
-            readiness: readiness,
+            maintenanceSeconds: service,
+            previousMaintenanceSeconds: earlier,
+            terminationSeconds: grace,
+            secondsUntilReady: readiness,
             tieBreakers: ties,
-            shuffled: shuffled
+            shuffledNodes: shuffled
         )
     }
 }

@@ -2,11 +2,9 @@ import ClusterModel
 package import Support
 import Synchronization
 
-/// Waits for an unreachable API server while a command resumes a run. The server may be down because a playbook step of
-/// the run is restarting it.
+/// Waits for an unreachable API server while a command resumes a run. A playbook step may be restarting the server.
 ///
-/// The waiting applies only until the run starts its own watch of the cluster. All requests of the command share one
-/// deadline.
+/// All requests share one deadline. The waiting ends when the run starts to watch the cluster.
 package final class APIServerWaiter: Sendable {
     private struct State {
         var isActive = true
@@ -28,12 +26,10 @@ package final class APIServerWaiter: Sendable {
     private let note: @Sendable (String) -> Void
     private let state = Mutex(State())
 
-    /// Creates a waiter for one command that resumes a run.
-    ///
     /// - Parameters:
-    ///   - run: the name of the run in messages.
-    ///   - steps: for each node, the playbook step that may still be executing on the node.
-    ///   - note: receives a message when the wait for the API server begins, and then every minute.
+    ///   - run: the run's name, for messages.
+    ///   - steps: the playbook step that may still be executing, by node.
+    ///   - note: gets a message when the wait begins, and then every minute.
     package init(run: String, steps: [String: String], time: any WallClock, note: @escaping @Sendable (String) -> Void)
     {
         (self.run, self.time, self.note) = (run, time, note)
@@ -44,11 +40,11 @@ package final class APIServerWaiter: Sendable {
 
     package var isActive: Bool { state.withLock(\.isActive) }
 
-    /// True if a signal, such as Ctrl-C, has made a request fail while the request waited for the API server.
+    /// True if a signal, such as Ctrl-C, has ended the wait for the API server.
     package var wasInterrupted: Bool { state.withLock { $0.isInterrupted && $0.failure != nil } }
 
-    /// Stops waiting for the API server. From now on, requests have their usual timeouts.
-    package func end() { state.withLock { $0.isActive = false } }
+    /// From now on, requests have their usual timeouts.
+    package func stopWaiting() { state.withLock { $0.isActive = false } }
 
     /// Makes all requests that are waiting for the API server fail at their next attempt.
     package func interrupt() { state.withLock { $0.isInterrupted = true } }

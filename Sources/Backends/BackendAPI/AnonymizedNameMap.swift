@@ -6,15 +6,16 @@ import Foundation
 /// The snapshot can be sent elsewhere for planning, while this map stays with the cluster's owner. The map then
 /// restores the real names in the plan that comes back.
 package struct AnonymizedNameMap: Sendable {
-    /// The time when the snapshot was anonymized. Each plan that is made from the snapshot stores this time too. Equal
-    /// times show that a plan and this name map belong together.
-    package let at: Instant
+    /// Plans store this time too. Equal times show that a plan and this name map belong together.
+    package let anonymizedAt: Instant
     /// The real names with their aliases, sorted by name. Contains whole names, and also each single word of a name.
     private let names: [(name: String, alias: String)]
 
-    package init(_ names: [(name: String, alias: String)], at: Instant) { (self.names, self.at) = (names, at) }
+    package init(_ names: [(name: String, alias: String)], anonymizedAt: Instant) {
+        (self.names, self.anonymizedAt) = (names, anonymizedAt)
+    }
 
-    /// Parses a name map that was saved in the format of the property `text`. Nil if the input has another format.
+    /// Parses a saved name map. Nil if the text has another format.
     package init?(text: String) {
         // Accept files saved by a spreadsheet, which changes the line endings and quotes the values.
         let lines = text.split(whereSeparator: \.isNewline).map { line in
@@ -23,13 +24,12 @@ package struct AnonymizedNameMap: Sendable {
         guard let first = lines.first, first.count == 2, first[0] == Self.mark, let at = Instant(text: first[1]),
             lines.allSatisfy({ $0.count == 2 })
         else { return nil }
-        self.init(lines.dropFirst().map { (name: $0[0], alias: $0[1]) }, at: at)
+        self.init(lines.dropFirst().map { (name: $0[0], alias: $0[1]) }, anonymizedAt: at)
     }
 
-    /// The name map as text. The first line has the time of the anonymization. Each further line has a real name, a tab
-    /// and the alias.
+    /// The name map in its file format: the time of the anonymization, then one line for each name and alias.
     package var text: String {
-        ([(name: Self.mark, alias: "\(at)")] + names).map { "\($0.name)\t\($0.alias)\n" }.joined()
+        ([(name: Self.mark, alias: "\(anonymizedAt)")] + names).map { "\($0.name)\t\($0.alias)\n" }.joined()
     }
 
     private static let mark = "#"
@@ -38,13 +38,13 @@ package struct AnonymizedNameMap: Sendable {
     /// name.
     package func alias(of name: String) -> String? { names.first { $0.name == name }?.alias }
 
-    /// Replaces each alias in `text` with its real name, word by word, and returns the result.
-    package func restored(in text: String) -> String {
+    /// Replaces each alias in `text` with its real name, word by word.
+    package func restoringNames(in text: String) -> String {
         let names = Dictionary(names.map { ($0.alias, $0.name) }, uniquingKeysWith: { first, _ in first })
         var result: [UInt8] = []
         var rest = Array(text.utf8)[...]
         while let first = rest.first {
-            let word = rest.prefix(while: Self.isInWord)
+            let word = rest.prefix(while: Self.isLetterOrDigit)
             if word.isEmpty { result.append(first) }
             if let name = names[String(decoding: word, as: UTF8.self)] { result += name.utf8 } else { result += word }
             rest = rest.dropFirst(max(word.count, 1))
@@ -52,8 +52,7 @@ package struct AnonymizedNameMap: Sendable {
         return String(decoding: result, as: UTF8.self)
     }
 
-    /// Whether a byte belongs to a letter or a digit.
-    private static func isInWord(_ byte: UInt8) -> Bool {
+    private static func isLetterOrDigit(_ byte: UInt8) -> Bool {
         switch byte {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
             UInt8(ascii: "0")...UInt8(ascii: "9"), 0x80...:

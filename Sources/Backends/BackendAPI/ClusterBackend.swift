@@ -6,8 +6,8 @@ package import ClusterModel
 /// Some features are optional. If the orchestrator lacks a feature, the property for that feature is nil. Work that
 /// needs a missing feature is refused with a message, or skipped.
 package protocol ClusterBackend: ClusterMaintenanceAPI {
-    /// The orchestrator's name, for example `Kubernetes`.
-    var system: String { get }
+    /// For example `Kubernetes`.
+    var orchestratorName: String { get }
     /// The name of the cluster, used if the settings give none.
     var clusterName: String { get }
     /// How long a node can still be shown as Ready after its agent or its container runtime has stopped.
@@ -19,20 +19,17 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     ///
     /// - Throws: `ClusterAPIError` if the API does not answer.
     func isReady() async throws -> Bool
-    /// Checks that the API can read the present state of the cluster. If the check succeeds, a watch that sends no
-    /// events really means that nothing has changed.
+    /// Checks that the API can read the cluster's current state. Only then does a silent watch mean that nothing has
+    /// changed.
     ///
     /// - Throws: `ClusterAPIError.unreachable` if the API does not answer, or cannot read its storage.
     func confirmLiveState() async throws
     /// Reads the current state of a node. Nil if the cluster has no node with this name.
     func readNode(_ name: String) async throws -> Node?
-    /// Explains why this orchestrator cannot simply cordon a node. A simple cordon blocks new pods, but moves no
-    /// running pod. Nil if the orchestrator supports such a cordon.
+    /// The reason why this orchestrator cannot cordon a node without moving its pods. Nil if it can.
     var cordonUnsupportedReason: String? { get }
-    /// Makes the node schedulable again, but only if `owner` has cordoned it.
-    ///
-    /// - Parameter owner: the run or user that cordoned the node, as Evenkeel recorded it on the node. Nil for a cordon
-    ///   without such a record.
+    /// Makes the node schedulable again, but only if `owner` (a run or a user) has cordoned it. Pass nil for a cordon
+    /// that Evenkeel has not recorded.
     func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome
     /// Returns why evicted pods are still on the node, with one sentence for each reason.
     func evictionDelays(on node: String) async throws -> [String]
@@ -47,9 +44,8 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// The API that starts a test pod on a cordoned node, to check the node after its maintenance.
     var probePods: (any ProbePodAPI)? { get }
     /// Stores the state of a run in the cluster, so that Evenkeel on another computer can continue the run.
-    var store: (any RunStateStore)? { get }
-    /// Stores in the cluster the records of `evenkeel maintain`, the command that maintains nodes without a user
-    /// present.
+    var runStateStore: (any RunStateStore)? { get }
+    /// Stores the records of `evenkeel maintain` (unattended maintenance) in the cluster.
     var maintenanceRecords: (any MaintainCommandStateStore)? { get }
     /// The operations that are needed to replace a node.
     var nodeReplacement: (any NodeReplacementAPI)? { get }
@@ -58,11 +54,11 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// Records events and conditions that show users the maintenance of a node.
     var eventRecorder: (any EventRecorder)? { get }
     /// Finds the container images that the pods of a workload need.
-    var images: (any WorkloadImageLookup)? { get }
+    var imageLookup: (any WorkloadImageLookup)? { get }
     /// Reads the orchestrator's own health data.
     var health: (any ClusterHealthSource)? { get }
     /// Takes snapshots of the cluster that can be saved to a file.
-    var snapshots: (any SnapshotSource)? { get }
+    var snapshotSource: (any SnapshotSource)? { get }
 
     /// Closes all connections. The backend cannot be used afterwards.
     func shutdown() async throws
@@ -72,14 +68,14 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
 extension ClusterBackend {
     package var cordonUnsupportedReason: String? { nil }
     package var probePods: (any ProbePodAPI)? { nil }
-    package var store: (any RunStateStore)? { nil }
+    package var runStateStore: (any RunStateStore)? { nil }
     package var maintenanceRecords: (any MaintainCommandStateStore)? { nil }
     package var nodeReplacement: (any NodeReplacementAPI)? { nil }
     package var poweredOffNodes: (any PoweredOffNodeAPI)? { nil }
     package var eventRecorder: (any EventRecorder)? { nil }
-    package var images: (any WorkloadImageLookup)? { nil }
+    package var imageLookup: (any WorkloadImageLookup)? { nil }
     package var health: (any ClusterHealthSource)? { nil }
-    package var snapshots: (any SnapshotSource)? { nil }
+    package var snapshotSource: (any SnapshotSource)? { nil }
 }
 
 extension ClusterBackend {
@@ -91,10 +87,7 @@ extension ClusterBackend {
         try await uncordon(node: node, cordonedBy: owner)
     }
 
-    /// Frees the cluster's lock by force, if the named holder holds it. A holder's full name is `RUN-ID USER@HOST`, but
-    /// `name` may also be just the run ID.
-    ///
-    /// - Returns: the same as ``breakLock(of:)``.
+    /// Like ``breakLock(of:)``, but also accepts a run ID instead of the full holder name, `RUN-ID USER@HOST`.
     package func breakLock(ofHolderNamed name: String) async throws -> String? {
         let holder = try await lock()?.holder ?? ""
         return try await breakLock(of: holder.hasPrefix("\(name) ") ? holder : name)

@@ -25,10 +25,9 @@ extension ClusterHealthSource {
 
 /// The result of a dry run that checks whether the API server still admits the pods of each workload.
 package struct PodDryRunResult: Sendable {
-    /// The number of workloads whose pod was tested in the dry run.
-    package var tried = 0
-    /// For each workload whose pod the API server rejected in the dry run: the reason for the rejection.
-    package var refused: [WorkloadID: String] = [:]
+    package var testedWorkloadCount = 0
+    /// Why the API server rejected each workload's pod.
+    package var rejectionReasons: [WorkloadID: String] = [:]
 
     package init() {}
 }
@@ -36,8 +35,7 @@ package struct PodDryRunResult: Sendable {
 package struct HealthReport: Sendable {
     /// The API server's own health checks, without duplicates. Empty if the user is not allowed to read them.
     package var checks: [HealthCheckOutcome] = []
-    /// The offset of the API server's clock from the clock of the computer that runs Evenkeel. Positive if the server
-    /// is ahead. Accurate to about a second.
+    /// How far the API server's clock is ahead of the local clock. Accurate to about a second.
     package var clockSkew: Duration?
     package var serverCertificateExpiry: Instant?
     package var clientCertificateExpiry: Instant?
@@ -75,8 +73,8 @@ package struct HealthReport: Sendable {
         }
         return cluster.workloads.values.sorted { $0.id < $1.id }.compactMap { workload in
             let (wanted, count) = (workload.replicas ?? 0, healthy[workload.id, default: 0])
-            // Skip a workload if all its desired pods exist and at least one is healthy. Its unhealthy pods are still
-            // reported, by the separate check for unhealthy pods.
+            // Skip a workload that has all its pods, at least one of them healthy. Another check reports its unhealthy
+            // pods.
             guard wanted > 0, count == 0 || present[workload.id, default: 0] < wanted else { return nil }
             return HealthProblem(
                 "missing-pods",

@@ -7,15 +7,13 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// Reads everything that the planner needs, as consistently as the API allows.
     func snapshot() async throws -> Cluster
 
-    /// Watches the cluster. The stream starts with `.snapshot`, followed by the changes.
+    /// Watches the cluster: sends a `.snapshot`, and then the changes, until it is cancelled or throws.
     ///
-    /// A lost watch is restarted, but may have missed changes. If only one kind of object is affected, that kind is
-    /// listed again and sent as `.relisted`. Otherwise a new `.snapshot` replaces the whole state. The stream ends only
-    /// by cancellation or by throwing.
+    /// A lost watch may have missed changes. So it restarts with a new `.snapshot`, or with `.relisted` if only one
+    /// kind of object is affected.
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error>
 
-    /// Marks the node unschedulable, and records on the node that `owner` (a run or a user) has cordoned it. Both
-    /// changes are one conditional write.
+    /// Marks the node unschedulable, and records who cordoned it, in one conditional write.
     func cordon(node: String, owner: String) async throws -> CordonOutcome
 
     /// Protects a node in maintenance from removal by autoscalers. Evenkeel removes its protection when it uncordons
@@ -30,8 +28,7 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// records who cordoned the node.
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome
 
-    /// Called when a drain is abandoned. Reverts the temporary changes that Evenkeel made to move pods off the node.
-    /// The node stays cordoned, and keeps the record of who cordoned it.
+    /// Reverts Evenkeel's temporary changes after an abandoned drain. The node stays cordoned.
     func revertDrain(node: String) async throws
 
     /// Evicts the pod with this UID through the Eviction API.
@@ -42,38 +39,32 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// Returns `admitted`, `gone`, `overloaded` or `namespaceTerminating`.
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome
 
-    /// Adds Evenkeel's `PreferNoSchedule` taint to the node, so that the scheduler prefers other nodes. `owner` names
-    /// the run that sets the taint, and is stored in an annotation.
+    /// Taints the node so that the scheduler prefers other nodes. An annotation records the run's name, `owner`.
     ///
-    /// If an earlier run left this taint, only the annotation is updated. If another tool has set the taint, nothing
-    /// changes. A missing node is not an error.
-    func addSteeringTaint(node: String, owner: String) async throws
+    /// A taint from another tool stays unchanged. A missing node is not an error.
+    func addPreferNoScheduleTaint(node: String, owner: String) async throws
 
-    /// Removes the `PreferNoSchedule` taint that `addSteeringTaint` has added to the node. The taint stays if another
-    /// tool has set it.
-    func removeSteeringTaint(node: String) async throws
+    /// Removes the taint, unless another tool has set it.
+    func removePreferNoScheduleTaint(node: String) async throws
 
-    /// Waits until all uncordoned nodes accept pods again. On some orchestrators, a node needs further work and time
-    /// after the uncordon. If this run stops waiting early, the next run in the cluster completes that work.
+    /// Waits until all uncordoned nodes accept pods again, which takes time on some orchestrators.
     ///
-    /// - Throws: `ClusterAPIError.unexpected` if a node does not accept pods in time.
+    /// - Throws: `ClusterAPIError.unexpected` after a timeout.
     func waitForReturningNodes() async throws
 
-    /// Returns the nodes that were uncordoned but do not accept pods yet. The run that holds the cluster's Lease must
-    /// finish bringing these nodes back into service.
+    /// Returns the nodes that were uncordoned but do not accept pods yet. The current run must bring them back into
+    /// service.
     func returningNodes() async throws -> [String]
 
-    /// Makes the backend stop all waiting, for example for replacement pods to start. Called when the user wants to
-    /// stop the run at once. The next run completes the work that stays unfinished.
+    /// Ends all waits, because the user wants to stop the run at once. The next run completes the unfinished work.
     func cancelWaits()
 
     /// Acquires or renews the cluster's Lease for `holder`.
     func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult
 
-    /// Returns when the present holder acquired the Lease. Each new holder has a later acquire time than all earlier
-    /// holders, even with clock skew.
+    /// Returns when the current holder acquired the Lease. Nil if the Lease is free, or the time is not stored.
     ///
-    /// - Returns: nil if the Lease is free, or if the orchestrator does not store the acquire time.
+    /// A later holder always has a later time, even with clock skew.
     func leaseAcquireTime() async throws -> Instant?
 
     /// Releases the Lease at once, if `holder` holds it.
@@ -89,15 +80,14 @@ extension ClusterMaintenanceAPI {
     package func returningNodes() async throws -> [String] { [] }
     package func cancelWaits() {}
 
-    /// The default implementation adds no `PreferNoSchedule` taint. Most orchestrators cannot tell their scheduler to
-    /// prefer other nodes.
-    package func addSteeringTaint(node: String, owner: String) async throws {}
-    package func removeSteeringTaint(node: String) async throws {}
+    /// Does nothing by default: most orchestrators cannot tell their scheduler to prefer other nodes.
+    package func addPreferNoScheduleTaint(node: String, owner: String) async throws {}
+    package func removePreferNoScheduleTaint(node: String) async throws {}
 }
 
 extension AsyncThrowingStream<ClusterWatchEvent, any Error> {
-    /// Creates a stream of the observations that `body` emits. `body` is cancelled when the consumer stops reading.
-    package static func following(
+    /// Creates a stream of the events that `body` emits. `body` is cancelled when the consumer stops reading.
+    package static func emitting(
         _ body: @escaping @Sendable (_ emit: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws -> Void
     ) -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         AsyncThrowingStream { continuation in
@@ -118,9 +108,8 @@ extension AsyncThrowingStream<ClusterWatchEvent, any Error> {
 package enum ClusterWatchEvent: Sendable {
     case snapshot(Cluster)
     case change(ClusterChange)
-    /// All objects of one kind were listed again. The changes contain every existing object of this kind, and the
-    /// deletions that the watch missed. The receiver must apply all changes together. A part of them would give a state
-    /// that the cluster never had.
+    /// A new list of all objects of one kind, plus the deletions that the watch missed. Apply these changes together: a
+    /// part of them gives a state that never existed.
     case relisted([ClusterChange])
     /// The watch was interrupted. `since` is the start of the interruption; nil means now. Changes may be missed until
     /// the next `.snapshot`.
@@ -133,8 +122,7 @@ package enum CordonOutcome: Hashable, Sendable, Codable {
     case cordoned
     /// The node was already cordoned, by the same run or user as in this request.
     case alreadyOurs
-    /// A user, another tool or another run has already cordoned the node, so nothing was written. `owner` is the run
-    /// that cordoned the node, if Evenkeel's annotation names one.
+    /// A user, another tool or another run has already cordoned the node. `owner` names the run, if known.
     case cordonedByOther(owner: String?)
     /// The node no longer exists.
     case gone

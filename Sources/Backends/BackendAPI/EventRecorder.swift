@@ -54,9 +54,8 @@ package struct MaintenanceNodeCondition: Hashable, Sendable {
     }
 
     package var kind: Kind
-    /// The condition's message for users. The message says when the maintenance happens, or what the run is waiting
-    /// for.
-    package var text: String
+    /// Tells users when the maintenance happens, or what the run is waiting for.
+    package var message: String
 
-    package init(_ kind: Kind, _ text: String) { (self.kind, self.text) = (kind, text) }
+    package init(_ kind: Kind, _ message: String) { (self.kind, self.message) = (kind, message) }
 }

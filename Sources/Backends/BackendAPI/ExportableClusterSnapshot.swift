@@ -5,13 +5,10 @@ package import Foundation
 package protocol ExportableClusterSnapshot: Sendable {
     /// The state of the cluster, with its real names.
     var cluster: Cluster { get }
-    /// The additional cluster data that only the checks before an upgrade need. Contains only the parts that were read
-    /// from the orchestrator.
-    var evidence: PreUpgradeClusterFacts { get set }
-    /// The time when the snapshot was anonymized. Anonymization also produces a list that maps real names to aliases.
-    /// That list and the plans from this snapshot store the same time. So Evenkeel can check that a list belongs to a
-    /// plan.
-    var namesReplacedAt: Instant? { get set }
+    /// The extra data for the checks before an upgrade, as far as it was read.
+    var preUpgradeFacts: PreUpgradeClusterFacts { get set }
+    /// Plans and the list of aliases store this time too, to show that they belong together.
+    var anonymizedAt: Instant? { get set }
 
     /// Returns a copy in which all user-chosen names are replaced by aliases.
     ///

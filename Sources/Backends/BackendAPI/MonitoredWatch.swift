@@ -4,20 +4,15 @@ import Synchronization
 
 /// Watches a cluster, and detects when the watch has silently stopped.
 ///
-/// A dead connection delivers no events, but neither does a cluster without changes. Also, a process that was suspended
-/// reads old events as if they were new. To detect both problems, Evenkeel sends a liveness check to the API server
-/// every few seconds.
-///
-/// If no response arrives in time, Evenkeel drops further events of this watch, and reads the whole cluster again. The
-/// cluster's state since the last response counts as unknown.
+/// A dead connection looks like a cluster without changes. A suspended process reads old events as new. So Evenkeel
+/// sends a liveness check every few seconds, and reads the whole cluster again if no response arrives.
 package struct MonitoredWatch: Sendable {
     package typealias Stream = AsyncThrowingStream<ClusterWatchEvent, any Error>
 
     /// The watch counts as lost if the API server does not respond for this long.
     package static let watchTimeout: Duration = .seconds(15)
-    /// The upper limit for the watch timeout. A watch may time out because Evenkeel itself is overloaded. Each restart
-    /// of the watch reads the whole cluster, and so adds more load. Therefore the timeout is doubled, up to this limit,
-    /// if a restarted watch soon times out again.
+    /// The limit for the watch timeout, which doubles after repeated timeouts. Evenkeel itself may be overloaded, and
+    /// each restart of the watch adds load.
     private static let maxWatchTimeout: Duration = .seconds(240)
     fileprivate static let stablePeriod: Duration = .seconds(600)
     private static let checkInterval: Duration = .seconds(5)
@@ -29,34 +24,28 @@ package struct MonitoredWatch: Sendable {
 
     private let time: any WallClock
     private let startWatch: @Sendable () -> Stream
-    private let ask: @Sendable () async throws -> Void
+    private let livenessCheck: @Sendable () async throws -> Void
 
-    /// Creates a watch that uses liveness checks to detect when it has silently stopped.
-    ///
-    /// - Parameters:
-    ///   - observe: starts a new watch of the cluster, like `ClusterMaintenanceAPI.observe()`.
-    ///   - ask: the liveness check, like `ClusterBackend.confirmLiveState()`.
     package init(
         time: any WallClock,
         observe: @escaping @Sendable () -> Stream,
-        ask: @escaping @Sendable () async throws -> Void
+        livenessCheck: @escaping @Sendable () async throws -> Void
     ) {
         self.time = time
         startWatch = observe
-        self.ask = ask
+        self.livenessCheck = livenessCheck
     }
 
-    /// Watches the cluster, like `ClusterMaintenanceAPI.observe()`. In addition, each `.interrupted` event says when
-    /// the interruption began, and each successful liveness check emits `.upToDate`.
+    /// Watches the cluster. Each successful liveness check emits `.upToDate`.
     package func observe() -> Stream {
-        .following { try await watchWithRestarts($0) }
+        .emitting { try await watchWithRestarts($0) }
     }
 
     private func watchWithRestarts(_ emit: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws {
         var (isLost, rejections) = (false, 0)
         var timeout = Self.watchTimeout
         while true {
-            let lastResponse = APIServerSilenceTracker(timeout: timeout)
+            let lastResponse = APIServerSilenceTracker(extendedTimeout: timeout)
             let begin = time.now
             do {
                 try await watchUntilTimeout(lastResponse, emit)
@@ -111,8 +100,8 @@ package struct MonitoredWatch: Sendable {
         }
     }
 
-    /// Sends liveness checks to the API server at a fixed interval. A new check starts even if the previous check has
-    /// no response yet. So a server that is only slow still counts as alive.
+    /// Sends liveness checks at a fixed interval, without waiting for responses. So a slow server still counts as
+    /// alive.
     private func checkLivenessRepeatedly(
         _ lastResponse: APIServerSilenceTracker,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
@@ -134,7 +123,7 @@ package struct MonitoredWatch: Sendable {
         _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws {
         do {
-            try await ask()
+            try await livenessCheck()
         } catch ClusterAPIError.unreachable {
             return lastResponse.recordFailure(sentAt: sentAt)
         } catch let error as ClusterAPIError {
@@ -152,14 +141,13 @@ package struct MonitoredWatch: Sendable {
 }
 
 extension ClusterMaintenanceAPI {
-    /// Watches the cluster. If the caller passes a liveness check as `ask`, a `MonitoredWatch` uses the check to detect
-    /// a watch that has silently stopped.
+    /// Watches the cluster. With a `livenessCheck`, also detects a watch that has silently stopped.
     package func observe(
-        asking ask: (@Sendable () async throws -> Void)?,
+        asking livenessCheck: (@Sendable () async throws -> Void)?,
         time: any WallClock
     ) -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
-        guard let ask else { return observe() }
-        return MonitoredWatch(time: time, observe: { self.observe() }, ask: ask).observe()
+        guard let livenessCheck else { return observe() }
+        return MonitoredWatch(time: time, observe: { self.observe() }, livenessCheck: livenessCheck).observe()
     }
 }
 
@@ -167,31 +155,30 @@ extension ClusterMaintenanceAPI {
 private final class APIServerSilenceTracker: Sendable {
     private typealias Timestamps = (first: Instant, moment: Instant, arrival: Instant)
 
-    private let timeout: Duration
-    /// Three timestamps of the watch. `first` is when the snapshot of the cluster arrived. `moment` is the last time
-    /// when the watch was known to be up to date. `arrival` is when the last response arrived. The watch timeout counts
-    /// from `arrival`, so slow responses do not cause a timeout.
-    private let last = Mutex<Timestamps?>(nil)
+    private let extendedTimeout: Duration
+    /// - `first`: when the snapshot arrived.
+    /// - `moment`: when the watch was last known to be up to date.
+    /// - `arrival`: when the last response arrived. The timeout starts here, so slow responses do not trigger it.
+    private let timestamps = Mutex<Timestamps?>(nil)
     /// The send time of the most recent failed request to the API server.
     private let lastFailure = Mutex<Instant?>(nil)
 
-    init(timeout: Duration) { self.timeout = timeout }
+    init(extendedTimeout: Duration) { self.extendedTimeout = extendedTimeout }
 
-    var knownUntil: Instant? { last.withLock { $0?.moment } }
+    var knownUntil: Instant? { timestamps.withLock { $0?.moment } }
 
     func isOverdue(at now: Instant) -> Bool {
-        last.withLock { last in last.map { hasTimedOut(since: $0, at: now) } ?? false }
+        timestamps.withLock { last in last.map { hasTimedOut(since: $0, at: now) } ?? false }
     }
 
     func recordFailure(sentAt: Instant) { lastFailure.withLock { $0 = max($0 ?? sentAt, sentAt) } }
 
-    /// True if the API server has been silent for too long. The limit is the normal `watchTimeout` if a request has
-    /// failed, or if the watch has long been stable. Otherwise the limit is the property `timeout`. That value may have
-    /// been increased, in case Evenkeel itself is overloaded.
+    /// True if the API server has been silent for too long. `extendedTimeout` allows more time in case Evenkeel itself
+    /// is overloaded.
     private func hasTimedOut(since lastResponse: Timestamps, at now: Instant) -> Bool {
         let isStable = lastResponse.arrival.since(lastResponse.first) >= MonitoredWatch.stablePeriod
         let hasFailed = lastFailure.withLock { $0.map { $0 >= lastResponse.moment } ?? false }
-        return now.since(lastResponse.arrival) > (isStable || hasFailed ? MonitoredWatch.watchTimeout : timeout)
+        return now.since(lastResponse.arrival) > (isStable || hasFailed ? MonitoredWatch.watchTimeout : extendedTimeout)
     }
 
     /// Records that the API server has responded.
@@ -199,7 +186,7 @@ private final class APIServerSilenceTracker: Sendable {
     /// - Parameter isSnapshot: true if the response is a snapshot of the whole cluster.
     /// - Returns: false if the watch had already timed out, so that this response may be stale.
     func recordResponse(sentAt moment: Instant, receivedAt now: Instant, isSnapshot: Bool = false) -> Bool {
-        last.withLock { last in
+        timestamps.withLock { last in
             guard let known = last else {
                 if isSnapshot { last = (now, moment, now) }
                 return true
@@ -210,10 +197,9 @@ private final class APIServerSilenceTracker: Sendable {
         }
     }
 
-    /// Stops tracking the API server's responses until the next snapshot of the cluster arrives. Returns the last time
-    /// when the watch was known to be up to date.
+    /// Stops tracking until the next snapshot. Returns when the watch was last known to be up to date.
     func reset() -> Instant? {
-        last.withLock { last in
+        timestamps.withLock { last in
             defer { last = nil }
             return last?.moment
         }

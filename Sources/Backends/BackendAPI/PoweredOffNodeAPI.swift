@@ -3,8 +3,8 @@ package import ClusterModel
 /// The operations on a node whose machine is powered off. The caller must first confirm that the machine is really off.
 /// Every call is idempotent, and throws `ClusterAPIError`.
 package protocol PoweredOffNodeAPI: Sendable {
-    /// Returns the reason why this cluster cannot mark a node as out of service. Nil if marking is supported. Without
-    /// the mark, the only way to remove the pods of a powered-off node is to delete the node.
+    /// Returns why this cluster cannot mark a node as out of service, or nil if it can. Without the mark, only deleting
+    /// the node removes its pods.
     func markingUnsupportedReason(in cluster: Cluster) -> String?
 
     /// Marks the node as out of service. The cluster then removes the pods that the node cannot stop, and detaches

@@ -14,8 +14,8 @@ package protocol RunStateStore: Sendable {
     func storeRunState(_ text: String, replacing version: String?) async throws -> String?
 }
 
-/// Stores the records of `evenkeel maintain`, the command for unattended node maintenance. The command may run in a
-/// pod. Its records are kept in the cluster, so that they outlive that pod.
+/// Stores the records of `evenkeel maintain` (unattended maintenance) in the cluster, so that they outlive the
+/// command's pod.
 package protocol MaintainCommandStateStore: Sendable {
     /// Loads one record of the command `evenkeel maintain` from the cluster. Nil if no record was ever stored under
     /// this name.

@@ -4,7 +4,7 @@ import Support
 import Synchronization
 
 extension ECSCluster: ClusterBackend {
-    package var system: String { "AWS ECS" }
+    package var orchestratorName: String { "AWS ECS" }
     package var clusterName: String { name.split(separator: "/").last.map(String.init) ?? name }
     /// How long a host may still appear Ready after its ECS agent has stopped. Evenkeel reads `agentConnected` every 5
     /// s. AWS does not document how long ECS takes to notice a lost agent.
@@ -24,7 +24,7 @@ extension ECSCluster: ClusterBackend {
     /// Polls the cluster, because ECS delivers its events only to queues inside AWS.
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         let polling = ClusterPoller(every: .seconds(5), time: time)
-        return AsyncThrowingStream { try await polling.next { try await self.snapshot() } }
+        return AsyncThrowingStream { try await polling.nextEvent { try await self.snapshot() } }
     }
 
     // MARK: Draining and uncordoning
@@ -32,7 +32,7 @@ extension ECSCluster: ClusterBackend {
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         guard let host = try await instance(node) else { return .gone }
         if host.owner != owner, host.isDraining || host.owner != nil { return .cordonedByOther(owner: host.owner) }
-        _ = uncordonedHosts.withLock { $0.remove(node) }
+        _ = hostsBeingUncordoned.withLock { $0.remove(node) }
         if host.owner == owner { return .alreadyOurs }
         try await requireLease()
         try await setOwner(owner, on: host)
@@ -43,9 +43,8 @@ extension ECSCluster: ClusterBackend {
         guard let host = try await instance(node), host.isDraining || host.owner != nil else { return .nothingToDo }
         if host.owner != owner { return .cordonedByOther(owner: host.owner) }
         try await requireLease()
-        // First record that this host is being uncordoned. An eviction sets all of the run's cordoned hosts to
-        // DRAINING. Without the record, a concurrent eviction could drain this host again.
-        _ = uncordonedHosts.withLock { $0.insert(node) }
+        // Record the uncordon first. Otherwise a concurrent eviction could set this host to DRAINING again.
+        _ = hostsBeingUncordoned.withLock { $0.insert(node) }
         if host.isDraining { try await setStatus("ACTIVE", on: [host]) }
         // Remove the `evenkeel.cordoned-by` attribute only after the host is ACTIVE again. If Evenkeel is killed while
         // the host is still DRAINING, the attribute shows which run cordoned the host.
@@ -90,8 +89,7 @@ extension ECSCluster: ClusterBackend {
         }
     }
 
-    /// Explains why the drain is slow. Reads the recent ECS events of each service that still has tasks on the host.
-    /// Returns the event messages with the word "unable".
+    /// Explains a slow drain: returns the recent ECS service events that contain the word "unable".
     package func evictionDelays(on node: String) async throws -> [String] {
         guard let host = try await instance(node) else { return [] }
         let names = Set(try await liveTasks(on: host.containerInstanceArn).compactMap(\.service)).sorted()
@@ -110,15 +108,12 @@ extension ECSCluster: ClusterBackend {
         try await instances().first { $0.name == name }
     }
 
-    /// True if the current run has cordoned this host. The current run is the holder of the cluster lock. For a resumed
-    /// run, cordons from before the interruption count too.
-    ///
-    /// All hosts of the current run are set to DRAINING together. Other cordoned hosts, such as those of a user, are
-    /// drained one by one.
+    /// True if the current run has cordoned this host, even before the run was resumed. All such hosts are set to
+    /// DRAINING together.
     private func isCordonedByCurrentRun(_ host: ContainerInstance) -> Bool {
-        guard let owner = host.owner, let holder = lease.fence.holder else { return false }
+        guard let owner = host.owner, let holder = lease.writeGuard.holder else { return false }
         let isOurs = holder == owner || holder.hasPrefix("\(owner) ")
-        return isOurs && !uncordonedHosts.withLock { $0.contains(host.name) }
+        return isOurs && !hostsBeingUncordoned.withLock { $0.contains(host.name) }
     }
 
     private func drain(_ hosts: [ContainerInstance]) async throws {

@@ -11,8 +11,8 @@ private struct ECSLeaseStore: LeaseStore {
     private static let tag = "evenkeel-lease"
 
     let cluster: ECSCluster
-    /// Evenkeel writes its lock tag, waits for this time, and then reads the tag again. The second read shows whether
-    /// another client has overwritten the tag. ECS has no conditional write for tags, so the last writer wins.
+    /// ECS has no conditional write for tags. So Evenkeel reads its lock tag again after this delay, to detect another
+    /// writer.
     let recheckDelay: Duration? = .seconds(2)
 
     /// Reads the tag of the ECS cluster that stores Evenkeel's cluster lock.

@@ -4,18 +4,17 @@ import Synchronization
 
 /// The backend for an AWS ECS cluster with its own hosts, in AWS or outside (ECS Anywhere).
 ///
-/// ECS itself moves the tasks off a DRAINING host, within each service's limits. A cordon alone does not set a host to
-/// DRAINING. The first eviction sets all cordoned hosts to DRAINING together. So no task moves to another cordoned host
-/// and has to move again.
+/// ECS itself moves the tasks off a DRAINING host. The first eviction sets all cordoned hosts to DRAINING together, so
+/// that no task has to move twice.
 package final class ECSCluster: Sendable {
     let api: ECSAPI
     let name: String
     let time: any WallClock
     package let lease: LeaseManager
-    /// The hosts that this process is uncordoning. Their `evenkeel.cordoned-by` attribute may still be set.
-    let uncordonedHosts = Mutex<Set<String>>([])
+    /// These hosts may still have the attribute `evenkeel.cordoned-by`.
+    let hostsBeingUncordoned = Mutex<Set<String>>([])
     private let definitions = Mutex<[String: TaskDefinition]>([:])
-    private let interfacesSeen = Mutex<[String: Int64]>([:])
+    private let maxAwsvpcTasksSeen = Mutex<[String: Int64]>([:])
 
     /// Connects to an ECS cluster, and creates its backend.
     ///
@@ -137,10 +136,10 @@ package final class ECSCluster: Sendable {
             managedProviders: Set(providers.filter { $0.managedInstancesProvider != nil }.map(\.name)),
             scalingProviders: Set(providers.filter(\.hasManagedScaling).map(\.name))
         )
-        let inUse = state.interfacesInUse
-        // Remember the highest number of `awsvpc` tasks ever seen on a host, to estimate how many such tasks the host
-        // can run. The current number may be too low: a host runs no tasks just after its maintenance.
-        state.interfacesSeen = interfacesSeen.withLock { seen in
+        let inUse = state.maxAwsvpcTasksNow
+        // Estimate a host's limit of `awsvpc` tasks from the highest number ever seen. The current number may be too
+        // low: after its maintenance, a host is empty.
+        state.maxAwsvpcTasksSeen = maxAwsvpcTasksSeen.withLock { seen in
             seen.merge(inUse, uniquingKeysWith: max)
             return seen
         }
@@ -157,11 +156,10 @@ package final class ECSCluster: Sendable {
         return definitions.withLock { $0 }
     }
 
-    /// Reads the details of capacity providers. Empty if the AWS credentials lack the permission for
-    /// `DescribeCapacityProviders`.
+    /// Reads the details of capacity providers. Empty without the permission `DescribeCapacityProviders`.
     ///
-    /// One response has at most ten providers. A provider of the type "ECS Managed Instances" belongs to one cluster.
-    /// Such a provider is found by the cluster's name (docs.aws.amazon.com, API_DescribeCapacityProviders).
+    /// A response has at most ten providers. "ECS Managed Instances" providers are found by cluster name
+    /// (docs.aws.amazon.com, API_DescribeCapacityProviders).
     private func providers(_ names: Set<String>) async -> [CapacityProvider] {
         struct Response: Decodable { var capacityProviders: [CapacityProvider]? }
         let cluster = name.split(separator: "/").last.map(String.init)
@@ -175,8 +173,7 @@ package final class ECSCluster: Sendable {
         return found ?? []
     }
 
-    /// Splits `names` into batches, calls `body` for each batch, and joins the results. `size` is the maximum number of
-    /// names that the AWS operation accepts in one request.
+    /// Calls `body` for each batch of at most `size` names, and joins the results. AWS limits the names in one request.
     private func inBatches<Value>(
         _ names: [String],
         of size: Int,

@@ -105,15 +105,14 @@ package struct Evenkeel: AsyncParsableCommand {
             if path == [ExecCommand.configuration.commandName], !CommandLine.arguments.contains("--") {
                 text += ": what is to run there comes after --"
             }
-            if let command = suggestedCommand(behind: path) { text += ": did you mean `\(command)`?" }
+            if let command = suggestedCommand(after: path) { text += ": did you mean `\(command)`?" }
             Console.printNote("evenkeel: \(text): see `\((["evenkeel"] + path).joined(separator: " ")) --help`")
             exit(withError: ExitCode(ExitStatus.usage.rawValue))
         }
     }
 
-    /// If the user has typed an unknown top-level command, returns the command with the most similar name. Nil if no
-    /// name is similar.
-    private static func suggestedCommand(behind path: [String]) -> String? {
+    /// Suggests a similar command name if the user has misspelt a top-level command.
+    private static func suggestedCommand(after path: [String]) -> String? {
         let arguments = Self.arguments.others.dropFirst(path.count)
         guard path.isEmpty, let word = arguments.first, !word.hasPrefix("-") else { return nil }
         return SpellingSuggestion.nearest(

@@ -32,37 +32,33 @@ package struct ClusterHealthTracker: Sendable {
 
     private struct PDBPodCounts: Sendable {
         var healthy = 0
-        /// For one PDB: the number of unfinished pods that it selects, by workload. The nil key is for pods without a
-        /// workload.
+        /// The number of unfinished pods that the PDB selects, by workload (nil for bare pods).
         ///
-        /// When a workload loses its last pod, its entry stays, with the value 0. The entry makes the workload's
-        /// desired replicas still count for the PDB. Otherwise the PDB would expect 0 pods, and Evenkeel would report
-        /// it as deleted instead of violated.
+        /// A workload stays listed after losing its last pod. Otherwise the PDB would look deleted instead of violated.
         var pods: [WorkloadID?: Int] = [:]
     }
 
     private var podEntries: [PodID: PodEntry] = [:]
     private var replicas: [WorkloadID: Int?] = [:]
     private var healthy: [WorkloadID: Int] = [:]
-    /// The number of unfinished pods of each workload.
-    private var unfinished: [WorkloadID: Int] = [:]
+    private var unfinishedPodCounts: [WorkloadID: Int] = [:]
     private var budgets: [String: [BudgetID: DisruptionBudget]] = [:]
     private var selections: [BudgetID: PDBPodCounts] = [:]
     private var inNamespace: [String: Set<PodID>] = [:]
     private var nodes: [String: (ready: Bool, zone: String?, isCordoned: Bool)] = [:]
     private var touched: Set<ClusterObjectHealth.ObjectID> = []
 
-    /// Counts the healthy pods in a snapshot of the cluster.
+    /// Counts the healthy pods in a snapshot.
     ///
-    /// - Parameter guarded: the workloads that each PDB selected at an earlier time. Normally the labels of a
-    ///   workload's pods show which PDB selects it. For a workload without pods, this list is used instead.
+    /// - Parameter guarded: the workloads that each PDB selected earlier. Needed for a workload that has no pods to
+    ///   match.
     package init(_ cluster: Cluster, guarded: [BudgetID: [WorkloadID]] = [:]) {
         for node in cluster.nodes { apply(.node(node)) }
         for workload in cluster.workloads.values { apply(.workload(workload)) }
         for pod in cluster.pods { apply(.pod(pod)) }
         for budget in cluster.budgets { apply(.budget(budget)) }
         for (budget, workloads) in guarded {
-            for workload in workloads where unfinished[workload, default: 0] == 0 {
+            for workload in workloads where unfinishedPodCounts[workload, default: 0] == 0 {
                 selections[budget]?.pods[workload] = 0
             }
         }
@@ -95,19 +91,18 @@ package struct ClusterHealthTracker: Sendable {
     }
 
     /// The current health of all workloads, PDBs and nodes, in no particular order.
-    package var readings: [ClusterObjectHealth] {
+    package var currentHealth: [ClusterObjectHealth] {
         let subjects =
             replicas.keys.map { ClusterObjectHealth.ObjectID.workload($0) }
             + selections.keys.map { .budget($0) }
             + nodes.keys.map { .node($0) }
-        return subjects.compactMap(reading)
+        return subjects.compactMap(objectHealth)
     }
 
-    /// Returns the current health of each workload, PDB and node that may have changed since the last call. For a
-    /// deleted object, both the healthy and the desired count are 0.
+    /// Returns the health of each object that may have changed since the last call. A deleted object has counts of 0.
     package mutating func changes() -> [ClusterObjectHealth] {
         defer { touched = [] }
-        return touched.map { reading($0) ?? ClusterObjectHealth(subject: $0, healthy: 0, wanted: 0) }
+        return touched.map { objectHealth($0) ?? ClusterObjectHealth(subject: $0, healthy: 0, wanted: 0) }
     }
 }
 
@@ -116,7 +111,7 @@ package struct ClusterHealthTracker: Sendable {
 extension ClusterHealthTracker {
     /// Returns the current health of a workload, PDB or node. Nil if the object does not exist, or is a workload
     /// without a replica count.
-    private func reading(_ subject: ClusterObjectHealth.ObjectID) -> ClusterObjectHealth? {
+    private func objectHealth(_ subject: ClusterObjectHealth.ObjectID) -> ClusterObjectHealth? {
         switch subject {
         case .workload(let id):
             guard let wanted = replicas[id].flatMap(\.self) else { return nil }
@@ -133,7 +128,7 @@ extension ClusterHealthTracker {
             }
         case .budget(let id):
             guard let budget = budgets[id.namespace]?[id], let selection = selections[id] else { return nil }
-            let expected = expected(selection)
+            let expected = expectedPods(selection)
             return ClusterObjectHealth(
                 subject: subject,
                 healthy: selection.healthy,
@@ -148,9 +143,9 @@ extension ClusterHealthTracker {
         pods > 0 || workload.map { replicas[$0] != nil } ?? false
     }
 
-    /// Computes a PDB's `expectedPods` like the disruption controller. Adds up the desired replicas of the selected
-    /// workloads. For a workload without a replica count, adds the number of its selected pods instead.
-    private func expected(_ selection: PDBPodCounts) -> Int {
+    /// Adds up the desired replicas of the PDB's workloads, like the disruption controller. A workload without a
+    /// replica count adds its selected pods.
+    private func expectedPods(_ selection: PDBPodCounts) -> Int {
         selection.pods.reduce(0) { sum, entry in
             let replicas = entry.key.flatMap { self.replicas[$0].flatMap(\.self) }
             return sum + (replicas ?? entry.value)
@@ -187,13 +182,13 @@ extension ClusterHealthTracker {
             touched.insert(.workload(workload))
         }
         guard !member.isFinished else { return }
-        if let workload = member.workload { unfinished[workload, default: 0] += sign }
+        if let workload = member.workload { unfinishedPodCounts[workload, default: 0] += sign }
         for budget in budgets[id.namespace, default: [:]].values {
             if budget.selects(member.labels, in: id.namespace) {
                 add(member, to: budget.id, by: sign)
             } else if selections[budget.id]?.pods[member.workload] == 0 {
-                // The workload had no pods, and was still counted for this PDB. Now it has a new pod, which the PDB
-                // does not select. So stop counting the workload for this PDB.
+                // The workload had no pods, and its new pod does not match this PDB. So stop counting the workload for
+                // the PDB.
                 selections[budget.id]?.pods[member.workload] = nil
                 touched.insert(.budget(budget.id))
             }
@@ -203,7 +198,7 @@ extension ClusterHealthTracker {
     private mutating func add(_ member: PodEntry, to budget: BudgetID, by sign: Int) {
         selections[budget, default: PDBPodCounts()].healthy += member.isHealthy ? sign : 0
         let pods = selections[budget, default: PDBPodCounts()].pods[member.workload, default: 0] + sign
-        let wasLast = member.workload.map { unfinished[$0] == 0 } ?? false
+        let wasLast = member.workload.map { unfinishedPodCounts[$0] == 0 } ?? false
         selections[budget, default: PDBPodCounts()].pods[member.workload] = pods == 0 && !wasLast ? nil : pods
         touched.insert(.budget(budget))
     }

@@ -16,21 +16,18 @@ package struct AvailabilitySLO: Hashable, Sendable {
 
 /// The downtime that an SLO allows, and how much of it is used.
 ///
-/// The allowed downtime is a percentage of the workloads' lifetime in the SLO's period. Evenkeel may not have observed
-/// the workloads all the time. Unobserved time counts as lifetime, but never as downtime.
+/// Time that Evenkeel did not observe adds to the allowed downtime, but never to the used downtime.
 package struct ErrorBudget: Hashable, Sendable {
     package var allowed: Duration
     package var spent: Duration
 
-    /// Computes the allowed and the used downtime of an SLO.
-    ///
     /// - Parameters:
-    ///   - tally: the total downtime of the SLO's workloads in the SLO's period.
-    ///   - time: the sum of the workloads' lifetimes in that period, including unobserved time.
-    package init(_ objective: AvailabilitySLO, _ tally: AvailabilityTotals, over time: Duration) {
-        let counted = objective.countsPlanned ? time : time - tally.plannedDown
+    ///   - totals: the downtime of the SLO's workloads in the SLO's period.
+    ///   - time: the sum of their lifetimes in that period, including unobserved time.
+    package init(_ objective: AvailabilitySLO, _ totals: AvailabilityTotals, over time: Duration) {
+        let counted = objective.countsPlanned ? time : time - totals.plannedDowntime
         allowed = counted * (1 - objective.availability)
-        spent = objective.countsPlanned ? tally.down : tally.unplannedDown
+        spent = objective.countsPlanned ? totals.downtime : totals.unplannedDowntime
     }
 
     /// The downtime that the SLO still allows. Negative if the error budget is exceeded.

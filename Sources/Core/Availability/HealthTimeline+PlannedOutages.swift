@@ -1,13 +1,12 @@
 package import ClusterModel
 
 extension HealthTimeline {
-    /// Returns the planned part of each outage that began before `end`. An outage has a planned part if it began during
-    /// a maintenance. That part lasts at most until the end of the maintenance.
+    /// Returns the planned downtime before `end`. An outage that begins during maintenance is planned until that
+    /// maintenance ends.
     ///
-    /// Outages are searched from the start of the timeline. So an outage is classified in the same way in every report,
-    /// whichever period the report covers.
+    /// The whole timeline is searched, so that every report classifies an outage in the same way.
     package func plannedOutages(until end: Instant, by maintenance: [TimeRange]) -> [TimeRange] {
-        guard !maintenance.isEmpty, let first = steps.first?.at else { return [] }
+        guard !maintenance.isEmpty, let first = dataPoints.first?.at else { return [] }
         let outages = outages(in: TimeRange(from: first, to: end))
         return outages.map { TimeRange(from: $0.start, to: $0.end) }.planned(by: maintenance)
     }
@@ -22,7 +21,7 @@ extension HealthTimeline {
             if outage.end <= part.end { return nil }
             var rest = outage
             rest.start = part.end
-            rest.down = down(in: TimeRange(from: part.end, to: outage.end)).duration
+            rest.downtime = downPeriods(in: TimeRange(from: part.end, to: outage.end)).duration
             return rest
         }
     }
@@ -34,8 +33,7 @@ extension Outage {
 }
 
 extension [TimeRange] {
-    /// Returns the planned parts of these intervals. An interval has a planned part if it began during a maintenance.
-    /// That part lasts at most until the end of the maintenance.
+    /// Returns the intervals that began during maintenance, each cut off at the end of that maintenance.
     func planned(by maintenance: [TimeRange]) -> [TimeRange] {
         let maintenance = maintenance.union
         return compactMap { time in

@@ -1,16 +1,15 @@
 import ClusterModel
 
 extension HealthTimeline {
-    /// Merges several health timelines of the same object. Each timeline comes from a different process, such as a run
-    /// or `evenkeel watch`.
+    /// Merges the timelines that several processes, such as a run and `evenkeel watch`, recorded for one object.
     ///
-    /// For each moment, the newest recorded value is used. If two values are equally new, the lower healthy count is
-    /// used. A moment is unobserved only if no process was recording. Time that several processes recorded is counted
-    /// once.
+    /// At each moment, the newest value wins. In a tie, the lower healthy count wins.
     package static func merged(_ sources: [HealthTimeline]) -> HealthTimeline {
         guard sources.count != 1 else { return sources[0] }
         let entries = sources.enumerated().flatMap { source, timeline in
-            timeline.steps.enumerated().map { (at: $0.element.at, source: source, order: $0.offset, step: $0.element) }
+            timeline.dataPoints.enumerated().map {
+                (at: $0.element.at, source: source, order: $0.offset, step: $0.element)
+            }
         }.sorted { ($0.at, $0.source, $0.order) < ($1.at, $1.source, $1.order) }
         var latest = [DataPoint?](repeating: nil, count: sources.count)
         var merged: [DataPoint] = []
@@ -23,28 +22,26 @@ extension HealthTimeline {
         return HealthTimeline(merged)
     }
 
-    /// Merges several timelines of one workload's healthy pods, and removes false recoveries. Each timeline comes from
-    /// a different process, such as a run or `evenkeel watch`.
+    /// Merges the timelines that several processes recorded for one workload.
     ///
-    /// A process can lag behind, and report deleted pods as healthy. During an outage, such a late report falsely looks
-    /// like a brief recovery.
-    package static func counted(by sources: [HealthTimeline]) -> HealthTimeline {
+    /// A slow process may still report deleted pods as healthy. Such false recoveries are removed.
+    package static func mergedWithoutFalseRecoveries(_ sources: [HealthTimeline]) -> HealthTimeline {
         let merged = merged(sources)
-        guard sources.count > 1, let first = merged.steps.first, let last = merged.steps.last else { return merged }
+        guard sources.count > 1, let first = merged.dataPoints.first, let last = merged.dataPoints.last else {
+            return merged
+        }
         let known = TimeRange(from: first.at, to: last.at + .milliseconds(1))
-        return merged.withoutFalseRecoveries(in: sources.flatMap { $0.observed(in: known) }.overlaps)
+        return merged.withoutFalseRecoveries(in: sources.flatMap { $0.observedPeriods(in: known) }.overlaps)
     }
 
-    /// Removes brief, false recoveries from an outage. `times` are the periods in which several processes were
-    /// recording.
+    /// Removes brief recoveries that appear only because a slow process still reported deleted pods as healthy.
     ///
-    /// The pods of a workload often end one after another. A process that lags behind still reports healthy pods after
-    /// another process has seen the last pod end. In the merged timeline, that late report looks like a recovery.
+    /// - Parameter times: the periods in which several processes were recording.
     package func withoutFalseRecoveries(in times: [TimeRange]) -> HealthTimeline {
         if times.isEmpty { return self }
         var kept: [DataPoint] = []
-        for (index, step) in steps.enumerated() {
-            if !step.isDown, kept.last?.isDown == true, let end = downSoon(after: index),
+        for (index, step) in dataPoints.enumerated() {
+            if !step.isDown, kept.last?.isDown == true, let end = downWithinTwoSeconds(after: index),
                 times.contains(where: { $0.start <= step.at && end < $0.end })
             {
                 continue
@@ -54,11 +51,10 @@ extension HealthTimeline {
         return HealthTimeline(kept)
     }
 
-    /// Looks at the two seconds after the timeline entry at `index`. Returns the first time in them at which the
-    /// object, such as a workload, is down. Nil if there is none.
-    private func downSoon(after index: Int) -> Instant? {
+    /// Returns when the object is first down in the two seconds after the data point at `index`. Nil if it stays up.
+    private func downWithinTwoSeconds(after index: Int) -> Instant? {
         let maxLag = Duration.seconds(2)
-        let soon = steps[(index + 1)...].prefix { $0.at.since(steps[index].at) < maxLag }
+        let soon = dataPoints[(index + 1)...].prefix { $0.at.since(dataPoints[index].at) < maxLag }
         return soon.first(where: \.isDown)?.at
     }
 
@@ -70,27 +66,26 @@ extension HealthTimeline {
         return DataPoint(at: instant, healthy: newest.healthy, wanted: newest.wanted)
     }
 
-    /// Returns the timeline with all time outside `spans` marked as unobserved. Each span is a period in which the
-    /// cluster was observed without interruption.
+    /// Marks all time outside `spans` as unobserved.
     ///
-    /// At the start of a span, Evenkeel records only the health values that have changed. So a span may start without a
-    /// timeline entry. In that case, the last value from before the span is used.
+    /// A span may start without a data point, because only changes are recorded. It then starts with the previous
+    /// value.
     package func restricted(to spans: [TimeRange]) -> HealthTimeline {
         var kept: [DataPoint] = []
         var next = 0
         var current: DataPoint?
         for span in spans.union {
-            while next < steps.count, steps[next].at <= span.start {
-                current = steps[next]
+            while next < dataPoints.count, dataPoints[next].at <= span.start {
+                current = dataPoints[next]
                 next += 1
             }
             if var step = current {
                 step.at = span.start
                 kept.append(step)
             }
-            while next < steps.count, steps[next].at < span.end {
-                kept.append(steps[next])
-                current = steps[next]
+            while next < dataPoints.count, dataPoints[next].at < span.end {
+                kept.append(dataPoints[next])
+                current = dataPoints[next]
                 next += 1
             }
             if current != nil { kept.append(DataPoint(at: span.end, healthy: 0, wanted: 0, observed: false)) }
@@ -98,13 +93,13 @@ extension HealthTimeline {
         return HealthTimeline(kept)
     }
 
-    /// A copy of the timeline in which a temporary absence of the object counts as downtime. An example is a node that
-    /// was deleted and then joined again. If the object never comes back, its absence is not downtime.
-    package var countingAbsence: HealthTimeline {
-        guard let lastWanted = steps.lastIndex(where: { $0.observed && $0.wanted > 0 }) else { return self }
-        let first = steps.firstIndex { $0.observed && $0.wanted > 0 } ?? lastWanted
+    /// A copy in which a temporary absence counts as downtime, such as a node that was deleted and joined again. A
+    /// final deletion does not count.
+    package var withAbsenceAsDowntime: HealthTimeline {
+        guard let lastWanted = dataPoints.lastIndex(where: { $0.observed && $0.wanted > 0 }) else { return self }
+        let first = dataPoints.firstIndex { $0.observed && $0.wanted > 0 } ?? lastWanted
         return HealthTimeline(
-            steps.enumerated().map { index, step in
+            dataPoints.enumerated().map { index, step in
                 guard step.observed, step.wanted == 0, index > first, index < lastWanted else { return step }
                 return DataPoint(at: step.at, healthy: 0, wanted: 1)
             }

@@ -1,8 +1,6 @@
 package import ClusterModel
 
-/// The number of healthy pods of one object, such as a workload or a PDB, over time.
-///
-/// Each entry (a `DataPoint`) is valid until the next entry. Nothing is known about the time before the first entry.
+/// The number of healthy pods of a workload or PDB over time. Each `DataPoint` is valid until the next one.
 package struct HealthTimeline: Hashable, Sendable {
     package struct DataPoint: Hashable, Sendable {
         package var at: Instant
@@ -25,30 +23,27 @@ package struct HealthTimeline: Hashable, Sendable {
         var isBelow: Bool { observed && healthy < wanted }
     }
 
-    /// The entries of the timeline, sorted by time. If two entries have the same time, the later one in the array is
-    /// used.
-    package let steps: [DataPoint]
+    /// The data points, sorted by time. Of two with the same time, the later one in the array wins.
+    package let dataPoints: [DataPoint]
 
-    package init(_ steps: [DataPoint]) {
-        let ordered = steps.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }
-        self.steps = ordered.map(\.element)
+    package init(_ dataPoints: [DataPoint]) {
+        let ordered = dataPoints.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }
+        self.dataPoints = ordered.map(\.element)
     }
 
     /// Returns the periods in which no pod was healthy although some were wanted.
-    package func down(in window: TimeRange) -> [TimeRange] { intervals(in: window) { $0.isDown } }
+    package func downPeriods(in window: TimeRange) -> [TimeRange] { intervals(in: window) { $0.isDown } }
 
     /// Returns the periods with fewer healthy pods than wanted. For a PDB, these are its violations.
     package func belowWanted(in window: TimeRange) -> [TimeRange] { intervals(in: window) { $0.isBelow } }
 
-    /// Returns the periods that were observed.
-    package func observed(in window: TimeRange) -> [TimeRange] { intervals(in: window) { $0.observed } }
+    package func observedPeriods(in window: TimeRange) -> [TimeRange] { intervals(in: window) { $0.observed } }
 
-    /// Returns the periods that were not observed, including the time before the timeline's first entry. These periods
-    /// count as neither uptime nor downtime.
-    package func unobserved(in window: TimeRange) -> [TimeRange] {
+    /// Returns the periods that count as neither uptime nor downtime. Includes the time before the first data point.
+    package func unobservedPeriods(in window: TimeRange) -> [TimeRange] {
         var gaps: [TimeRange] = []
         var end = window.start
-        for seen in observed(in: window) {
+        for seen in observedPeriods(in: window) {
             gaps.append(TimeRange(from: end, to: seen.start))
             end = seen.end
         }
@@ -58,13 +53,13 @@ package struct HealthTimeline: Hashable, Sendable {
 
     /// Returns the share of the observed time that was not downtime. Nil if nothing was observed.
     package func availability(in window: TimeRange) -> Double? {
-        let observed = observed(in: window).duration
+        let observed = observedPeriods(in: window).duration
         guard observed > .zero else { return nil }
-        return (observed - down(in: window).duration) / observed
+        return (observed - downPeriods(in: window).duration) / observed
     }
 
-    /// False if the workload had zero desired pods in every observation of the period `window`. The workload was then
-    /// deleted or scaled to zero. True otherwise, also if the period has no observations.
+    /// False if the workload was deleted or scaled to zero in every observation in `window`. True if there are no
+    /// observations.
     package func isWanted(in window: TimeRange) -> Bool {
         let seen = spans(in: window).filter(\.step.observed)
         return seen.isEmpty || seen.contains { $0.step.wanted > 0 }
@@ -74,30 +69,29 @@ package struct HealthTimeline: Hashable, Sendable {
         spans(in: window).compactMap { holds($0.step) ? $0.interval : nil }.union
     }
 
-    /// Returns the timeline entry that is valid at `instant`. Nil before the first entry.
-    package func step(at instant: Instant) -> DataPoint? {
-        let next = indexOfStep(after: instant)
-        return next > 0 ? steps[next - 1] : nil
+    /// Returns the data point that is valid at `instant`. Nil before the first one.
+    package func dataPoint(at instant: Instant) -> DataPoint? {
+        let next = indexOfDataPoint(after: instant)
+        return next > 0 ? dataPoints[next - 1] : nil
     }
 
-    /// Returns the index of the first timeline entry after `instant`. If there is none, returns the number of entries.
-    package func indexOfStep(after instant: Instant) -> Int {
+    /// Returns the index of the first data point after `instant`, or `dataPoints.count` if there is none.
+    package func indexOfDataPoint(after instant: Instant) -> Int {
         var low = 0
-        var high = steps.count
+        var high = dataPoints.count
         while low < high {
             let middle = (low + high) / 2
-            if steps[middle].at <= instant { low = middle + 1 } else { high = middle }
+            if dataPoints[middle].at <= instant { low = middle + 1 } else { high = middle }
         }
         return low
     }
 
-    /// Returns the timeline entries that are valid in the period `window`. Each entry comes with its time range,
-    /// clipped to `window`.
+    /// Returns each data point with the part of `window` in which it is valid.
     func spans(in window: TimeRange) -> [(step: DataPoint, interval: TimeRange)] {
-        steps.indices.compactMap { index in
-            let end = index + 1 < steps.count ? steps[index + 1].at : window.end
-            let whole = TimeRange(from: steps[index].at, to: max(end, steps[index].at))
-            return whole.intersection(window).map { (steps[index], $0) }
+        dataPoints.indices.compactMap { index in
+            let end = index + 1 < dataPoints.count ? dataPoints[index + 1].at : window.end
+            let whole = TimeRange(from: dataPoints[index].at, to: max(end, dataPoints[index].at))
+            return whole.intersection(window).map { (dataPoints[index], $0) }
         }
     }
 }

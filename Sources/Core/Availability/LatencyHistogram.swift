@@ -1,5 +1,4 @@
-/// A histogram of response times. Its buckets are wider for larger values, as in an HDR histogram. So every percentile
-/// has a relative error of at most 1/128, from microseconds to minutes. Histograms of separate periods can be added.
+/// A histogram of response times, like an HDR histogram. Every percentile has a relative error of at most 1/128.
 package struct LatencyHistogram: Hashable, Sendable {
     private static let resolution = 7
     private static let half = 1 << resolution
@@ -27,17 +26,15 @@ package struct LatencyHistogram: Hashable, Sendable {
         return sum
     }
 
-    /// Returns a percentile of the response times, for example the 99th for a `part` of 0.99. Nil if the histogram is
-    /// empty.
-    ///
-    /// The result is the upper bound of a bucket, so it is never too low.
-    package func percentile(_ part: Double) -> Duration? {
+    /// Returns a percentile, such as the 99th for 0.99. It is rounded up to the end of a bucket. Nil if the histogram
+    /// is empty.
+    package func percentile(_ fraction: Double) -> Duration? {
         guard count > 0 else { return nil }
-        let needed = Swift.max(1, Int((part * Double(count)).rounded(.up)))
+        let needed = Swift.max(1, Int((fraction * Double(count)).rounded(.up)))
         var passed = 0
         for (bucket, number) in counts.sorted(by: { $0.key < $1.key }) {
             passed += number
-            if passed >= needed { return Swift.min(longest, .microseconds(Self.end(of: bucket))) }
+            if passed >= needed { return Swift.min(longest, .microseconds(Self.upperBound(of: bucket))) }
         }
         return longest
     }
@@ -52,7 +49,7 @@ package struct LatencyHistogram: Hashable, Sendable {
     }
 
     /// Returns the largest value of the bucket.
-    private static func end(of bucket: Int) -> Int64 {
+    private static func upperBound(of bucket: Int) -> Int64 {
         guard bucket >= half else { return Int64(bucket) }
         let shift = bucket / half - 1
         return (Int64(bucket % half + half + 1) << Int64(shift)) - 1
@@ -62,8 +59,8 @@ package struct LatencyHistogram: Hashable, Sendable {
 // MARK: - As text
 
 extension LatencyHistogram {
-    /// The histogram as text in the form `longest;bucket:count,…`. Each `bucket` is written as the difference from the
-    /// previous bucket's index. The text takes about ten bytes for each used bucket.
+    /// The histogram as `longest;bucket:count,…`, with about ten bytes for each used bucket. Each `bucket` is the
+    /// offset from the previous one.
     package var text: String {
         var last = 0
         let pairs = counts.sorted { $0.key < $1.key }.map { bucket, number in

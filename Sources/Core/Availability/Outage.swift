@@ -1,10 +1,9 @@
 package import ClusterModel
 
-/// A period in which an object, such as a workload, was down. It begins when Evenkeel first sees the object down, and
-/// ends when the object is up again.
+/// A period in which an object, such as a workload, was down.
 ///
-/// The observation of the cluster may have a gap. If the object is down both before and after the gap, that is one
-/// outage, not two. The gap is not added to the outage's downtime.
+/// If the object is down both before and after a gap in the observation, that is one outage. The gap does not count as
+/// downtime.
 package struct Outage: Hashable, Sendable {
     /// The time when the object was first seen down.
     package var start: Instant
@@ -12,35 +11,30 @@ package struct Outage: Hashable, Sendable {
     package var end: Instant
     /// The observed downtime. Less than the time from `start` to `end` if the cluster was not observed during a part of
     /// the outage.
-    package var down: Duration
+    package var downtime: Duration
     /// True if the end of the outage was observed, even if the end was after the report's period.
     package var isOver: Bool
-    /// The outage's total observed downtime, including the part before the report's period. Nil if the outage did not
-    /// end within the report's period.
+    /// The full observed downtime, even from before the report's period. Nil unless the outage ended in that period.
     package var repairTime: Duration?
 
-    package init(start: Instant, end: Instant, down: Duration, isOver: Bool) {
+    package init(start: Instant, end: Instant, downtime: Duration, isOver: Bool) {
         self.start = start
         self.end = end
-        self.down = down
+        self.downtime = downtime
         self.isOver = isOver
-        repairTime = isOver ? down : nil
+        repairTime = isOver ? downtime : nil
     }
 }
 
 extension HealthTimeline {
     /// Returns the outages in `window`, the earliest first, each clipped to `window`.
-    ///
-    /// Timeline entries outside `window` are used to find out whether an outage has ended, and how long it lasted in
-    /// total.
     package func outages(in window: TimeRange) -> [Outage] {
         unclippedOutages(until: window.end).compactMap { $0.clipped(to: window) }
     }
 
     private func unclippedOutages(until end: Instant) -> [UnclippedOutage] {
-        guard let first = steps.first, let last = steps.last else { return [] }
-        // Extend the searched period one millisecond beyond the last timeline entry, because the end of a period is
-        // exclusive. The last entry must be included, because it may end an outage.
+        guard let first = dataPoints.first, let last = dataPoints.last else { return [] }
+        // Add a millisecond, because the end of a range is exclusive and the last data point may end an outage.
         let known = TimeRange(from: first.at, to: max(end, last.at + .milliseconds(1)))
         var episodes: [UnclippedOutage] = []
         for (step, interval) in spans(in: known) where step.observed {
@@ -68,7 +62,7 @@ private struct UnclippedOutage {
     func clipped(to window: TimeRange) -> Outage? {
         let parts = down.compactMap { $0.intersection(window) }
         guard let first = parts.first, let last = parts.last, let end = down.last?.end else { return nil }
-        var outage = Outage(start: first.start, end: last.end, down: parts.duration, isOver: isOver)
+        var outage = Outage(start: first.start, end: last.end, downtime: parts.duration, isOver: isOver)
         outage.repairTime = isOver && end <= window.end ? down.duration : nil
         return outage
     }

@@ -3,15 +3,13 @@ package import ClusterModel
 /// Stores the results of availability probes: the requests with which Evenkeel tests from outside whether a workload
 /// answers.
 package protocol ProbeLog: Sendable {
-    /// Begins a recording session: the period in which one process records the results of one probe. Returns the ID to
-    /// pass to `extendProbe`.
+    /// Starts recording the results of one probe. Returns the session ID for `extendProbe`.
     func beginProbe(_ id: ProbeID, at instant: Instant) async throws -> Int64
 
-    /// Stores new results of an availability probe. The results are its periods of uptime and downtime, and its result
-    /// counts for the last few minutes. A period may have grown since it was last stored; the longer version then
-    /// replaces the stored one.
+    /// Stores a probe's new periods of uptime and downtime, and its latest counts. A period that has grown replaces its
+    /// stored version.
     ///
-    /// - Parameter session: the ID that `beginProbe` has returned.
+    /// - Parameter session: the ID from `beginProbe`.
     func extendProbe(
         _ session: Int64,
         with spans: [ProbeStatusPeriod],

@@ -63,19 +63,16 @@ package struct ProbeResultCounts: Hashable, Sendable {
 /// The measurements of one probe in a report's period, merged from all processes that ran the probe.
 package struct ProbeMeasurements: Hashable, Sendable {
     package var id: ProbeID
-    /// The probe's results as a `HealthTimeline`, which normally counts healthy pods. Here the desired count is always
-    /// 1. The healthy count is 1 while the probe succeeds, and 0 while it fails.
+    /// The probe's results over time: `healthy` is 1 while the probe succeeds, and 0 while it fails.
     package var timeline: HealthTimeline
-    /// For each outage: the time between the last successful probe and the start of the outage. The outage may really
-    /// have begun at any moment in that time. The key is the start of the outage.
+    /// How long before each outage the probe last succeeded, keyed by the outage's start. The outage may really have
+    /// begun that much earlier.
     package var timesSinceLastSuccess: [Instant: Duration]
     /// The counts of the probe's results. Nil if the results were not counted.
     package var counts: ProbeResultCounts?
 
-    /// Merges the results that several processes have recorded for the same probe.
-    ///
-    /// - Parameter sources: one list for each process that ran the probe. Each list has the periods of uptime and
-    ///   downtime in chronological order.
+    /// Merges the results that several processes recorded for one probe. `sources` has one chronological list for each
+    /// process.
     package init(_ id: ProbeID, sources: [[ProbeStatusPeriod]], counts: ProbeResultCounts? = nil) {
         self.id = id
         self.counts = counts
@@ -89,7 +86,7 @@ package struct ProbeMeasurements: Hashable, Sendable {
     /// Returns an upper bound for the total duration of these outages. Assumes that each outage already began at the
     /// last successful probe before it.
     package func maxPossibleDowntime(_ outages: [Outage]) -> Duration {
-        outages.reduce(.zero) { $0 + $1.down + timesSinceLastSuccess[$1.start, default: .zero] }
+        outages.reduce(.zero) { $0 + $1.downtime + timesSinceLastSuccess[$1.start, default: .zero] }
     }
 }
 

@@ -16,8 +16,8 @@ package struct ProbeStatusPeriod: Hashable, Sendable {
     package var start: Instant
     package var end: Instant
     package var isUp: Bool
-    /// Set only for a period of downtime: how long before this period the last successful probe started. Zero if no
-    /// probe had succeeded before. Also zero for a period of uptime.
+    /// For downtime: how long before this period the last successful probe started. Zero for uptime, or if no probe has
+    /// succeeded yet.
     package var sinceLastSuccess: Duration
 
     package init(start: Instant, end: Instant, isUp: Bool, sinceLastSuccess: Duration = .zero) {
@@ -28,11 +28,9 @@ package struct ProbeStatusPeriod: Hashable, Sendable {
     }
 }
 
-/// Turns probe results into periods of uptime and downtime. A new period begins whenever the result changes.
+/// Turns probe results into periods of uptime and downtime. Each result is valid until the next probe starts.
 ///
-/// A result is valid from the start of its probe until the start of the next probe. So downtime lasts from the first
-/// failed probe to the next successful one. If a probe could not run, the time until the next probe counts as
-/// unobserved. A pause of more than two probe intervals also counts as unobserved.
+/// Time counts as unobserved after a probe that could not run, and in a pause of more than two probe intervals.
 package struct ProbeTimelineBuilder: Sendable {
     private let maxPause: Duration
     private var current: ProbeStatusPeriod?
@@ -89,8 +87,8 @@ package struct ProbeResultQueue: Sendable {
         return passed + begun.count - 1
     }
 
-    /// Records the result of a probe, and returns the results that can now be passed on in start order. A result is
-    /// held back until all probes that started earlier have ended.
+    /// Records a probe's result, and returns the results that are now ready. A result is ready once all earlier probes
+    /// have ended.
     package mutating func end(_ number: Int, _ result: ProbeResult) -> [(at: Instant, look: ProbeResult)] {
         begun[number - passed].look = result
         var ready: [(at: Instant, look: ProbeResult)] = []

@@ -4,15 +4,13 @@ import ClusterModel
 /// there are too few outages to compute it.
 package enum ReliabilityMetrics {
     /// MTTR: the mean observed length of the outages that ended.
-    package static func toRepair(_ outages: some Sequence<Outage>) -> Duration? {
+    package static func meanTimeToRepair(_ outages: some Sequence<Outage>) -> Duration? {
         mean(outages.compactMap(\.repairTime))
     }
 
-    /// MTBF: the mean time from the start of an outage to the start of the next one of the same object.
-    ///
-    /// `outages` has the outages of each object in chronological order. An object with fewer than two outages is left
-    /// out of the mean.
-    package static func betweenFailures(_ outages: [[Outage]]) -> Duration? {
+    /// MTBF: the mean time between the starts of two consecutive outages. `outages` has one chronological list for each
+    /// object.
+    package static func meanTimeBetweenFailures(_ outages: [[Outage]]) -> Duration? {
         mean(
             outages.flatMap { ofOne in
                 zip(ofOne, ofOne.dropFirst()).map { earlier, later in later.start.since(earlier.start) }

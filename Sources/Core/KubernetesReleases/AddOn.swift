@@ -6,16 +6,16 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The image repositories, without registry, whose tag is the add-on's version. A name without a slash matches
     /// under any path, because registry mirrors may use other paths.
     package var images: [String]
-    /// Some distributions install and upgrade their own copy of the add-on. These are the image repositories of such
-    /// copies. The key is the distribution's name, such as `rke2`.
+    /// The image repositories of the add-on's copies that distributions ship. The key is the distribution, such as
+    /// `rke2`.
     package var shipped: [String: [String]]?
     /// True if the maintainers list tested versions instead of supported versions.
     package var tested: Bool?
-    /// True if the add-on is normally installed together with the control plane. Evenkeel checks the version of such an
-    /// add-on only if a provider manages the cluster's control plane.
+    /// True if the add-on normally comes with the control plane. It is then checked only if a provider manages the
+    /// control plane.
     package var bundled: Bool?
-    /// Maps each release of the add-on, such as `3.28`, to the Kubernetes minor versions that it supports, such as
-    /// `1.27-1.30`. `-1.30` means no lower limit. Empty if the maintainers publish no upper limits.
+    /// The Kubernetes versions that each add-on release supports, as in `"3.28": "1.27-1.30"`. `-1.30` means no lower
+    /// limit. Empty if no upper limits are published.
     package var releases: [String: String]
     /// From this release of the add-on on, its maintainers state no maximum Kubernetes version.
     package var noLimitFrom: String?
@@ -27,9 +27,8 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The newest Kubernetes version that a release supports.
     enum MaxKubernetesVersion: Hashable {
         case stated(minor: Int)
-        /// The compatibility table does not list the installed release of the add-on, so the limit is an estimate. The
-        /// table lists the newer release `ofRelease`, which supports Kubernetes up to `minor`. Evenkeel assumes that
-        /// the installed release supports at most the same Kubernetes version.
+        /// An estimated limit, for an add-on release that the table does not list. It is the limit of the newer release
+        /// `ofRelease`.
         case atMost(minor: Int, ofRelease: String)
         case unlimited
         case unknown

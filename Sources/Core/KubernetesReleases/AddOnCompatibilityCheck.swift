@@ -8,8 +8,7 @@ package struct AddOnCompatibilityCheck: Sendable {
         package var fix: String
     }
 
-    /// A distribution often ships an add-on release that officially supports only older Kubernetes versions. A lag of
-    /// up to this many Kubernetes minor versions is normal. If the lag is larger, Evenkeel assumes that the
+    /// By how many Kubernetes minor versions a distribution's add-on may normally lag. A larger lag suggests that the
     /// distribution does not upgrade the add-on.
     private static let usualLagOfDistribution = 3
 
@@ -17,10 +16,9 @@ package struct AddOnCompatibilityCheck: Sendable {
     /// A short description of each recognized add-on.
     private var recognised: [String] = []
 
-    /// Finds the cluster's add-ons in the compatibility table, and decides which of them must be checked.
+    /// Finds the cluster's add-ons that must be checked.
     ///
-    /// - Parameter isManaged: True if a provider manages the control plane, so that no node of the cluster runs an API
-    ///   server.
+    /// - Parameter isManaged: True if a provider manages the control plane.
     package init(_ cluster: Cluster, isManaged: Bool, table: AddOnTable = .standard) {
         for running in cluster.upgradeCheckData.addOns.sorted(by: { $0.description < $1.description }) {
             guard let row = table.byName[running.name], isManaged || row.bundled != true else { continue }
@@ -42,11 +40,10 @@ package struct AddOnCompatibilityCheck: Sendable {
         guard let distribution = KubernetesDistribution.allCases.first(where: { $0.key == addOn.shippedBy }),
             let present = cluster.nodes.compactMap(\.kubeletVersion).filter({ $0.distribution == distribution }).min()
         else { return nil }
-        // An upgrade can go through several Kubernetes minor versions. The planner simulates each new version, but
-        // leaves the add-ons at their installed releases. So the add-on must be compared with the Kubernetes version
-        // from before the upgrade. That version is one below the first simulated version, `firstHop`.
-        let firstHop = cluster.upgradeCheckData.passedMinors.values.joined().min()
-        let start = min(present.minor, firstHop.map { $0 - 1 } ?? present.minor)
+        // Find the Kubernetes version from before the simulated upgrade, because the simulation does not upgrade
+        // add-ons.
+        let firstSimulatedMinor = cluster.upgradeCheckData.simulatedMinorsByNode.values.joined().min()
+        let start = min(present.minor, firstSimulatedMinor.map { $0 - 1 } ?? present.minor)
         switch limit {
         case .stated(let minor), .atMost(let minor, _):
             return start - minor > usualLagOfDistribution ? nil : distribution

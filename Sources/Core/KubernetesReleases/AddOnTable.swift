@@ -40,9 +40,8 @@ package struct AddOnTable: Sendable {
 
     /// Identifies the add-on that uses this image. Nil for an unknown image.
     ///
-    /// Registry mirrors may change an image path such as `calico/node`. Some join its parts, as in
-    /// `mirrored-calico-node`. Others keep only `node`, which is ambiguous. Such a short name counts only if the name
-    /// of the workload also matches the add-on.
+    /// A registry mirror may rename `calico/node` to `mirrored-calico-node`, or just `node`. The short name is
+    /// ambiguous, so the workload's name must match too.
     package func addOn(ofImage image: String, in workload: String = "") -> RunningAddOn? {
         let plain = image.prefix { $0 != "@" }
         let tag = Self.lastPart(of: plain).drop { $0 != ":" }

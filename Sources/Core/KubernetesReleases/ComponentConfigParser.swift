@@ -3,13 +3,12 @@ import Yams
 
 /// Parses the configuration file of a Kubernetes component into equivalent arguments.
 package enum ComponentConfigParser {
-    /// Converts the settings in a component's configuration file into arguments. Returns only the arguments that some
-    /// Kubernetes release removes or changes.
+    /// Returns the settings of a configuration file that some Kubernetes release removes or changes.
     ///
     /// - Parameters:
-    ///   - text: One or more YAML or JSON documents. Other text is ignored.
+    ///   - text: YAML or JSON documents.
     ///   - node: The node that has the file. Nil if all nodes share it.
-    ///   - source: The name of the file or object, for messages.
+    ///   - source: The file's name, for messages.
     package static func arguments(
         in text: String,
         on node: String? = nil,
@@ -103,8 +102,8 @@ extension KubernetesComponentSetting {
     /// this flag from the static pod manifest.
     package static let emulatedVersion = "--emulated-version"
 
-    /// A copy of this flag or configuration value, with only the data that the upgrade checks need. The value is
-    /// usually dropped, because it may be a secret. Nil if no Kubernetes release removes or changes the setting.
+    /// A copy with only the data that the upgrade checks need. The value is usually dropped, because it may be a
+    /// secret. Nil if no release affects the setting.
     package var trimmed: KubernetesComponentSetting? {
         if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
         let facts = ReleaseChangeTable.kubernetes.changes(affecting: self)

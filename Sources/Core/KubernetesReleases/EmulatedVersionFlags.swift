@@ -1,16 +1,15 @@
 package import ClusterModel
 
-/// The `--emulated-version` flags that are set on the control plane. A flag is included even if it names the control
-/// plane's current minor version. Such a flag has no effect now, but would keep the old behavior after the next
-/// upgrade.
+/// The `--emulated-version` flags of the control plane. Includes flags that name the current version, because they take
+/// effect after the next upgrade.
 package struct EmulatedVersionFlags: Sendable {
     /// The oldest version that any of the `--emulated-version` flags names.
     package let version: Version
     /// The nodes and configuration objects in which `--emulated-version` is set, sorted.
     package let locations: [String]
 
-    /// Advice for the user on removing the `--emulated-version` flags. The advice is not given during an upgrade with
-    /// `--trial`. Such an upgrade needs the flags, so that it can be rolled back.
+    /// The advice to remove `--emulated-version`. Not shown during a `--trial` upgrade, which needs the flag for its
+    /// rollback.
     package static let removalFix =
         "remove --emulated-version from kube-apiserver, kube-controller-manager and kube-scheduler, on one node at a time; "
         + "with kubeadm it stands in /etc/kubernetes/manifests and in the ConfigMap kube-system/kubeadm-config"

@@ -23,17 +23,13 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
     package var kind: Kind
     /// The name that users would search for: a flag, a feature gate, or `policy/v1beta1/PodSecurityPolicy`.
     package var name: String
-    /// The value that the component now rejects, because the feature gate is locked to the opposite value. Nil if the
-    /// feature gate was removed.
+    /// The value that is now rejected, because the feature gate is locked. Nil if the feature gate was removed.
     package var set: String?
-    /// True if the stored objects of the removed API version become unreadable. This happens if no remaining API
-    /// version can read them.
+    /// True if stored objects become unreadable, because no remaining API version can read them.
     package var stored: Bool?
-    /// True if the change stops a component or the upgrade. False if the change is only informational. If nil, the
-    /// default for the change's `kind` applies.
+    /// True if the change stops a component or the upgrade. Nil means the default for its `kind`.
     private var stops: Bool?
-    /// The text that describes the effect of the change. In a message, it follows words such as `from 1.35 on`. If nil,
-    /// the default text for the change's `kind` is used.
+    /// The effect of the change, as the text after `from 1.35 on` in a message. Nil means the default for its `kind`.
     package var effect: String?
     /// The advice for the user. If nil, the default advice for the change's `kind` is used.
     package var remedy: String?
@@ -43,14 +39,12 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
     package var successor: String?
     /// Extra conditions that must hold for the change to apply. Nil if the change applies wherever `name` is used.
     package var when: Condition?
-    /// For an obsolete component argument: the Kubernetes minor version whose `kubeadm upgrade` removes the argument
-    /// from each node.
+    /// The Kubernetes minor version in which `kubeadm upgrade` removes this obsolete argument from the nodes.
     package var cleaner: Int?
     /// The source of this information: a file in the Kubernetes source code, or a pull request or issue of
     /// kubernetes/kubernetes.
     package var source: String
-    /// How certain the entry is: `documented` or `inferred`. Nil if the change was confirmed in the Kubernetes source
-    /// code of the versions before and after the change.
+    /// How certain the entry is: `documented` or `inferred`. Nil if it was confirmed in the Kubernetes source code.
     package var certainty: String?
 
     struct FixWithCommand: Hashable, Sendable, Decodable {
@@ -73,13 +67,12 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         package var without: String?
         /// The change applies only if the argument's value is a path below this folder.
         package var under: String?
-        /// The folders that are exceptions to the `under` condition. The change does not apply if the argument's value
-        /// is a path below one of these folders.
+        /// The folders that are excluded from the `under` condition.
         package var exceptUnder: [String]?
         /// The change applies only to nodes with this container runtime.
         package var runtime: String?
-        /// The change applies only to versions that are older than this one. If `runtime` is set, the version of the
-        /// node's container runtime is compared. Otherwise the value of the component argument is compared.
+        /// The change applies only if the argument's value is an older version than this. If `runtime` is set, the
+        /// container runtime's version is compared instead.
         package var before: String?
         /// If true, the change applies only to nodes that have devices, such as GPUs.
         package var devices: Bool?
@@ -98,8 +91,7 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         /// A Kubernetes minor version. The change applies only to nodes that start the upgrade from an older minor
         /// version.
         package var from: Int?
-        /// If true, the change applies only if the upgrade ends at the minor version of the change. An upgrade to a
-        /// later version is not affected.
+        /// If true, the change applies only to an upgrade that ends at exactly this change's minor version.
         package var lands: Bool?
         /// The change applies only if the cluster has objects of this kind, or objects that use this feature.
         package var objects: String?
@@ -169,9 +161,8 @@ extension ReleaseChange {
     /// True if the change affects the whole etcd cluster: one old member puts all members at risk.
     package var affectsAllEtcdMembers: Bool { when?.member != nil }
 
-    /// The user gives this name in a waiver to accept a finding about this change. It is the property `name`, with
-    /// dashes instead of spaces.
-    package var subject: String { name.split(separator: " ").joined(separator: "-") }
+    /// `name` with dashes instead of spaces. The user types this name to accept a finding about the change.
+    package var dashedName: String { name.split(separator: " ").joined(separator: "-") }
 
     /// The full advice for the user.
     package var advice: String {

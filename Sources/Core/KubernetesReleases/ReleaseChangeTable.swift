@@ -13,19 +13,18 @@ package struct ReleaseChangeTable: Sendable {
     private let paths: [ReleaseChange]
     /// The release changes that remove a volume type, by volume type. Each list starts with the oldest minor version.
     private let volumes: [String: [ReleaseChange]]
-    /// The release changes about obsolete component arguments. An older kubeadm wrote these arguments on the nodes.
-    /// kubeadm removes each argument only during the upgrade to one specific release.
+    /// The release changes in which kubeadm removes an obsolete argument. kubeadm does so only in the upgrade to that
+    /// one release.
     let kubeadmCleanups: [ReleaseChange]
     /// The release changes that affect a node itself, for example because of its kernel or container runtime.
     package let nodeChanges: [ReleaseChange]
     /// The release changes that affect pods or other API objects. Also contains general notes that apply to every
     /// upgrade.
     package let objectChanges: [ReleaseChange]
-    /// The newest Kubernetes minor version that the table covers completely, based on the Kubernetes source code. For
-    /// later versions, the table has only announced changes.
+    /// The newest Kubernetes minor version that the table covers completely. Later versions have only announced
+    /// changes.
     ///
-    /// Every release removes some feature gates. So this value is computed as the newest version that has entries about
-    /// feature gates.
+    /// It is the newest version with entries about feature gates, because every release removes some.
     package let lastKnownMinor: Int
 
     package static let kubernetes = ReleaseChangeTable(
@@ -69,8 +68,8 @@ package struct ReleaseChangeTable: Sendable {
     /// The change that removes an API version. Nil if every release serves it.
     package func removal(of api: GroupVersionKind) -> ReleaseChange? { apis[api] }
 
-    /// Returns the etcd minor version that comes with this Kubernetes minor version. It is read from the table entry
-    /// `etcd VERSION`. The patch number is always 0, because the real one depends on the Kubernetes patch release.
+    /// Returns the etcd minor version that comes with this Kubernetes minor version. The patch number is 0, because it
+    /// varies between Kubernetes patch releases.
     func etcdMinor(broughtBy minor: Int) -> Version? {
         let rows = facts.lazy.filter { $0.minor == minor && $0.kind == .etcd && $0.name.hasPrefix("etcd ") }
         let version = rows.compactMap { Version($0.name.dropFirst("etcd ".count)) }.first
@@ -92,8 +91,8 @@ package struct ReleaseChangeTable: Sendable {
         // `kms.apiVersion`. So match the end of the path.
         let parts = argument.name.split(separator: ".")
         let ends = argument.name.hasPrefix("--") ? [] : parts.indices.map { parts[$0...].joined(separator: ".") }
-        // When an admission plugin is removed, both the `--enable-…` flag and the `--disable-…` flag reject its name.
-        // The table lists the plugin only under `--enable-…`, so use that flag name for the lookup.
+        // Look up `--disable-…` as `--enable-…`. Both flags reject a removed admission plugin, but the table lists only
+        // the second.
         let enabling = argument.name.replacing("--disable-", with: "--enable-")
         for name in Set(ends + [argument.name, enabling]) {
             found += (arguments[name] ?? []).filter { $0.affects(argument) }

@@ -2,21 +2,19 @@ import ClusterModel
 
 /// Checks API objects and API clients against the changes of Kubernetes releases.
 extension ReleaseCompatibilityCheck {
-    /// Finds the problems that the upgrade causes for API objects and API clients, such as removed API versions or
-    /// volume types.
+    /// Finds the problems that the upgrade causes for API objects and clients, such as removed API versions.
     ///
-    /// - Parameters:
-    ///   - old: The minor version of the API server before the upgrade. Nil if unknown.
-    ///   - kubelets: The oldest kubelet minor version of the selected nodes. Nil if unknown.
-    ///   - new: The target minor version.
+    /// `old`, `kubelets` and `new` are minor versions: of the API server now, of the oldest selected kubelet, and of
+    /// the target.
     package func objectIssues(from old: Int?, kubelets: Int?, to new: Int) -> [UpgradeIssue] {
-        writtenAPIs(old, new) + requestedAPIs(old, new) + volumeIssues(kubelets, new) + usageIssues(old, new)
+        writtenAPIIssues(from: old, to: new) + requestedAPIIssues(from: old, to: new) + volumeIssues(kubelets, new)
+            + usageIssues(old, new)
     }
 
-    /// Finds objects that a client has written with an old API version. The upgrade removes that API version, so the
-    /// client will fail afterwards. The stored objects stay readable, unless no remaining API version can read them.
-    private func writtenAPIs(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
-        cluster.upgradeCheckData.writtenAPIs.sorted { "\($0.key)" < "\($1.key)" }.flatMap {
+    /// Finds objects that a client has written with an API version that the upgrade removes. That client will fail
+    /// afterwards.
+    private func writtenAPIIssues(from old: Int?, to new: Int) -> [UpgradeIssue] {
+        cluster.upgradeCheckData.objectsByRemovedAPI.sorted { "\($0.key)" < "\($1.key)" }.flatMap {
             api,
             objects -> [UpgradeIssue] in
             guard let fact = table.removal(of: api), fact.isCrossed(from: old, to: new) else { return [] }
@@ -36,7 +34,7 @@ extension ReleaseCompatibilityCheck {
 
     /// Finds removed APIs that clients still request. The API server counts these requests, but does not name the
     /// client.
-    private func requestedAPIs(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
+    private func requestedAPIIssues(from old: Int?, to new: Int) -> [UpgradeIssue] {
         cluster.upgradeCheckData.deprecatedAPIs.compactMap { api in
             guard let removal = Version(api.removedIn) else { return nil }
             var fact = ReleaseChange(api: api.name, minor: removal.minor)
@@ -60,7 +58,9 @@ extension ReleaseCompatibilityCheck {
     /// Finds volume types that the new kubelet cannot mount. A volume type that was migrated to a CSI driver still
     /// works on nodes that have that driver.
     private func volumeIssues(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
-        cluster.upgradeCheckData.uses.sorted { $0.key < $1.key }.flatMap { kind, objects -> [UpgradeIssue] in
+        cluster.upgradeCheckData.objectsByRemovedFeature.sorted { $0.key < $1.key }.flatMap {
+            kind,
+            objects -> [UpgradeIssue] in
             guard let fact = table.removals(ofVolume: kind).first(where: { $0.isCrossed(from: old, to: new) }) else {
                 return []
             }
@@ -99,9 +99,9 @@ extension ReleaseCompatibilityCheck {
                 guard let kind = when.objects else {
                     return [UpgradeIssue(fact, "clusters of kubeadm", effect: effect)]
                 }
-                let written = cluster.upgradeCheckData.writtenAPIs.filter { "\($0.key)".hasSuffix(kind) }.values
+                let written = cluster.upgradeCheckData.objectsByRemovedAPI.filter { "\($0.key)".hasSuffix(kind) }.values
                     .joined()
-                return Set(written).union(cluster.upgradeCheckData.uses[kind] ?? []).sorted()
+                return Set(written).union(cluster.upgradeCheckData.objectsByRemovedFeature[kind] ?? []).sorted()
                     .map { UpgradeIssue(fact, $0, effect: effect) }
             }
     }
@@ -125,7 +125,7 @@ extension ReleaseCompatibilityCheck {
                 return keys.contains(Self.master) && !keys.contains(Self.controlPlane) && !keys.contains(nil)
             }
         case .hasSeccompAnnotations, .isStaticWithSeccompAnnotations, .isStaticWithReferences:
-            return (cluster.upgradeCheckData.uses[usage.rawValue] ?? []).sorted()
+            return (cluster.upgradeCheckData.objectsByRemovedFeature[usage.rawValue] ?? []).sorted()
         }
     }
 

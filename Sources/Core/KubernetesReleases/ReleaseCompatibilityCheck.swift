@@ -15,18 +15,17 @@ package struct ReleaseCompatibilityCheck: Sendable {
     /// The arguments of the Kubernetes components, by node name. Arguments that apply to all nodes have the empty
     /// string as key.
     private let arguments: [String: [KubernetesComponentSetting]]
-    private let nodeMatches: [String: [AffectedArgument]]
-    /// The name of the cluster-wide configuration that sets a component argument. Messages show this name, so that the
-    /// user can find the argument. The key has two parts: the name of the release change, and the component.
-    private let origins: [[String]: String]
-    /// Pairs of a component argument and a Kubernetes release change that affects the argument. Lists only arguments
-    /// from cluster-wide configurations.
-    private let sharedMatches: [AffectedArgument]
+    private let affectedArgumentsByNode: [String: [AffectedArgument]]
+    /// The name of the cluster-wide configuration that sets an argument, so that the user can find it. The key is
+    /// `[change name, component]`.
+    private let configurationNames: [[String]: String]
+    /// The arguments in cluster-wide configurations that a Kubernetes release affects.
+    private let affectedClusterWideArguments: [AffectedArgument]
     /// True if the cluster is known to use kubeadm, or probably uses it (see `looksLikeKubeadm`).
     let mayBeKubeadm: Bool
-    /// The version of the Kubernetes distribution on each node with embedded etcd, as in k3s. An embedded etcd has no
-    /// pod, so Evenkeel cannot read the version of etcd itself.
-    private let builtInMembers: [String: Version]
+    /// The Kubernetes version of each node with embedded etcd, as in k3s. Such an etcd has no pod, so its own version
+    /// is unknown.
+    private let embeddedEtcdNodeVersions: [String: Version]
 
     /// Prepares the check: finds the component arguments in the cluster that the changes in `table` affect.
     ///
@@ -37,74 +36,74 @@ package struct ReleaseCompatibilityCheck: Sendable {
         let matches = cluster.upgradeCheckData.arguments.flatMap { argument in
             table.changes(affecting: argument).map { AffectedArgument(fact: $0, argument: argument) }
         }
-        nodeMatches = Dictionary(grouping: matches.filter { $0.argument.node != nil }) { $0.argument.node ?? "" }
-        // Avoid reporting an argument twice. If the argument was also found on a node, ignore its occurrence in the
-        // configuration that all nodes share.
+        affectedArgumentsByNode = Dictionary(grouping: matches.filter { $0.argument.node != nil }) {
+            $0.argument.node ?? ""
+        }
+        // Skip a cluster-wide argument that was also found on a node, so that it is reported only once.
         let shared = matches.filter { $0.argument.node == nil }
-        origins = Dictionary(
+        configurationNames = Dictionary(
             shared.compactMap { match in
                 match.argument.source.map { ([match.fact.name, match.argument.component], $0) }
             }
         ) { first, _ in first }
-        let reported = Set(nodeMatches.values.joined().map { [$0.fact.name, $0.argument.component] })
-        sharedMatches = shared.filter { !reported.contains([$0.fact.name, $0.argument.component]) }
+        let reported = Set(affectedArgumentsByNode.values.joined().map { [$0.fact.name, $0.argument.component] })
+        affectedClusterWideArguments = shared.filter { !reported.contains([$0.fact.name, $0.argument.component]) }
         mayBeKubeadm = cluster.upgradeCheckData.isKubeadm || cluster.looksLikeKubeadm
-        builtInMembers = cluster.builtInMembers
+        embeddedEtcdNodeVersions = cluster.embeddedEtcdNodeVersions
     }
 
-    /// Finds the problems that changes in Kubernetes releases cause when this node is upgraded.
+    /// Finds the problems of upgrading this node from minor version `old` to `new`.
     ///
-    /// - Parameters:
-    ///   - old: The node's minor version before the upgrade. Nil if unknown.
-    ///   - new: The target minor version.
-    ///   - handled: Returns true if the playbook's steps take care of the given component argument.
+    /// - Parameter handled: Whether the playbook takes care of a component argument.
     package func issues(
         of node: Node,
         from old: Int?,
         to new: Int,
         handled: (String) -> Bool = { _ in false }
     ) -> [UpgradeIssue] {
-        let matches = (nodeMatches[node.name] ?? []) + sharedMatches.filter { runs($0.argument.component, on: node) }
+        let matches =
+            (affectedArgumentsByNode[node.name] ?? [])
+            + affectedClusterWideArguments.filter { runs($0.argument.component, on: node) }
         var found = matches.compactMap { match -> UpgradeIssue? in
             guard match.fact.isCrossed(from: old, to: new), isMet(match.fact, by: node, old, new) else { return nil }
             var result = issue(of: node, match, to: new, handled)
             result.component = match.argument.component
             return result
         }
-        for fact in table.nodeChanges where fact.isCrossed(from: old, to: new) {
-            guard isMet(fact, by: node, old, new), let subject = subject(of: fact, node) else { continue }
-            found.append(issue(fact, subject.text, weight: subject.weight))
+        for change in table.nodeChanges where change.isCrossed(from: old, to: new) {
+            guard isMet(change, by: node, old, new), let subject = subject(of: change, node) else { continue }
+            found.append(issue(change, subject.text, weight: subject.weight))
         }
         return found + skippedKubeadmCleanups(node, old, new, handled)
     }
 
     /// Creates a single issue for all `nodes`. The issue says that their etcd members are too old for the new
     /// Kubernetes release.
-    package func issue(_ fact: ReleaseChange, ofMembers nodes: [String]) -> UpgradeIssue {
-        issue(fact, subject(of: fact, members: nodes), weight: nil)
+    package func issue(_ change: ReleaseChange, ofMembers nodes: [String]) -> UpgradeIssue {
+        issue(change, subject(of: change, members: nodes), weight: nil)
     }
 
-    private func subject(of fact: ReleaseChange, members nodes: [String]) -> String {
-        let isBuiltIn = fact.when?.fixedIn != nil
-        let found = nodes.compactMap { isBuiltIn ? builtInMembers[$0] : memberVersion(on: $0) }
+    private func subject(of change: ReleaseChange, members nodes: [String]) -> String {
+        let isBuiltIn = change.when?.fixedIn != nil
+        let found = nodes.compactMap { isBuiltIn ? embeddedEtcdNodeVersions[$0] : etcdVersion(on: $0) }
         let versions = Set(found).sorted().map { "\($0)" }.joined(separator: " and ")
-        let what = isBuiltIn ? "\(versions), whose etcd is older than \(fact.when?.member ?? "")" : "etcd \(versions)"
+        let what = isBuiltIn ? "\(versions), whose etcd is older than \(change.when?.member ?? "")" : "etcd \(versions)"
         return "\(nodes.joined(separator: ", ")) \(nodes.count == 1 ? "runs" : "run") \(what)"
     }
 
-    private func issue(_ fact: ReleaseChange, _ subject: String, weight: ReleaseChange.Severity?) -> UpgradeIssue {
-        var result = UpgradeIssue(fact, subject, effect: fact.effect ?? "", severity: weight)
-        if mayBeKubeadm, let own = fact.withKubeadm {
+    private func issue(_ change: ReleaseChange, _ subject: String, weight: ReleaseChange.Severity?) -> UpgradeIssue {
+        var result = UpgradeIssue(change, subject, effect: change.effect ?? "", severity: weight)
+        if mayBeKubeadm, let own = change.withKubeadm {
             result.fix = "\(LocalizableMessage(own.remedy)): \(command: LocalizableMessage(own.command))"
         }
         return result
     }
 
-    /// The version of the node's etcd member. Takes into account the minor upgrades that are already planned for the
-    /// node, because those may upgrade etcd too.
-    private func memberVersion(on node: String) -> Version? {
-        guard let present = cluster.memberVersions[node] else { return nil }
-        let brought = cluster.upgradeCheckData.passedMinors[node, default: []].compactMap(table.etcdMinor).max()
+    /// The node's etcd version after the upgrades that are already planned, which may upgrade etcd too.
+    private func etcdVersion(on node: String) -> Version? {
+        guard let present = cluster.etcdVersions[node] else { return nil }
+        let brought = cluster.upgradeCheckData.simulatedMinorsByNode[node, default: []].compactMap(table.etcdMinor)
+            .max()
         return brought.flatMap { $0.hasLaterMinor(than: present) ? $0 : nil } ?? present
     }
 
@@ -120,36 +119,35 @@ package struct ReleaseCompatibilityCheck: Sendable {
         to new: Int,
         _ handled: (String) -> Bool
     ) -> UpgradeIssue {
-        let (fact, argument) = (match.fact, match.argument)
+        let (change, argument) = (match.fact, match.argument)
         let location = argument.node.map { "on \($0)" } ?? argument.source.map { "in \($0)" } ?? "on \(node.name)"
-        let subject = "\(argument.component) \(location) has \(fact.displayText(argument))"
+        let subject = "\(argument.component) \(location) has \(change.displayText(argument))"
         // True if kubeadm itself removes the argument during this upgrade, so that the user need not act.
-        let isTakenOut =
-            fact.cleaner.map { cleaner in
+        let isRemovedByKubeadm =
+            change.cleaner.map { cleaner in
                 mayBeKubeadm
-                    && (new == cleaner || cluster.upgradeCheckData.passedMinors[node.name]?.contains(cleaner) == true)
+                    && (new == cleaner
+                        || cluster.upgradeCheckData.simulatedMinorsByNode[node.name]?.contains(cleaner) == true)
             } ?? false
-        if isTakenOut, let cleaner = fact.cleaner {
+        if isRemovedByKubeadm, let cleaner = change.cleaner {
             let effect = "the program does not know it; kubeadm takes it out with 1.\(cleaner)"
-            return UpgradeIssue(fact, subject, effect: effect, severity: .info, fix: "nothing to do with kubeadm")
+            return UpgradeIssue(change, subject, effect: effect, severity: .info, fix: "nothing to do with kubeadm")
         }
-        let isHandled = fact.kind != .gate && handled(argument.name)
-        let origin = argument.source ?? origins[[fact.name, argument.component]]
+        let isHandled = change.kind != .gate && handled(argument.name)
+        let origin = argument.source ?? configurationNames[[change.name, argument.component]]
         let file = origin.map { " (it stands in \($0))" } ?? ""
         return UpgradeIssue(
-            fact,
+            change,
             subject,
-            effect: fact.effect ?? fact.defaultEffect,
+            effect: change.effect ?? change.defaultEffect,
             severity: isHandled ? .info : nil,
-            fix: fact.advice + (argument.node == nil ? "" : file)
+            fix: change.advice + (argument.node == nil ? "" : file)
         )
     }
 
-    /// Reports obsolete component arguments that would stay on the node. kubeadm removes such an argument only during
-    /// the upgrade to one specific minor version. If the node skips that version, the argument stays.
+    /// Reports obsolete arguments that stay because the node skips the minor version in which kubeadm removes them.
     ///
-    /// This check is only for nodes whose arguments Evenkeel has not read. It assumes that these nodes have the
-    /// argument.
+    /// Only for nodes whose arguments were not read: these are assumed to have them.
     private func skippedKubeadmCleanups(
         _ node: Node,
         _ old: Int?,
@@ -158,10 +156,10 @@ package struct ReleaseCompatibilityCheck: Sendable {
     ) -> [UpgradeIssue] {
         guard cluster.upgradeCheckData.isKubeadm, let old, !cluster.upgradeCheckData.inspectedNodes.contains(node.name)
         else { return [] }
-        return table.kubeadmCleanups.filter { $0.minor > old && $0.minor < new }.map { fact in
-            let argument = fact.when?.argument ?? fact.name
+        return table.kubeadmCleanups.filter { $0.minor > old && $0.minor < new }.map { change in
+            let argument = change.when?.argument ?? change.name
             let subject = "\(node.name) goes from 1.\(old) to 1.\(new) in one step with the argument \(argument)"
-            return UpgradeIssue(fact, subject, effect: fact.effect ?? "", severity: handled(argument) ? .info : nil)
+            return UpgradeIssue(change, subject, effect: change.effect ?? "", severity: handled(argument) ? .info : nil)
         }
     }
 }
@@ -170,9 +168,9 @@ package struct ReleaseCompatibilityCheck: Sendable {
 
 extension ReleaseCompatibilityCheck {
     /// Whether the node meets all conditions of the release change.
-    private func isMet(_ fact: ReleaseChange, by node: Node, _ old: Int?, _ new: Int) -> Bool {
-        if fact.component == "kubeadm", !mayBeKubeadm { return false }
-        guard let when = fact.when else { return true }
+    private func isMet(_ change: ReleaseChange, by node: Node, _ old: Int?, _ new: Int) -> Bool {
+        if change.component == "kubeadm", !mayBeKubeadm { return false }
+        guard let when = change.when else { return true }
         if let runtime = when.runtime {
             guard node.containerRuntime.hasPrefix("\(runtime)://") else { return false }
             if let before = when.before {
@@ -189,49 +187,49 @@ extension ReleaseCompatibilityCheck {
             }
         }
         if let fixedIn = when.fixedIn {
-            guard hasOldBuiltInMember(node, fact, fixedIn.compactMap { Version($0) }) else { return false }
+            guard hasOldEmbeddedEtcd(node, change, fixedIn: fixedIn.compactMap { Version($0) }) else { return false }
         } else if let member = when.member {
-            guard let version = memberVersion(on: node.name), let limit = Version(member) else { return false }
-            // If any etcd member already has a newer minor version, the etcd upgrade has begun. Report no issue then:
-            // the other members must follow, so their upgrade must not be blocked.
-            let isUnderWay = cluster.memberVersions.values.contains { $0.hasLaterMinor(than: limit) }
-            guard version < limit, !isUnderWay else { return false }
+            guard let version = etcdVersion(on: node.name), let limit = Version(member) else { return false }
+            // Report no issue if an etcd member already has a newer minor version, because the other members must be
+            // able to follow.
+            let hasEtcdUpgradeBegun = cluster.etcdVersions.values.contains { $0.hasLaterMinor(than: limit) }
+            guard version < limit, !hasEtcdUpgradeBegun else { return false }
         }
         if when.servers == true, !servers.contains(node.name) || servers.count < 2 { return false }
         if let from = when.from, old.map({ $0 >= from }) ?? true { return false }
-        return when.lands != true || fact.minor == new
+        return when.lands != true || change.minor == new
     }
 
-    /// True if the etcd that is embedded in the node's distribution, such as k3s, is too old for the release change. A
-    /// distribution version without a patch number is assumed to be the newest patch.
+    /// True if the node's embedded etcd, as in k3s, is too old for the release change.
     ///
-    /// False if any etcd node already runs the Kubernetes minor version of the change. The upgrade has then begun, and
-    /// the other nodes must not be blocked.
-    private func hasOldBuiltInMember(_ node: Node, _ fact: ReleaseChange, _ fixedIn: [Version]) -> Bool {
-        guard let release = builtInMembers[node.name], release.distribution?.key == fact.component else { return false }
+    /// False once any etcd node runs the new Kubernetes version, because the others must be able to follow.
+    private func hasOldEmbeddedEtcd(_ node: Node, _ change: ReleaseChange, fixedIn: [Version]) -> Bool {
+        guard let release = embeddedEtcdNodeVersions[node.name], release.distribution?.key == change.component else {
+            return false
+        }
         return release.patch != nil && !fixedIn.contains(where: release.reaches)
-            && builtInMembers.values.allSatisfy { $0.minor < fact.minor }
+            && embeddedEtcdNodeVersions.values.allSatisfy { $0.minor < change.minor }
     }
 
-    /// Describes how the release change affects the node, for example `worker-1 has cgroup v1`. Nil if the node is not
-    /// affected. The result's `weight` is an optional severity that overrides the usual severity of the change.
-    private func subject(of fact: ReleaseChange, _ node: Node) -> (text: String, weight: ReleaseChange.Severity?)? {
-        guard let when = fact.when else { return nil }
-        if when.cgroups != nil { return cgroupSubject(of: node, fact) }
+    /// Describes how the node is affected, such as `worker-1 has cgroup v1`. Nil if it is not. `weight` overrides the
+    /// usual severity.
+    private func subject(of change: ReleaseChange, _ node: Node) -> (text: String, weight: ReleaseChange.Severity?)? {
+        guard let when = change.when else { return nil }
+        if when.cgroups != nil { return cgroupSubject(of: node, change) }
         if when.runtime != nil { return ("\(node.name) runs \(node.containerRuntime)", nil) }
         if when.kernel != nil, let kernel = node.kernel { return ("\(node.name) runs Linux \(kernel)", nil) }
-        if when.member != nil { return (subject(of: fact, members: [node.name]), nil) }
+        if when.member != nil { return (subject(of: change, members: [node.name]), nil) }
         if when.servers != nil { return ("\(node.name) is one of \(servers.count) API servers", nil) }
         return ("\(node.name) does not stop on its way", nil)
     }
 
-    private func cgroupSubject(of node: Node, _ fact: ReleaseChange) -> (String, ReleaseChange.Severity?)? {
+    private func cgroupSubject(of node: Node, _ change: ReleaseChange) -> (String, ReleaseChange.Severity?)? {
         func states(_ name: String, _ value: String) -> Bool {
             [node.name, ""].contains { location in
                 arguments[location, default: []].contains { $0.name == name && $0.value == value }
             }
         }
-        if fact.component == "kubelet", states(KubernetesComponentSetting.failCgroupV1, "false") { return nil }
+        if change.component == "kubelet", states(KubernetesComponentSetting.failCgroupV1, "false") { return nil }
         if cluster.upgradeCheckData.inspectedNodes.contains(node.name) {
             return states(KubernetesComponentSetting.cgroupVersion, "1") ? ("\(node.name) has cgroup v1", nil) : nil
         }
@@ -246,8 +244,8 @@ extension KubernetesDistribution {
 }
 
 extension Cluster {
-    fileprivate var builtInMembers: [String: Version] {
-        let ofDistribution = nodes.filter { $0.kubeletVersion?.distribution != nil && memberVersions[$0.name] == nil }
+    fileprivate var embeddedEtcdNodeVersions: [String: Version] {
+        let ofDistribution = nodes.filter { $0.kubeletVersion?.distribution != nil && etcdVersions[$0.name] == nil }
         // Return early, because finding the etcd members scans all pods.
         if ofDistribution.isEmpty { return [:] }
         let members = controlPlane.members
@@ -256,7 +254,7 @@ extension Cluster {
 
     /// True if the control plane runs as static pods, and no node shows another distribution.
     fileprivate var looksLikeKubeadm: Bool {
-        guard !effectiveServerVersions.isEmpty || !memberVersions.isEmpty else { return false }
+        guard !effectiveServerVersions.isEmpty || !etcdVersions.isEmpty else { return false }
         return nodes.allSatisfy { $0.kubeletVersion?.distribution == nil && !$0.isTalos }
     }
 }

@@ -11,8 +11,7 @@ package struct UpgradeIssue: Hashable, Sendable {
     /// The affected component. Nil if the release change names none.
     package var component: String?
 
-    /// True if the issue is about etcd, the kubelet or kube-proxy. A trial upgrade does not change these components. A
-    /// trial upgrade is a control-plane upgrade that can still be rolled back.
+    /// True for etcd, the kubelet and kube-proxy, which an upgrade with `--trial` leaves unchanged.
     package var isOutsideTrial: Bool { change.kind == .etcd || ["etcd", "kubelet", "kube-proxy"].contains(component) }
 
     /// Creates an issue, and builds its message in the form `SUBJECT: from 1.35 on EFFECT`.

@@ -11,7 +11,7 @@ struct DisruptionBudgetIndex {
     private let budgets: [DisruptionBudget]
     private var labelled: [Key: [Int]] = [:]
     /// The PDBs whose selector has no `matchLabels`, by namespace.
-    private var others: [String: [Int]] = [:]
+    private var budgetsWithoutMatchLabels: [String: [Int]] = [:]
     private var namespaces: Set<String> = []
 
     init(_ budgets: [DisruptionBudget]) {
@@ -23,7 +23,7 @@ struct DisruptionBudgetIndex {
             if let first = selector.matchLabels.keys.min(), let value = selector.matchLabels[first] {
                 labelled[Key(namespace: namespace, label: first, value: value), default: []].append(index)
             } else {
-                others[namespace, default: []].append(index)
+                budgetsWithoutMatchLabels[namespace, default: []].append(index)
             }
         }
     }
@@ -32,7 +32,7 @@ struct DisruptionBudgetIndex {
     func budgets(selecting pod: Pod) -> [Int] {
         let namespace = pod.id.namespace
         guard namespaces.contains(namespace) else { return [] }
-        var candidates = others[namespace] ?? []
+        var candidates = budgetsWithoutMatchLabels[namespace] ?? []
         for (label, value) in pod.labels {
             if let found = labelled[Key(namespace: namespace, label: label, value: value)] { candidates += found }
         }

@@ -19,10 +19,10 @@ package struct Finding: Hashable, Sendable {
     /// The number of affected pods. `pod` is the first of them.
     package var pods: Int
     package var budget: BudgetID?
-    /// The name of a pod, PDB, workload or node. To accept this finding, the user gives this name in a waiver. Nil if
-    /// the finding cannot be accepted.
+    /// The name of the pod, PDB, workload or node that the user types to accept this finding. Nil if it cannot be
+    /// accepted.
     ///
-    /// If the finding reports an unused waiver, this property holds the whole text of that waiver instead.
+    /// In a finding about an unused waiver (an accepted finding), this is the waiver's whole text.
     package var subject: String?
     /// The affected workload.
     package var workload: WorkloadID?
@@ -30,9 +30,8 @@ package struct Finding: Hashable, Sendable {
     package var outage: LocalizableMessage?
     /// The change in a Kubernetes release that this finding is about, if any.
     package var fact: ReleaseChangeID?
-    /// The control-plane nodes that block the node of this finding. They must be upgraded first, but cannot be
-    /// upgraded.
-    package var waitsFor: [String] = []
+    /// The control-plane nodes that must be upgraded before this finding's node, but cannot be.
+    package var blockingControlPlaneNodes: [String] = []
     /// The description of the problem.
     package var problem: LocalizableMessage
     /// The suggested fix.
@@ -72,7 +71,7 @@ extension Finding {
     /// The English text of `advice`.
     package var fix: String { "\(advice)" }
 
-    /// True if the finding reports hostPath data, which stays on the old node when the pod moves. False for emptyDir
-    /// data, which is deleted. Both kinds of finding use the rule `emptyDirectory`.
-    package var leavesData: Bool { rule == .emptyDirectory && node != nil }
+    /// True if hostPath data stays behind when the pod moves. Such findings share the rule `emptyDirectory` with lost
+    /// emptyDir data.
+    package var isAboutHostPathData: Bool { rule == .emptyDirectory && node != nil }
 }

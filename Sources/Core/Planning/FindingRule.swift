@@ -84,8 +84,8 @@ extension Finding {
         case volume
         /// A port that a pod binds is taken on every other node.
         case hostPort = "host-port"
-        /// A deadlock between a PDB and a scheduling rule, such as pod affinity. The rule requires that several pods
-        /// move at the same time. But their PDB lets them move only one after another.
+        /// A scheduling rule, such as pod affinity, needs several pods to move together, but their PDB allows only one
+        /// at a time.
         case budgetDeadlock = "budget-deadlock"
         /// The request names a node that is not in the cluster.
         case missingNode = "missing-node"
@@ -115,8 +115,7 @@ extension Finding {
         case wrongNode = "wrong-node"
         /// Some pods are already Pending, and compete for capacity.
         case pendingPods = "pending-pods"
-        /// An evicted pod may preempt other pods. The plan does not expect this: it assumes that the evicted pod stays
-        /// Pending until its own node is back.
+        /// An evicted pod may preempt other pods, instead of staying Pending as planned.
         case preemption
         /// Job pods restart their work from the beginning when they are evicted.
         case jobRunning = "job-running"
@@ -130,8 +129,7 @@ extension Finding {
         case machineCheck = "machine-check"
         /// A check over SSH could not run, so it is unknown whether the playbook would succeed.
         case machineUnknown = "machine-unknown"
-        /// Evenkeel could not do one of its checks. Either the data for the check did not load, or Evenkeel's built-in
-        /// tables have no entry for the case.
+        /// A check was skipped, because its data did not load or is missing from Evenkeel's built-in tables.
         case notChecked = "not-checked"
         /// The request selects no node that needs work.
         case nothingToDo = "nothing-to-do"
@@ -139,8 +137,7 @@ extension Finding {
 }
 
 extension Finding.Rule {
-    /// The rules of findings that say whether the playbook can run on a node. In such a finding, `subject` identifies
-    /// the check that failed or could not run.
+    /// The rules that say whether the playbook can run on a node. The `subject` of their findings names the check.
     package static let machineRules: Set<Finding.Rule> = [.playbookRequirement, .machineCheck, .machineUnknown]
 }
 

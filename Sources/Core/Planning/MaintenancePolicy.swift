@@ -11,15 +11,12 @@ package struct MaintenancePolicy: Hashable, Sendable {
     package var pools: [NodePoolMaxUnavailable]
     /// If true, all nodes of a wave are in the same zone.
     package var oneZoneAtATime: Bool
-    /// How many pods of a workload without a PDB may be down at once. Nil means no limit.
-    ///
-    /// Evenkeel applies this limit to the pods of every controller that may have replicas; see `Pod.mayBeReplica`.
+    /// How many pods of a workload without a PDB may be down at once. Nil means no limit. See `Pod.mayBeReplica`.
     package var defaultBudget: CountOrPercent?
     /// A small first wave of workers that is watched before the others follow.
     package var canary: CanaryPolicy?
     package var jobs: JobDrainPolicy
-    /// If true, the nodes of later waves get a taint, so that the scheduler prefers other nodes for evicted pods. Fewer
-    /// pods must then move twice.
+    /// If true, the nodes of later waves get a `PreferNoSchedule` taint, so that fewer pods move twice.
     package var steering: Bool
     /// If true, pods are moved from full nodes to emptier ones after the last wave.
     package var rebalance: Bool
@@ -89,15 +86,12 @@ package struct CanaryPolicy: Hashable, Sendable {
         self.soak = soak
     }
 
-    /// Returns how many more canary nodes are needed, or nil if normal waves may begin. Canary nodes are workers that
-    /// are maintained and observed before larger waves begin.
+    /// Returns how many more canary nodes are needed, or nil if normal waves may begin.
     ///
-    /// The parameter `nodes` is the number of canary nodes in the policy. The parameter `watched` is the number that
-    /// are already done. `maxOut` is the maximum size of any wave. If `maxOut` is at most `nodes`, no later wave is
-    /// larger than the requested canary wave. One canary wave is then enough.
-    static func missing(of nodes: Int, after watched: Int, maxOut: Int) -> Int? {
-        if watched == 0 { return max(1, nodes) }
-        return watched < nodes && nodes < maxOut ? nodes - watched : nil
+    /// One canary wave is enough if `maxOut` is at most `nodes`, because no later wave can be larger than that.
+    static func remainingNodes(of nodes: Int, completed: Int, maxOut: Int) -> Int? {
+        if completed == 0 { return max(1, nodes) }
+        return completed < nodes && nodes < maxOut ? nodes - completed : nil
     }
 }
 
@@ -110,8 +104,8 @@ package enum JobDrainPolicy: Hashable, Sendable {
     /// Batch pods are never evicted. The node waits until they finish.
     case never
 
-    /// Whether the plan must consider this risk of evicting the pod. If drains wait for Jobs to finish, a `.forbidden`
-    /// risk of a Job pod is ignored. All other risks are considered.
+    /// Whether the plan must consider this risk of evicting the pod. False only for a `.forbidden` risk of a Job pod
+    /// that the drain waits for.
     package func considers(_ risk: EvictionRisk, of pod: Pod) -> Bool {
         guard case .forbidden = risk, pod.owner?.kind == "Job" else { return true }
         return !waitsForJobs

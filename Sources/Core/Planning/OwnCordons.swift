@@ -1,7 +1,7 @@
 package import ClusterModel
 
-/// Lets a plan include a node that the plan's author has cordoned. Normally an existing cordon is a blocking finding.
-/// So the plan stores a waiver, which accepts this finding. The waiver's `cordonOwner` is the author.
+/// Lets a plan include a node that the plan's author has cordoned. An existing cordon normally blocks a node, so the
+/// plan stores a `Waiver` that accepts it.
 extension Waiver {
     private static let ownCordonReason = " has cordoned it, and makes this plan"
 
@@ -22,18 +22,16 @@ extension Waiver {
         return String(reason.dropLast(ownCordonReason.count))
     }
 
-    /// Whether this waiver accepts that the user `owner` has cordoned `node`. A waiver is the acceptance of a blocking
-    /// finding.
+    /// Whether this waiver accepts the cordon that the user `owner` has set on `node`.
     package func isForCordon(of node: String, by owner: String?) -> Bool {
         cordonOwner != nil && cordonOwner == owner && subject == node
     }
 }
 
 extension MaintenancePolicy {
-    /// Returns the waivers for cordons of the plan's author. Such a waiver lets the plan include a node although the
-    /// node is already cordoned. A waiver is left out if its node is no longer cordoned by the same user.
+    /// Returns the waivers that accept cordons set by the plan's author, if those cordons still exist.
     ///
-    /// - Parameter cluster: The unmodified cluster. Its node annotations say who set each cordon.
+    /// - Parameter cluster: The unmodified cluster, whose annotations say who set each cordon.
     func ownCordons(in cluster: Cluster) -> [Waiver] {
         waivers.filter { waiver in
             guard let node = cluster.node(waiver.subject), node.unschedulable else { return false }
@@ -43,12 +41,8 @@ extension MaintenancePolicy {
 }
 
 extension Cluster {
-    /// Returns a copy of the cluster that marks cordons as maintenance by other users or tools. Cordons of the run
-    /// `run` are not marked. See ``markingCordonsAsExternal(except:)``.
-    ///
-    /// The cordons of the plan's author, given in `ownCordons`, are not marked either. A mark would hide an
-    /// `evenkeel.io/hold` annotation or another tool's lock on the same node. These cordons stay ordinary cordons, and
-    /// the run does not remove them.
+    /// Like ``markingCordonsAsExternal(except:)``, but also skips the cordons of the plan's author. Marking those would
+    /// hide an `evenkeel.io/hold` annotation or another tool's lock on the same node.
     func markingCordonsAsExternal(except run: String?, accepting ownCordons: [Waiver]) -> Cluster {
         var cluster = self
         for waiver in ownCordons where waiver.cordonOwner != run {

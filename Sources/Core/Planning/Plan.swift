@@ -49,10 +49,9 @@ package struct Plan: Hashable, Sendable {
         return waves.flatMap(\.nodes).filter { seen.insert($0).inserted }
     }
 
-    /// The name of a control-plane node that the plan should include but does not. This applies only to an upgrade that
-    /// can be rolled back: such an upgrade must include all control-plane nodes. Nil for other plans, or if no node is
-    /// missing.
-    package var missingServer: String? {
+    /// A control-plane node that a reversible upgrade leaves out. Such an upgrade must include all of them. Nil for
+    /// other plans.
+    package var missingControlPlaneNode: String? {
         if request.trialPhase == nil { return nil }
         let planned = Set(nodes)
         return request.nodeNames?.first { !planned.contains($0) }
@@ -74,15 +73,14 @@ package struct Plan: Hashable, Sendable {
 package struct Wave: Hashable, Sendable {
     /// The wave's number, starting at 1.
     package var number: Int
-    /// The number of eviction rounds that the slowest node needs. In one round, as many pods are evicted as the PDBs
-    /// allow, and their replacements become Ready.
+    /// How many batches of evictions the slowest node needs. Each batch evicts as many pods as the PDBs allow, and
+    /// waits for their replacements.
     package var rounds: Int
     package var nodes: [String]
     /// Every pod that the wave evicts, each with a node where the pod fits. These nodes show that the cluster has
     /// enough capacity for the wave.
     package var moves: [PlannedPodMove]
-    /// How many pods this wave evicts under each PDB. Workloads without a PDB have entries too, because Evenkeel
-    /// applies its own disruption limit to them.
+    /// How many pods this wave evicts under each PDB, and from each workload without a PDB.
     package var budgets: [DisruptionBudgetUsage]
     /// The version to which this wave upgrades its nodes. Nil if the plan is not an upgrade.
     package var version: Version?
@@ -148,8 +146,7 @@ package struct DisruptionBudgetUsage: Hashable, Sendable {
     }
 }
 
-/// Lower bounds for the numbers of waves, rounds of evictions, and evictions. No plan for the same request can need
-/// fewer.
+/// The minimum numbers of waves, eviction batches and evictions that any plan for the request needs.
 package struct PlanLowerBounds: Hashable, Sendable, Codable {
     package var waves: Int
     package var rounds: Int

@@ -90,15 +90,15 @@ package struct PlanRequest: Hashable, Sendable {
         if case .upgrade(let version) = purpose { version } else { nil }
     }
 
-    /// The version that the playbook installs. An upgrade that can be rolled back starts with a test phase. In that
-    /// phase, only the control plane gets this version, and the kubelets stay unchanged.
+    /// The version that the playbook installs. In the test phase of a reversible upgrade, only the control plane gets
+    /// it.
     package var installedVersion: Version? { targetVersion ?? trialPhase?.to }
 }
 
-/// One phase of a Kubernetes upgrade that can be rolled back.
+/// One phase of a reversible Kubernetes upgrade.
 ///
-/// First the control plane runs the new version, with `--emulated-version` set to the old version. Then the user either
-/// confirms the upgrade, or returns to the old version without restoring the cluster's data.
+/// First the control plane runs the new version, with `--emulated-version` set to the old one. Then the user confirms
+/// the upgrade or rolls it back.
 package struct TrialPhase: Hashable, Sendable {
     package enum Kind: String, Hashable, Sendable, CaseIterable {
         case trial

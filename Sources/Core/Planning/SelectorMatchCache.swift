@@ -1,10 +1,7 @@
 import ClusterModel
 
-/// Caches which label selectors match the most recently checked pod. Pods are sorted by name, so replicas follow each
-/// other and can reuse one result.
-///
-/// The result is reused if the next pod has the same namespace and labels. For the selectors of PDBs, `Pod.startsFirst`
-/// must be equal too. That property is true if the replacement pod starts before the old pod stops.
+/// Caches which label selectors match the last checked pod. Pods are sorted by name, so replicas follow each other and
+/// can reuse the result.
 struct SelectorMatchCache {
     private var last: (pod: Pod, selecting: [Int])?
 

@@ -8,8 +8,8 @@ package struct Waiver: Hashable, Sendable {
     package var subject: String
     package var reason: String
     package var expires: Instant
-    /// Limits the waiver to a cordon that this user has set. If not nil, the waiver does not cover an
-    /// `evenkeel.io/hold` annotation, or another tool's work on the node.
+    /// If set, the waiver covers only a cordon by this user. It does not cover annotations or other tools' work on the
+    /// node.
     package var cordonOwner: String?
 
     package init(rule: Finding.Rule, subject: String, reason: String, expires: Instant, cordonOwner: String? = nil) {
@@ -43,16 +43,15 @@ extension Waiver {
 }
 
 extension Pod {
-    /// The name of the pod's workload, and the pod's own name. The user can give either name in a waiver, to accept a
-    /// finding about this pod.
+    /// The names that the user can give to accept a finding about this pod: its workload's name and its own.
     package var waiverSubjects: [String] {
         (workload.map { ["\($0.namespace)/\($0.name)"] } ?? []) + ["\(id)"]
     }
 }
 
 extension MaintenancePolicy {
-    /// Whether the user has accepted a finding of the kind `rule` for one of the objects named in `subjects`. The user
-    /// accepts a finding with a waiver. Waivers that have expired by `moment` are ignored.
+    /// Whether the user has accepted a finding of the kind `rule` for one of the `subjects`. The acceptance must still
+    /// be valid at `moment`.
     package func waives(_ rule: Finding.Rule, subjects: [String], at moment: Instant) -> Bool {
         waivers.contains {
             $0.rule == rule && $0.cordonOwner == nil && moment < $0.expires && subjects.contains($0.subject)
@@ -61,12 +60,11 @@ extension MaintenancePolicy {
 }
 
 extension Finding.Rule {
-    /// True if the user may accept findings of this kind with a waiver, so that they block no drain. That is not
-    /// possible for version skew, or for the limits that the user's own policy sets.
+    /// True if the user may accept findings of this kind. Version skew and the limits of the user's own policy cannot
+    /// be accepted.
     package var isWaivable: Bool { Self.waivable.contains(self) }
 
-    /// The kinds of findings that the user may accept with a waiver, so that they block no drain. They are listed in
-    /// the order of their declaration.
+    /// The kinds of findings that the user may accept, in declaration order.
     package static let waivable: [Finding.Rule] = [
         .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .barePod, .noCapacity, .pinnedPod,
         .uncountedBudget,

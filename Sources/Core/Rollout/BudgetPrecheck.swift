@@ -1,10 +1,9 @@
 import ClusterModel
 
-/// Checks quickly whether PDBs or the pod order of StatefulSets block the drain of a node right now. If they do, the
-/// run can skip the expensive full validation of that drain against the live cluster.
+/// A quick check of whether PDBs or StatefulSet ordering block a node's drain now. If so, the run skips the expensive
+/// full validation.
 ///
-/// A node that passes this check may still fail the full validation. This check ignores waivers, which are findings
-/// that the user has accepted. So if the run has waivers, only the full validation can decide.
+/// This check ignores findings that the user has accepted. If there are any, only the full validation can decide.
 struct BudgetPrecheck {
     fileprivate enum DisruptionLimitKey: Hashable {
         case budget(BudgetID)
@@ -14,8 +13,7 @@ struct BudgetPrecheck {
         case order(PodID)
     }
 
-    /// The disruption limit, such as a PDB, that blocks the drain of a node. Also stores the minimum number of
-    /// evictions that the drain needs under this limit.
+    /// The PDB or other limit that blocks a drain, with the minimum number of evictions that the drain needs.
     struct BlockingDisruptionLimit: Sendable {
         fileprivate var account: DisruptionLimitKey
         fileprivate var pods: Int
@@ -67,8 +65,7 @@ struct BudgetPrecheck {
         return nil
     }
 
-    /// True if the disruption limit in `blocker`, such as a PDB, still blocks the drain of a node. For speed, reuses
-    /// the pod count that `blocker` has stored, instead of counting the node's pods again.
+    /// True if `blocker` still blocks the drain. For speed, the node's pods are not counted again.
     mutating func stillBlocks(_ blocker: BlockingDisruptionLimit) -> Bool {
         if case .order(let id) = blocker.account {
             return cluster.pod(id).map(cluster.isBlockedByEarlierOrdinal) ?? false
@@ -78,9 +75,8 @@ struct BudgetPrecheck {
         return allowed <= 0 || pendingEvictions[blocker.account].map { $0 + blocker.pods > allowed } ?? false
     }
 
-    /// Returns the disruption limits that an eviction of the pod counts against. These are the pod's PDBs, or
-    /// Evenkeel's default limit for workloads without a PDB. PDBs of a Kubernetes operator are left out, because the
-    /// operator may relax them when the drain starts.
+    /// The pod's PDBs, or its workload's default limit. Leaves out PDBs of a Kubernetes operator, because the operator
+    /// may relax them during the drain.
     private func limitKeys(of pod: Pod) -> [DisruptionLimitKey] {
         guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.startsFirst, pod.owner?.kind != "Job" else {
             return []
@@ -93,11 +89,11 @@ struct BudgetPrecheck {
 
     private func defaultDisruptionsAllowed(of account: DisruptionLimitKey) -> Int {
         guard case .workload(let id) = account, let defaultBudget else { return .max }
-        return cluster.allowed(
+        return cluster.allowedEvictions(
             cluster.defaultBudgetReplicas(of: id),
             of: id,
-            byDefault: defaultBudget,
-            before: healthyBefore[id, default: 0]
+            defaultLimit: defaultBudget,
+            healthyAtWaveStart: healthyBefore[id, default: 0]
         )
     }
 }

@@ -6,8 +6,7 @@ package enum HaltReasonCode: String, Hashable, Sendable, Codable {
     /// Nothing failed: an automatically started run waits for the next maintenance window. Its process has exited in
     /// the meantime.
     case awaitsWindow
-    /// Before a wave starts, Evenkeel checks on the live cluster that its nodes can be drained safely. This check did
-    /// not pass before its timeout. No node of that wave was changed.
+    /// The next wave did not become safe to drain before the timeout. None of its nodes was changed.
     case notProven
     /// The cluster's API stopped answering.
     case clusterUnreachable
@@ -15,11 +14,10 @@ package enum HaltReasonCode: String, Hashable, Sendable, Codable {
     case interrupted
     case other
 
-    /// Determines why a run has halted, from the code and the text that the journal has stored.
+    /// Reads the halt reason from the journal's code and text.
     ///
-    /// Older releases stored no code, or stored `other` for an interrupted run. In these cases the text decides. The
-    /// whole text must equal a known sentence. A partial match is unsafe, because the text may end with any output of a
-    /// playbook step.
+    /// Older releases stored no code, or `other` for an interrupted run, so the text decides. The whole text must
+    /// match, because it may end with any output of a playbook step.
     package init(stored: HaltReasonCode?, reason text: String) {
         let wave = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
         if text == "interrupted" {

@@ -1,5 +1,4 @@
-/// The unfinished actions (`RunEffect`s) of a run, such as evictions. They are indexed by node, because a run with
-/// large waves often looks up the actions of one node.
+/// The unfinished actions of a run, such as evictions. Indexed by node, for fast lookups in large waves.
 struct InFlightEffects: Sendable {
     private var onNodes: [String: Set<RunEffect>] = [:]
     private var others: Set<RunEffect> = []

@@ -1,45 +1,38 @@
 import ClusterModel
 
-/// Estimates the desired replicas of workloads whose controller objects Evenkeel does not read, such as a CloneSet. The
-/// estimate is the number of pods that Evenkeel has seen for the workload.
+/// Estimates the desired replicas of workloads that Evenkeel cannot read, such as a CloneSet, by counting their pods.
 ///
-/// If this run evicts a pod, the estimate stays the same, however long the replacement takes. If a pod disappears for
-/// another reason and is not replaced within one minute, the estimate is lowered. So after an autoscaler scales the
-/// workload down, the run does not wait for the removed pods.
-///
-/// A controller of an unknown kind may never replace pods. For such a controller, the one-minute limit also applies to
-/// evicted pods.
+/// The estimate drops when a pod is not replaced within a minute, because an autoscaler may have removed it. Pods that
+/// this run evicts do not lower it, unless their controller is unknown and may never replace them.
 struct LastKnownReplicas: Sendable {
     private(set) var wanted: [WorkloadID: Int] = [:]
-    /// For each workload: the times when pods disappeared without an eviction by this run. If such a pod is not
-    /// replaced within a minute, the workload's estimated replica count is lowered.
-    private var losses: [WorkloadID: [Instant]] = [:]
-    /// The pods as they were just before the watch on the cluster broke. Contains only the pods of workloads whose
-    /// replica count Evenkeel estimates. A comparison with the next snapshot shows which pods have disappeared in the
-    /// meantime.
-    var lastSeen: [Pod] = []
+    /// For each workload: the times when pods disappeared without an eviction by this run.
+    private var podLossTimes: [WorkloadID: [Instant]] = [:]
+    /// The pods of the estimated workloads just before the watch broke. The next snapshot shows which of them have
+    /// disappeared.
+    var podsBeforeWatchLoss: [Pod] = []
 
     private static let replacementTimeout: Duration = .seconds(60)
 
-    /// Records the workload's current number of pods, and raises the estimate of its desired replicas if necessary.
-    ///
-    /// - Parameter isMore: true if one of the pods is new, and replaces a missing pod.
-    mutating func recordCount(_ pods: Int, of workload: WorkloadID, isMore: Bool = false) {
+    /// Records the workload's current number of pods, and raises its estimated replicas if necessary.
+    mutating func recordCount(_ pods: Int, of workload: WorkloadID, hasNewPod: Bool = false) {
         if pods >= wanted[workload, default: 0] {
             wanted[workload] = pods
-            losses[workload] = nil
-        } else if isMore, losses[workload]?.isEmpty == false {
-            losses[workload]?.removeFirst()
+            podLossTimes[workload] = nil
+        } else if hasNewPod, podLossTimes[workload]?.isEmpty == false {
+            podLossTimes[workload]?.removeFirst()
         }
     }
 
-    /// Restores the workload's estimated replica count after the run is resumed. `pods` is the number of pods that the
-    /// workload had earlier, and `present` is the number now. If the missing pods are not replaced by the time `end`,
-    /// the estimate is lowered again.
+    /// Restores the estimated replicas to `pods` after a resume. The estimate drops again if the missing pods are not
+    /// replaced by `end`.
     mutating func restoreCount(_ pods: Int, of workload: WorkloadID, present: Int, until end: Instant) {
         if pods <= present { return }
         wanted[workload] = pods
-        losses[workload] = Array(repeating: end + (Duration.zero - Self.replacementTimeout), count: pods - present)
+        podLossTimes[workload] = Array(
+            repeating: end + (Duration.zero - Self.replacementTimeout),
+            count: pods - present
+        )
     }
 
     /// Records that a pod of the workload has disappeared at `instant`.
@@ -47,38 +40,37 @@ struct LastKnownReplicas: Sendable {
     /// - Parameter missing: the number of pods that the workload lacks now. Nothing is recorded if this many lost pods
     ///   are already on record.
     mutating func recordLoss(podOf workload: WorkloadID, of missing: Int, at instant: Instant) {
-        if losses[workload, default: []].count < missing { losses[workload, default: []].append(instant) }
+        if podLossTimes[workload, default: []].count < missing { podLossTimes[workload, default: []].append(instant) }
     }
 
-    /// Gives controllers more time to replace pods that have disappeared. The extra time, `gap`, is how long the watch
-    /// on the cluster was down. The API server may have been down too, and then no controller could replace a pod.
-    mutating func extend(by gap: Duration) {
-        if gap > .zero { losses = losses.mapValues { $0.map { $0 + gap } } }
+    /// Gives controllers more time to replace lost pods. While the watch was down, the API server may have been down
+    /// too.
+    mutating func extendDeadlines(by watchDowntime: Duration) {
+        if watchDowntime > .zero { podLossTimes = podLossTimes.mapValues { $0.map { $0 + watchDowntime } } }
     }
 
-    mutating func forget(_ workload: WorkloadID) { (wanted[workload], losses[workload]) = (nil, nil) }
+    mutating func forget(_ workload: WorkloadID) { (wanted[workload], podLossTimes[workload]) = (nil, nil) }
 
     /// Lowers the estimated replicas by one for each lost pod that was not replaced in time. The run then no longer
     /// waits for these pods.
     ///
     /// - Returns: the workloads whose estimate was lowered.
     mutating func expireLosses(until now: Instant) -> [WorkloadID] {
-        if losses.isEmpty { return [] }
+        if podLossTimes.isEmpty { return [] }
         var changed: [WorkloadID] = []
-        for (workload, instants) in losses {
+        for (workload, instants) in podLossTimes {
             let recent = instants.filter { now.since($0) < Self.replacementTimeout }
             if recent.count == instants.count { continue }
             wanted[workload, default: 0] -= instants.count - recent.count
-            losses[workload] = recent.isEmpty ? nil : recent
+            podLossTimes[workload] = recent.isEmpty ? nil : recent
             changed.append(workload)
         }
         return changed
     }
 }
 
-/// For some workloads, such as a CloneSet, Evenkeel does not read the desired replicas and estimates them instead. This
-/// extension writes the estimates into the run's in-memory copy of the cluster, as if they came from the API. So all
-/// checks of the run use the estimates, for example the disruption limits.
+/// Adds estimated replica counts, such as those of CloneSets, to the run's copy of the cluster. All checks then use
+/// them as if they came from the API.
 extension RunStateMachine {
     /// Applies a change from the watch to the run's in-memory copy of the cluster.
     ///
@@ -94,7 +86,7 @@ extension RunStateMachine {
         switch change {
         case .pod(let pod): trackPod(pod, isNew: pod.uid != before?.uid)
         case .podGone: if let before { trackLostPod(before) }
-        case .workload(let workload): replicas.forget(workload.id)
+        case .workload(let workload): lastKnownReplicas.forget(workload.id)
         default: break
         }
         return true
@@ -103,44 +95,49 @@ extension RunStateMachine {
     /// Discards the run's in-memory copy of the cluster when the watch is interrupted. The cluster's state is unknown
     /// until the next snapshot.
     mutating func dropCluster() {
-        if let cluster, !replicas.wanted.isEmpty {
-            replicas.lastSeen = cluster.snapshot.pods.filter { $0.workload.map { replicas.wanted[$0] != nil } ?? false }
+        if let cluster, !lastKnownReplicas.wanted.isEmpty {
+            lastKnownReplicas.podsBeforeWatchLoss = cluster.snapshot.pods.filter {
+                $0.workload.map { lastKnownReplicas.wanted[$0] != nil } ?? false
+            }
         }
         cluster = nil
     }
 
     /// Replaces the run's in-memory copy of the cluster with a new snapshot.
     mutating func applySnapshot(_ snapshot: Cluster) {
-        let earlier = cluster?.snapshot.pods ?? replicas.lastSeen
-        replicas.lastSeen = []
+        let earlier = cluster?.snapshot.pods ?? lastKnownReplicas.podsBeforeWatchLoss
+        lastKnownReplicas.podsBeforeWatchLoss = []
         cluster = WatchedClusterCache(snapshot)
-        for id in replicas.wanted.keys where snapshot.workloads[id] != nil { replicas.forget(id) }
+        for id in lastKnownReplicas.wanted.keys where snapshot.workloads[id] != nil { lastKnownReplicas.forget(id) }
         let unread = snapshot.pods.lazy.filter { $0.mayBeReplica && !$0.isFinished }.compactMap(\.workload)
         let present = Set(unread).filter { snapshot.workloads[$0] == nil }
         for id in present {
-            let staying = cluster?.stayingPods(of: id) ?? 0
-            if replicas.wanted[id] == nil { restorePodCount(of: id, present: staying) }
-            replicas.recordCount(staying, of: id)
+            let staying = cluster?.nonTerminatingPods(of: id) ?? 0
+            if lastKnownReplicas.wanted[id] == nil { restorePodCount(of: id, present: staying) }
+            lastKnownReplicas.recordCount(staying, of: id)
         }
-        if replicas.wanted.isEmpty { return }
+        if lastKnownReplicas.wanted.isEmpty { return }
         for pod in earlier where hasGone(pod) { trackLostPod(pod) }
-        for id in replicas.wanted.keys { publishReplicas(id) }
+        for id in lastKnownReplicas.wanted.keys { storeEstimatedReplicas(id) }
     }
 
-    /// Estimates the workload's desired replicas after the run is resumed. The current pod count may be too low,
-    /// because the run may have evicted pods just before it stopped. So the estimate is the number of healthy pods at
-    /// the start of the wave.
+    /// After a resume, estimates the workload's replicas from its healthy pods at the start of the wave. The current
+    /// count may lack pods that the run has just evicted.
     ///
-    /// However, an autoscaler may have removed the missing pods on purpose. So the run waits for them only until the
-    /// timeout `recover` expires.
+    /// The estimate expires with the timeout `recover`, because an autoscaler may have removed the pods.
     private mutating func restorePodCount(of workload: WorkloadID, present: Int) {
         guard let lastNodeEventAt, now.since(lastNodeEventAt) < spec.timeouts.recover else { return }
         let end = lastNodeEventAt + spec.timeouts.recover
-        replicas.restoreCount(baseline[workload, default: 0], of: workload, present: present, until: end)
+        lastKnownReplicas.restoreCount(
+            healthyPodsAtWaveStart[workload, default: 0],
+            of: workload,
+            present: present,
+            until: end
+        )
     }
 
     private func hasGone(_ pod: Pod) -> Bool {
-        guard let id = pod.workload, replicas.wanted[id] != nil else { return false }
+        guard let id = pod.workload, lastKnownReplicas.wanted[id] != nil else { return false }
         return cluster?.pod(pod.id)?.uid != pod.uid
     }
 
@@ -148,30 +145,30 @@ extension RunStateMachine {
     /// waits for these pods.
     mutating func expireLostPods() {
         if cluster == nil { return }
-        for id in replicas.expireLosses(until: now) {
+        for id in lastKnownReplicas.expireLosses(until: now) {
             // If the workload has no pod left, assume that it was deleted, and forget its estimated replicas.
-            if cluster?.presentPods[id] == nil { replicas.forget(id) }
-            publishReplicas(id)
+            if cluster?.unfinishedPods[id] == nil { lastKnownReplicas.forget(id) }
+            storeEstimatedReplicas(id)
         }
     }
 
     private mutating func trackPod(_ pod: Pod, isNew: Bool) {
         guard pod.mayBeReplica, let id = pod.workload else { return }
-        let isMore = isNew && !pod.isFinished
-        guard replicas.wanted[id] != nil || isMore && cluster?.workloads[id] == nil else { return }
-        let staying = cluster?.stayingPods(of: id) ?? 0
-        replicas.recordCount(staying, of: id, isMore: isMore)
+        let hasNewPod = isNew && !pod.isFinished
+        guard lastKnownReplicas.wanted[id] != nil || hasNewPod && cluster?.workloads[id] == nil else { return }
+        let staying = cluster?.nonTerminatingPods(of: id) ?? 0
+        lastKnownReplicas.recordCount(staying, of: id, hasNewPod: hasNewPod)
         if pod.isFinished, !id.keepsReplicas {
-            replicas.recordLoss(podOf: id, of: replicas.wanted[id, default: 0] - staying, at: now)
+            lastKnownReplicas.recordLoss(podOf: id, of: lastKnownReplicas.wanted[id, default: 0] - staying, at: now)
         }
-        publishReplicas(id)
+        storeEstimatedReplicas(id)
     }
 
     private mutating func trackLostPod(_ pod: Pod) {
-        guard let id = pod.workload, let wanted = replicas.wanted[id], !pod.isFinished else { return }
-        let missing = wanted - (cluster?.stayingPods(of: id) ?? 0)
-        if !id.keepsReplicas || !hasEvicted(pod) { replicas.recordLoss(podOf: id, of: missing, at: now) }
-        publishReplicas(id)
+        guard let id = pod.workload, let wanted = lastKnownReplicas.wanted[id], !pod.isFinished else { return }
+        let missing = wanted - (cluster?.nonTerminatingPods(of: id) ?? 0)
+        if !id.keepsReplicas || !hasEvicted(pod) { lastKnownReplicas.recordLoss(podOf: id, of: missing, at: now) }
+        storeEstimatedReplicas(id)
     }
 
     /// True if this run has evicted or deleted the pod.
@@ -181,12 +178,11 @@ extension RunStateMachine {
             || inFlight.effects(on: node).contains { $0.removes(pod) }
     }
 
-    /// Writes the workload's estimated replica count into the run's in-memory copy of the cluster, as a `Workload`
-    /// entry. The entry exists only while the workload has fewer pods than estimated; otherwise this method removes it.
-    /// The entry has no other data, because Evenkeel does not read the workload's controller object.
-    private mutating func publishReplicas(_ id: WorkloadID) {
-        let wanted = replicas.wanted[id, default: 0]
-        if wanted > cluster?.presentPods[id] ?? 0 {
+    /// Adds the estimate to the run's copy of the cluster, as a `Workload` entry. The entry exists only while pods are
+    /// missing.
+    private mutating func storeEstimatedReplicas(_ id: WorkloadID) {
+        let wanted = lastKnownReplicas.wanted[id, default: 0]
+        if wanted > cluster?.unfinishedPods[id] ?? 0 {
             cluster?.apply(.workload(Workload(id: id, replicas: wanted)))
         } else if cluster?.workloads[id] != nil {
             cluster?.apply(.workloadGone(id))

@@ -21,14 +21,13 @@ enum NodeAction {
     case runStep
     /// Wait until the node is Ready and has the target version.
     case verify
-    /// The node's maintenance is done. Uncordon the node as soon as it has passed the user-defined checks. The settings
-    /// call these checks `gates`.
+    /// The node's maintenance is done. Uncordon it once the user's checks (`gates` in the settings) have passed.
     case finish
     /// Uncordon the node without maintaining it, because the run is pausing or stopping. This is safe, because no
     /// playbook step has started on the node.
     case release
-    /// Clean up after the node has failed. Uncordon the node if no playbook step has started on it. If the user's
-    /// settings ask to undo the steps of failed nodes, undo them if possible, and then uncordon the node.
+    /// Clean up after the node has failed. Uncordon it if no step has started, or once its steps are undone. Steps are
+    /// undone only if the settings ask for it.
     case cleanUp
     /// Undo the node's steps as far as possible, and uncordon it if that is safe.
     case rollBack

@@ -9,27 +9,25 @@ package struct NodeProgress: Hashable, Sendable {
     var mayBeCordoned = false
     /// How often a user or another tool has uncordoned the node during its maintenance.
     package internal(set) var externalUncordons = 0
-    /// True if the run was interrupted while it drained the node. The cluster may have changed since. So before the
-    /// drain continues, Evenkeel must check again on the live cluster that the drain is safe.
-    var needsProof = false
+    /// True if the drain was interrupted. It must be checked again before it continues, because the cluster may have
+    /// changed.
+    var needsDrainValidation = false
     /// True if the node's labels, taints and annotations were copied to its replacement node.
     package var isMetadataCopied = false
     /// True if it has been confirmed that the node's machine is powered off.
     package var isPoweredOff = false
     /// The number of completed playbook steps.
     package var stepsDone = 0
-    /// The node's boot ID from before the reboot that the current playbook step has started. Nil if the step has
-    /// started no reboot.
+    /// The boot ID from before the current step rebooted the node. Nil if the step has started no reboot.
     package var rebootedFrom: String?
     /// The time when the current playbook step sent the reboot command to the node.
-    var rebootOrderedAt: Instant?
+    var rebootRequestedAt: Instant?
     /// The machine ID (`/etc/machine-id`) that the node had when its last playbook step ended. Nil if unknown.
     package internal(set) var machineID: String?
-    /// The last reboot of the node that a playbook step caused. Nil if there was none.
-    var boot: LastReboot?
-    /// The time when the last playbook step or undo script ended on the node, and the kubelet's last heartbeat at that
-    /// time. Nil if none has run.
-    var lastStep: StepEndTime?
+    /// Only reboots that a playbook step caused are recorded.
+    var lastReboot: LastReboot?
+    /// When the last playbook step or undo script ended, with the kubelet's heartbeat at that time.
+    var lastStepEnd: StepEndTime?
     package internal(set) var podStartCheck = PodStartCheckState.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
@@ -37,8 +35,7 @@ package struct NodeProgress: Hashable, Sendable {
     package internal(set) var hasFailedInService = false
     /// The components that were ready on the node before its maintenance, such as DaemonSet pods. Nil if unknown.
     package var readiness: NodeReadiness?
-    /// The time when the current phase began.
-    package var since = Instant(milliseconds: 0)
+    package var phaseStartedAt = Instant(milliseconds: 0)
     /// The pods whose eviction was accepted and that still exist, by UID.
     package var leaving: [String: PodID] = [:]
     /// The time when the eviction of each leaving pod was accepted, by UID.
@@ -48,7 +45,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// The time when the eviction of a pod was first refused, by UID.
     package var refusedSince: [String: Instant] = [:]
     /// The API server's message for the last refused eviction, by pod UID.
-    var refusals: [String: String] = [:]
+    var refusalMessages: [String: String] = [:]
     /// The user who asked to skip the node. Nil if no user did.
     package internal(set) var skippedBy: String?
     /// The reason why the node failed, and the phase in which it failed.
@@ -63,15 +60,13 @@ package struct NodeProgress: Hashable, Sendable {
     /// The data about a reboot of the node. The run uses it to find out whether the kubelet has reported since the
     /// reboot.
     struct LastReboot: Hashable, Sendable {
-        /// The boot ID that the machine reports.
-        var id: String
+        var bootID: String
         var at: Instant
-        /// The kubelet's last heartbeat time in the Node object, as Evenkeel saw it right after the reboot. Nil if
-        /// Evenkeel could not see the Node object at that moment.
+        /// The kubelet's last heartbeat time, read right after the reboot. Nil if the Node object was not visible then.
         var heartbeat: Instant?
-        /// The time when Evenkeel sent the reboot command. Nil if a playbook script rebooted the node itself. Also nil
-        /// if a later playbook step has changed the node, because the reboot then no longer shows its current state.
-        var orderedAt: Instant?
+        /// When Evenkeel sent the reboot command. Nil if a script rebooted the node. Also nil after a later step
+        /// changes the node, because the reboot no longer shows its state.
+        var requestedAt: Instant?
     }
 
     struct StepEndTime: Hashable, Sendable {
@@ -86,8 +81,7 @@ package struct NodeProgress: Hashable, Sendable {
         /// No check that the node can start pods is needed, because no playbook step has run on the node.
         case notNeeded
         case probeIsDue
-        /// Evenkeel could not start its own test pod on the node. Instead, the run waits for the first regular pod on
-        /// the node to start, which shows that the node works.
+        /// Evenkeel could not start its test pod. So the run waits for a regular pod to start on the node.
         case awaitsFirstPod
         case proven
     }
@@ -129,7 +123,7 @@ package struct NodeProgress: Hashable, Sendable {
 
     mutating func enter(_ phase: NodePhase, at instant: Instant) {
         self.phase = phase
-        since = instant
+        phaseStartedAt = instant
     }
 
     /// Applies an event that affects only this node.
@@ -139,20 +133,19 @@ package struct NodeProgress: Hashable, Sendable {
         case .evictionAdmitted(_, let pod, let uid), .deletionAdmitted(_, let pod, let uid, _):
             leaving[uid] = pod
             leavingSince[uid] = instant
-            (retryAt[uid], refusals[uid]) = (nil, nil)
-            // An eviction from this node shows that the node is no longer powered off. The reason: after a power-off,
-            // the run evicts pods only when the node's kubelet has reported again.
+            (retryAt[uid], refusalMessages[uid]) = (nil, nil)
+            // The node is no longer powered off: the run evicts pods only after the kubelet has reported again.
             isPoweredOff = false
         case .evictionRefused(_, _, let uid, let reason, let retryAt):
             self.retryAt[uid] = retryAt
-            refusals[uid] = reason
+            refusalMessages[uid] = reason
             if refusedSince[uid] == nil { refusedSince[uid] = instant }
         case .podGone(_, _, let uid):
             leaving[uid] = nil
             leavingSince[uid] = nil
-            (retryAt[uid], refusals[uid]) = (nil, nil)
+            (retryAt[uid], refusalMessages[uid]) = (nil, nil)
             refusedSince[uid] = nil
-        case .rebooting(_, _, let bootID): (rebootedFrom, rebootOrderedAt) = (bootID, instant)
+        case .rebooting(_, _, let bootID): (rebootedFrom, rebootRequestedAt) = (bootID, instant)
         case .podStarted: podStartCheck = .proven
         case .probeUnavailable: podStartCheck = .awaitsFirstPod
         case .verified:

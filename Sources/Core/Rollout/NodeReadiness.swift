@@ -29,13 +29,12 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
     /// Records what is ready on the node now.
     init(of node: Node, in cluster: WatchedClusterCache) {
         let pods = cluster.pods(on: node.name).filter(\.isHealthy)
-        // Leave out the global services of Docker Swarm, which are like DaemonSets. Before it uncordons the node, the
-        // run waits for the pods in `agents`. But Swarm starts the tasks of a global service only after the uncordon,
-        // so the run would wait forever.
+        // Leave out Docker Swarm's global services, which are like DaemonSets. Swarm starts their tasks only after the
+        // uncordon, so the run would wait forever.
         let agents = pods.filter { $0.isDaemon && $0.owner?.kind != WorkloadID.globalServiceKind }
         self.agents = Set(agents.compactMap(\.workload)).sorted()
         staticPods = pods.filter(\.isMirror).map(\.id)
-        devices = node.allocatable.extended.filter { $0.value > 0 && !node.limits.contains($0.key) }
+        devices = node.allocatable.extended.filter { $0.value > 0 && !node.counterResourceNames.contains($0.key) }
         drivers = cluster.volumeDrivers(on: node.name).sorted()
     }
 

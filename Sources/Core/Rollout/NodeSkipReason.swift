@@ -24,16 +24,18 @@ package struct NodeSkipReason: Hashable, Sendable {
         )
     }
 
-    /// Returns the reason for skipping a node that a user or another tool has uncordoned during its maintenance. `done`
-    /// is the number of completed playbook steps.
+    /// The reason for skipping a node that a user or another tool uncordoned during its maintenance.
     ///
-    /// - Parameter owner: Nil if the node is still uncordoned. If the node was cordoned again, an annotation may name
-    ///   who did that, and `owner` is that name. Empty if the annotation is missing.
-    static func takenOver(by owner: String?, _ done: Int, of steps: Int) -> NodeSkipReason {
+    /// - Parameter owner: Who cordoned the node again. Empty if unknown, and nil if the node is still uncordoned.
+    static func uncordonedExternally(
+        newCordonOwner owner: String?,
+        completedSteps: Int,
+        of steps: Int
+    ) -> NodeSkipReason {
         let who = owner.map { $0.isEmpty ? "somebody else" : $0 }
         let what = who.map { "was given back during its maintenance, and is cordoned by \($0) now" }
         let text =
-            "\(what ?? "was given back by somebody during its maintenance"): it is left as it is, with \(done) of "
+            "\(what ?? "was given back by somebody during its maintenance"): it is left as it is, with \(completedSteps) of "
             + "\(steps.counted("step")) done"
         return NodeSkipReason(code: .other, text: text)
     }
@@ -72,9 +74,8 @@ package enum SkipReasonCode: String, Hashable, Sendable, Codable {
     /// The node was skipped for any other reason, and still needs its maintenance.
     case other
 
-    /// Derives the skip code from the text of the reason, because older Evenkeel releases stored only this text. Only
-    /// the start of the text is compared with the known sentences. The end may quote a webhook's message, which can
-    /// contain any words.
+    /// Derives the code from the text, because older releases stored only the text. Compares only its start, because
+    /// the end may quote any webhook message.
     package init(legacyReason text: String) {
         let words = text.split(separator: " ")
         if text == NodeSkipReason.gone.text {

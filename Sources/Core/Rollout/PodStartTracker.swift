@@ -8,8 +8,8 @@ struct PodStartTracker: Sendable {
         var reason: String
     }
 
-    /// A pod that has not started yet, and that is the first pod on a node after the node's maintenance. When the pod
-    /// starts, the run knows that the node can run pods.
+    /// The first pod on a node after its maintenance, while that pod has not started. Its start shows that the node
+    /// works.
     struct PendingFirstPodOnNode: Sendable {
         var pod: PodID
         var since: Instant
@@ -18,15 +18,13 @@ struct PodStartTracker: Sendable {
     /// The test pods (probe pods) that have not started yet, by node. A resumed run does not restore them from the
     /// journal.
     var probes: [String: PendingProbePod] = [:]
-    /// For each node: the first pod that was scheduled to the node after its maintenance. The run is waiting for this
-    /// pod to start. A resumed run does not restore these entries from the journal.
+    /// For each maintained node: the first pod that was scheduled to it, until that pod starts. Not restored on resume.
     var firstPods: [String: PendingFirstPodOnNode] = [:]
-    /// For each cordoned node: copies of some pods that ran there before the drain. The replacements of these pods may
-    /// stay Pending until the node is uncordoned. A resumed run does not restore these entries from the journal.
+    /// For each cordoned node: its former pods whose replacements may stay Pending until the uncordon. Not restored on
+    /// resume.
     var waitingPods: [String: [Pod]] = [:]
-    /// The nodes that have not yet shown that they can start pods after their maintenance. No test pod (probe pod) was
-    /// run on them, and no other pod has started on them.
-    private(set) var unprovenNodes: Set<String> = []
+    /// The maintained nodes on which no pod has started yet, not even a test pod.
+    private(set) var nodesAwaitingFirstPod: Set<String> = []
     /// Nodes that have failed the checks after their maintenance, and have not passed them since.
     private(set) var failedNodes: Set<String> = []
     /// The time when the run last evicted a pod, or saw an evicted pod end.
@@ -42,16 +40,14 @@ struct PodStartTracker: Sendable {
         case .resumed, .aborting: (probes, firstPods) = ([:], [:])
         case .podStarted(let node, _), .probeUnavailable(let node, _), .nodeFailed(let node, _, _):
             (probes[node], firstPods[node]) = (nil, nil)
-            unprovenNodes.insert(node)
+            nodesAwaitingFirstPod.insert(node)
             failedNodes.insert(node)
         default: break
         }
         if event.isEvictionEvent { return }
-        // Keep only the nodes that still wait for their first pod to start after the maintenance. The event may have
-        // reset a node's progress, for example before its upgrade to the next minor version. Such a node no longer
-        // belongs in the set.
-        unprovenNodes = unprovenNodes.filter { nodes[$0]?.podStartCheck == .awaitsFirstPod }
+        // Drop the nodes whose progress was reset, for example before their upgrade to the next minor version.
+        nodesAwaitingFirstPod = nodesAwaitingFirstPod.filter { nodes[$0]?.podStartCheck == .awaitsFirstPod }
         failedNodes = failedNodes.filter { nodes[$0]?.hasFailedVerification == true }
-        firstPods = firstPods.filter { unprovenNodes.contains($0.key) }
+        firstPods = firstPods.filter { nodesAwaitingFirstPod.contains($0.key) }
     }
 }

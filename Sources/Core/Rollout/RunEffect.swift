@@ -8,14 +8,13 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// Check whether any of these nodes may be drained ahead of its planned wave, while other nodes are still in
     /// maintenance.
     case validateEarlyStart(nodes: [String], wave: Int)
-    /// Check whether a gate (a condition, set by the user, that the run waits for) is met.
+    /// Check a condition that the user has defined, and that the run waits for.
     case checkGate(gate: String, point: HealthGateTrigger)
     /// Run the playbook's preparation steps on the node, before it is cordoned.
     case prepare(node: String)
     case cordon(node: String)
     case evict(node: String, pod: PodID, uid: String)
-    /// Delete the pod and ignore its PDBs. The user has allowed this by accepting a finding of the plan. The value
-    /// `waiver` describes that permission.
+    /// Delete the pod and ignore its PDBs. `waiver` describes the user's permission for this.
     case delete(node: String, pod: PodID, uid: String, waiver: String)
     /// Run the playbook step on the node. If an earlier attempt of this step had started a reboot, `rebootedFrom` is
     /// the boot ID from before that reboot.
@@ -32,9 +31,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case evacuate(node: String)
     /// Delete the Node object of a node that is removed permanently.
     case deleteNode(node: String)
-    /// Update which nodes have Evenkeel's `PreferNoSchedule` taint, which makes the scheduler prefer other nodes. Add
-    /// the taint to the nodes in `taint`, and remove it from the nodes in `untaint`. Afterwards, only the nodes in
-    /// `nodes` have the taint.
+    /// Put Evenkeel's `PreferNoSchedule` taint on exactly `nodes`: add it to `taint`, and remove it from `untaint`.
     case steer(nodes: [String], taint: [String], untaint: [String])
     /// After the last wave, measure how full the nodes are. If `mayMove` is true, also choose the next pod to move to
     /// an emptier node.
@@ -110,9 +107,8 @@ extension RunEffect {
         case (.delete(_, _, let uid, _), .deletionAdmitted(_, _, let other, _)): uid == other
         case (.delete(_, _, let uid, _), .evictionRefused(_, _, let other, _, _)): uid == other
         case (.delete(_, _, let uid, _), .podGone(_, _, let other)): uid == other
-        // A `cordoned` event also ends a pending request to run a playbook step on that node. The event means that the
-        // run found the node uncordoned, and has cordoned it again. The node must be drained again before the step may
-        // run.
+        // A `cordoned` event cancels a requested step: the node was uncordoned in between, so it must be drained again
+        // first.
         case (.runStep(let node, _, _), .cordoned(let other)): node == other
         case (.runStep(let node, let step, _), .stepFinished(let other, let number, _)): node == other && step == number
         case (.uncordon(let node), .uncordoned(let other)),

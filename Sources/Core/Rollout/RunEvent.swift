@@ -9,9 +9,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// The remaining waves were planned again with the same limits and rules, for example because pods were not
     /// scheduled as planned.
     case replanned(reason: String, waves: [PlannedWave])
-    /// A node of a later wave joins the current wave, and starts its maintenance now. A check on the live cluster has
-    /// shown that draining this additional node is safe. `healthy` has the number of healthy pods of each of the node's
-    /// workloads at that moment.
+    /// A node of a later wave has started its maintenance early, after a safety check. `healthy` counts the healthy
+    /// pods of its workloads at that moment.
     case startedEarly(node: String, healthy: [WorkloadHealth])
     /// The playbook's preparation steps are done on the node.
     case prepared(node: String, steps: [PlaybookStepResult])
@@ -22,8 +21,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case cordoned(node: String)
     /// The API server has accepted the eviction of the pod.
     case evictionAdmitted(node: String, pod: PodID, uid: String)
-    /// The pod was deleted instead of evicted, in spite of its PDBs. The user has allowed this by accepting a finding
-    /// of the plan. The value `waiver` describes that permission.
+    /// The pod was deleted in spite of its PDBs. `waiver` describes the user's permission for this.
     case deletionAdmitted(node: String, pod: PodID, uid: String, waiver: String)
     /// The API server has refused the eviction for now.
     case evictionRefused(node: String, pod: PodID, uid: String, reason: String, retryAt: Instant)
@@ -35,11 +33,11 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// A step is about to reboot the node. `bootID` is the boot ID from before the reboot.
     case rebooting(node: String, step: Int, bootID: String)
     case stepFinished(node: String, step: Int, report: PlaybookStepResult)
-    /// A pod has started on the node and got its network, after the node's last playbook step. `pod` is nil if that pod
-    /// is the probe pod, a test pod that Evenkeel creates.
+    /// A pod has started on the node and got its network, after the last playbook step. `pod` is nil for Evenkeel's
+    /// test pod.
     case podStarted(node: String, pod: PodID?)
-    /// Evenkeel cannot create its test pod (probe pod) on the node. So the first regular pod that starts on the node
-    /// must show that the node works. `reason` is nil if the orchestrator has no probe pods.
+    /// Evenkeel cannot create its test pod on the node, so a regular pod must show that the node works. `reason` is nil
+    /// if the orchestrator has no test pods.
     case probeUnavailable(node: String, reason: String?)
     /// A step has written a line that begins with `evenkeel-notice: `. `text` is the rest of that line.
     case stepNotice(node: String, step: String, text: String)
@@ -71,12 +69,9 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case evacuated(node: String)
     /// All nodes of the wave are back, and the workloads are as healthy as before the wave.
     case waveFinished(wave: Int)
-    /// The run is about to put Evenkeel's `PreferNoSchedule` taint on nodes. From now on, each node in `nodes` may have
-    /// the taint. The taint steers new pods away from nodes that still await maintenance.
+    /// The run is about to put its `PreferNoSchedule` taint on `nodes`, to keep new pods away until their maintenance.
     case steering(nodes: [String])
-    /// The run has updated Evenkeel's `PreferNoSchedule` taint. Now only the nodes in `nodes` have it. The taint steers
-    /// new pods away from nodes that still await maintenance. If setting the taint failed, `failure` describes the
-    /// error.
+    /// Exactly these `nodes` now have the run's `PreferNoSchedule` taint. `failure` describes an error in setting it.
     case steered(nodes: [String], failure: String?)
     case nodeFailed(node: String, phase: NodePhase, reason: String)
     /// A node of the cluster turned NotReady. It does not have to be a node of the plan.
@@ -86,8 +81,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case skipRequested(node: String, by: String)
     /// The run was asked to stop.
     case interrupted
-    /// Records who asked the run to stop; an `interrupted` event follows. `user` is `USER@HOST`, or nil if unknown. The
-    /// request can also be a signed instruction to `evenkeel agent`. In that case, `user` names the instruction.
+    /// Records who asked the run to stop; `interrupted` follows. `user` is `USER@HOST`, the name of a signed
+    /// instruction to `evenkeel agent`, or nil if unknown.
     case stopRequested(by: StopRequester, user: String?)
     /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
     /// releases.
@@ -115,8 +110,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case aborted
     /// A gate (a user-defined check that the run waits for) has passed at this point of the run.
     case gatePassed(gate: String, point: HealthGateTrigger)
-    /// A gate (a user-defined check that the run waits for) has failed: it timed out, or a person denied the approval.
-    /// No further node starts its maintenance.
+    /// A user-defined check has timed out, or a person has denied the approval. No further node starts its maintenance.
     case gateFailed(gate: String, point: HealthGateTrigger, reason: String)
     /// The cluster has changed and no longer matches the plan. The run stops, because the user's settings say to halt
     /// instead of planning again.
@@ -242,7 +236,7 @@ extension RunEvent {
 package enum HealthGateTrigger: Hashable, Sendable, Codable {
     case start
     case wave(Int)
-    /// The gate is checked after this node's maintenance. The node is uncordoned only when the check has passed.
+    /// The check runs after this node's maintenance, and must pass before the uncordon.
     case node(String)
     case end
 
@@ -268,8 +262,7 @@ package struct RunSession: Hashable, Sendable, Codable {
     /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no such files, or too many
     /// to record.
     package var files: [String: String]?
-    /// The maintenance windows of the run. If a schedule in the settings started the run, also the name of that
-    /// schedule. Nil in journals of older releases.
+    /// The run's maintenance windows, and the schedule that started it, if any. Nil in journals of older releases.
     package var conditions: RunStartSettings?
 
     package init(
@@ -345,9 +338,8 @@ package struct PlannedWave: Hashable, Sendable, Codable {
 package struct WorkloadHealth: Hashable, Sendable, Codable {
     package var workload: WorkloadID
     package var healthy: Int
-    /// How many of the workload's healthy pods can run only on their current node. After their eviction, they stay
-    /// Pending until that node is uncordoned. The user has accepted this downtime in the plan. Nil if there are no such
-    /// pods.
+    /// How many of the healthy pods can run only on their current node. The user has accepted that they stay Pending
+    /// until its uncordon. Nil if there are none.
     package var waiting: Int?
 
     package init(workload: WorkloadID, healthy: Int, waiting: Int? = nil) {
@@ -432,7 +424,6 @@ package enum NodePhase: String, Hashable, Sendable, Codable, CaseIterable {
     /// The run continues without the node, for example because it was deleted or is already up to date.
     case skipped
 
-    /// The phase as text for messages such as "failed while …". For `pending` the text is "being prepared", because a
-    /// pending node can only fail in its preparation steps.
+    /// The phase as text for messages such as "failed while …". A pending node can fail only while "being prepared".
     package var text: String { self == .pending ? "being prepared" : rawValue }
 }

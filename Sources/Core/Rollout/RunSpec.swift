@@ -4,15 +4,15 @@ package import Planning
 /// The plan and the settings that the state machine needs for one run.
 package struct RunSpec: Hashable, Sendable {
     package var waves: [Wave]
-    /// The run's ID. When the run cordons a node, it writes this ID into an annotation on the node. That is how the run
-    /// recognizes its own cordons. If the ID is nil, the run treats the cordons of all Evenkeel runs as its own.
+    /// The run's ID. The run annotates each cordoned node with it, to recognize its own cordons. If nil, the cordons of
+    /// all Evenkeel runs count as its own.
     package var run: String?
     /// The names of the playbook's steps for each node.
     package var steps: [String: [String]]
     /// The nodes that have preparation steps, which run before any node is cordoned.
     package var nodesToPrepare: Set<String>
-    /// The control-plane node that is upgraded first. Its playbook steps move the whole cluster to the new version, so
-    /// the run cannot continue without this node. Nil if the playbook has no special steps for a first node.
+    /// The control-plane node that is upgraded first, and that moves the cluster to the new version. The run cannot
+    /// continue without it. Nil if the playbook has no steps for a first node.
     package var leader: String?
     /// The indices of the steps that can be undone, by node.
     package var undoableSteps: [String: Set<Int>]
@@ -41,27 +41,22 @@ package struct RunSpec: Hashable, Sendable {
     package var rebalances: Bool
     /// Decides when the nodes of later waves start.
     package var pace: NextWaveStartPolicy
-    /// The maximum number of nodes that are unavailable at the same time. If nil, the only limit is that each wave must
-    /// be validated as safe on the live cluster.
+    /// The maximum number of unavailable nodes. If nil, only the safety check before each wave limits the number.
     package var maxOut: CountOrPercent?
-    /// How many extra nodes may be drained in advance, when `maxOut` nodes are already in maintenance. An extra node
-    /// stays empty until its playbook may start. Nil means no extra nodes. Applies only if `pace` is `eager`, which
-    /// lets nodes start before their wave.
+    /// How many nodes beyond `maxOut` may be drained in advance, and then wait for their playbook. Nil means none.
+    /// Applies only if `pace` is `eager`.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
     package var maxConcurrentEvictions: Int?
     /// The number of the wave after which the run halts. Nil to execute the whole plan.
     package var lastWave: Int?
-    /// True if `evenkeel maintain` or `evenkeel agent` has started the run automatically.
+    /// True if `evenkeel maintain` or `evenkeel agent` started the run.
     ///
-    /// Such a run does not sleep until the next maintenance window: it halts, and is resumed later. This way, Evenkeel
-    /// reads the current time, the settings and the agent's instructions again before the run continues.
-    ///
-    /// Such a run also counts as finished even if the preparation steps failed on some nodes.
+    /// Such a run halts between maintenance windows, so that the time, settings and instructions are read again. It
+    /// counts as finished even if some nodes failed their preparation steps.
     package var isUnattended = false
-    /// True if the run may start no new wave. It only finishes the nodes that are already in maintenance. Then it
-    /// halts, in the same way as at the end of a maintenance window.
-    package var startsNoWave = false
+    /// True if the run starts no new wave, and halts when the nodes in maintenance are done.
+    package var onlyFinishesStartedNodes = false
     /// The number of failed nodes at which the run stops.
     package var maxFailures: Int
     /// True if the steps of a failed node are undone where possible, and the node is uncordoned. Otherwise it stays
@@ -70,15 +65,14 @@ package struct RunSpec: Hashable, Sendable {
     /// True if the run halts when the cluster no longer matches the plan, instead of planning the remaining waves
     /// again.
     package var haltsOnDrift: Bool
-    /// The names of the gates: user-defined checks that must pass before the run continues. Gates are checked before
-    /// the first wave, before each wave, before each uncordon, or at the end.
+    /// The names of the user-defined checks that must pass before the run continues.
     package var gates: HealthGateNames
     /// The maintenance windows in which waves may start.
     package var windows: MaintenanceWindowSchedule
     /// Decides what happens to nodes in maintenance when a maintenance window closes.
     package var onWindowClose: MaintenanceWindowEndPolicy
-    /// How long a node's maintenance and one batch of parallel evictions are expected to take. The run uses these times
-    /// to decide whether a wave fits into a maintenance window.
+    /// The expected times for a node's maintenance and a batch of evictions. They decide whether a wave fits into a
+    /// maintenance window.
     package var expected: ExpectedDurations
     package var timeouts: RunTimeouts
     /// The options for checking that a node can start pods after its maintenance. Nil if the run does not check this,
@@ -164,12 +158,10 @@ package enum NextWaveStartPolicy: String, Hashable, Sendable, Codable, CaseItera
 }
 
 extension RunSpec {
-    /// Returns a copy of these settings with all wall-clock times converted to the run's internal clock.
+    /// Converts all wall-clock times, such as maintenance windows, to the run's clock.
     ///
-    /// The run's clock never goes backwards. So if the computer's clock is set back, the run's clock is ahead of it by
-    /// `lead`. Maintenance windows, expiry dates and the cluster's timestamps use the wall clock, and need this
-    /// correction.
-    package func ahead(by lead: Duration) -> RunSpec {
+    /// The run's clock never goes backwards. So it is ahead by `lead` if the computer's clock was set back.
+    package func convertedToRunClock(aheadBy lead: Duration) -> RunSpec {
         var spec = self
         spec.windows.clockOffset = lead
         for index in spec.waivers.indices { spec.waivers[index].expires = spec.waivers[index].expires + lead }
@@ -209,8 +201,8 @@ package struct RunTimeouts: Hashable, Sendable {
     package var pod: Duration?
     /// The timeout for a node to become Ready after its maintenance.
     package var nodeReady: Duration
-    /// The timeout for the workloads to become healthy after a wave. The same timeout also applies before a wave. There
-    /// it limits how long the run waits for the wave's nodes to become safe to drain.
+    /// The timeout for workloads to become healthy after a wave. Also the timeout for the next wave to become safe to
+    /// drain.
     package var recover: Duration
 
     package init(

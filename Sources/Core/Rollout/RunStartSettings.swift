@@ -1,6 +1,5 @@
-/// The settings that a run was started with, such as its maintenance windows. They are stored in the journal and in the
-/// cluster, and stored again on each resume. So the user need not repeat them as command-line options to resume the
-/// run.
+/// The settings that a run was started with, such as its maintenance windows. They are stored so that `resume` needs no
+/// repeated options.
 package struct RunStartSettings: Hashable, Sendable, Codable {
     /// The maintenance windows, in the format of the settings file. Empty if work is always allowed.
     package var windows: [String]
@@ -10,8 +9,7 @@ package struct RunStartSettings: Hashable, Sendable, Codable {
     /// The name of the schedule that started the run: an entry under `maintenance` in the settings. Nil for a run that
     /// a user started.
     package var maintenance: String?
-    /// The serial number of the order that started this run. An order is a signed instruction to `evenkeel agent`, here
-    /// for recurring maintenance. Nil if no order started the run.
+    /// The serial number of the signed instruction that made `evenkeel agent` start this run. Nil if there was none.
     package var order: Int?
 
     package init(windows: [String] = [], followsSettings: Bool = false, maintenance: String? = nil, order: Int? = nil) {

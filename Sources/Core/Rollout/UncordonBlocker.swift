@@ -9,14 +9,13 @@ enum UncordonBlocker {
     /// The node is Ready, but DaemonSet pods, devices or volume drivers are missing.
     case missingComponent(String)
     /// The kubelet has the target version, but the node's API server does not.
-    case oldServer(Version)
+    case outdatedAPIServer(Version)
     case oldKubelet(Version?, wanted: Version)
     /// The probe pod, which tests that the node can start pods, has not started. `reason` is nil until the pod's status
     /// was first read.
-    case probePod(reason: String?)
-    /// Evenkeel cannot start a test pod on the node, so it must rely on the node's Ready condition. But that condition
-    /// may be older than the last playbook step. So the run waits long enough for a broken node to turn NotReady. The
-    /// associated value is the end of this wait.
+    case probePodNotStarted(reason: String?)
+    /// The node's Ready condition may be older than the last playbook step, and no test pod can be started. So the run
+    /// waits long enough for a broken node to turn NotReady.
     case staleReady(until: Instant)
 
     /// Describes why the node cannot be uncordoned.
@@ -29,7 +28,7 @@ enum UncordonBlocker {
         case .notReady(let message):
             return (time.map { "not Ready \($0) after its service" } ?? "not Ready yet")
                 + (message.map { ": \($0)" } ?? "")
-        case .probePod(let reason):
+        case .probePodNotStarted(let reason):
             return (time.map { "no pod has started there \($0) after its service" } ?? "no pod has started there yet")
                 + (reason.map { ": \($0)" } ?? "")
         case .staleReady: return "it has to stay Ready for a while after its last step"
@@ -37,7 +36,7 @@ enum UncordonBlocker {
             return "its kubelet has not reported since the reboot" + (time.map { ", \($0) ago" } ?? "")
         case .missingComponent(let missing):
             return "Ready, but not fit for work \(time.map { "\($0) after its service" } ?? "yet"): \(missing)"
-        case .oldServer(let wanted):
+        case .outdatedAPIServer(let wanted):
             return "its kubelet is at \(wanted), but its API server still runs an older version"
         case .oldKubelet(let version, let wanted):
             return "still reports kubelet \(version?.description ?? "unknown"), not \(wanted)"
@@ -50,53 +49,48 @@ extension RunStateMachine {
     func uncordonBlocker(of node: String, _ cluster: WatchedClusterCache) -> UncordonBlocker? {
         guard let liveNode = cluster.node(node), let progress = nodes[node] else { return .gone }
         if !liveNode.ready { return .notReady(message: liveNode.notReadyMessage) }
-        if let boot = progress.boot, !hasReported(liveNode, since: boot) { return .noReportSinceReboot }
+        if let boot = progress.lastReboot, !hasReported(liveNode, since: boot) { return .noReportSinceReboot }
         if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, in: cluster) {
             return .missingComponent(missing)
         }
-        // Check the node's version, unless the node failed after its uncordon. Such a node has already passed the
-        // version check. Its failure has moved it from its own wave to the current wave. The current wave may have a
-        // higher target version, which does not apply to this node.
+        // Skip the version check for a node that failed after its uncordon, because it has already passed. Such a node
+        // was moved to the current wave, whose target version may be higher.
         if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
-            if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .oldServer(wantedVersion) }
+            if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .outdatedAPIServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
         }
-        if needsProbe(progress) { return .probePod(reason: podChecks.probes[node]?.reason) }
+        if needsProbe(progress) { return .probePodNotStarted(reason: podStartTracker.probes[node]?.reason) }
         return endOfStaleReady(liveNode, progress).map { .staleReady(until: $0) }
     }
 
     /// True if the kubelet has reported its status since the reboot. Until then, the cluster shows the node's status
     /// from before the reboot.
     private func hasReported(_ liveNode: Node, since boot: NodeProgress.LastReboot) -> Bool {
-        if liveNode.bootID == boot.id { return true }
-        // The run detects a report after the reboot by a new boot ID or a new heartbeat. Not every node agent reports
-        // these values. If the node has neither, treat it as having reported, because there is nothing to wait for.
+        if liveNode.bootID == boot.bootID { return true }
+        // Some node agents report neither a heartbeat nor a boot ID. Then there is nothing to wait for, so return true.
         if liveNode.heartbeat == nil { return liveNode.bootID.isEmpty }
-        return hasHeartbeat(liveNode, after: boot.at, otherThan: boot.heartbeat)
+        return hasHeartbeat(liveNode, after: boot.at, newerThan: boot.heartbeat)
     }
 
-    /// True if the node has sent a heartbeat after `moment`. The parameter `last` is the newest heartbeat that was
-    /// known at `moment`, and the node's heartbeat must be newer. Without this second test, an old heartbeat could look
-    /// new if the node's clock is ahead.
-    private func hasHeartbeat(_ liveNode: Node, after moment: Instant, otherThan last: Instant?) -> Bool {
+    /// True if the node has sent a heartbeat after `moment`. It must also be newer than the `last` known heartbeat,
+    /// because the node's clock may be ahead.
+    private func hasHeartbeat(_ liveNode: Node, after moment: Instant, newerThan last: Instant?) -> Bool {
         guard let heartbeat = liveNode.heartbeat, last.map({ heartbeat > $0 }) ?? true else { return false }
         return heartbeat + spec.windows.clockOffset > moment
     }
 
-    /// Returns when the run can trust the node's Ready condition again, after the last playbook step.
+    /// Returns when the node's Ready condition can be trusted again after the last playbook step. Nil if it can be
+    /// trusted already.
     ///
-    /// A step may have broken the node, while the Node object still says Ready. Waiting for a new status would be slow:
-    /// a healthy kubelet writes its status only every five minutes. Instead, the run waits for `notReadyDelay`. A
-    /// broken node turns NotReady within that time. So a node that is still Ready afterwards has renewed its Lease
-    /// since the step.
-    ///
-    /// - Returns: nil if the Ready condition is known to be newer than the last step.
+    /// A node that the step broke turns NotReady within `notReadyDelay`. Waiting for a new status would be slower,
+    /// because a healthy kubelet writes one only every five minutes.
     func endOfStaleReady(_ liveNode: Node, _ progress: NodeProgress) -> Instant? {
-        guard let check = spec.podCheck, progress.podStartCheck == .awaitsFirstPod, let step = progress.lastStep else {
+        guard let check = spec.podCheck, progress.podStartCheck == .awaitsFirstPod, let step = progress.lastStepEnd
+        else {
             return nil
         }
-        let isFromReboot = progress.boot.map { $0.orderedAt != nil && $0.id == liveNode.bootID } ?? false
-        let isFresh = isFromReboot || hasHeartbeat(liveNode, after: step.at, otherThan: step.heartbeat)
+        let isFromReboot = progress.lastReboot.map { $0.requestedAt != nil && $0.bootID == liveNode.bootID } ?? false
+        let isFresh = isFromReboot || hasHeartbeat(liveNode, after: step.at, newerThan: step.heartbeat)
         // Trust a new node status, unless its container runtime version is `Unknown`. A kubelet that has lost its
         // runtime reports that version at once, but reports NotReady only 30 seconds later.
         if isFresh, !liveNode.containerRuntime.hasSuffix("://Unknown") { return nil }

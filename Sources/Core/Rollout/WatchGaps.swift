@@ -6,8 +6,7 @@ struct WatchGaps: Sendable {
     private var past: [(start: Instant, end: Instant)] = []
     private var began: Instant?
 
-    /// The number of watch outages to remember. The run extends its timeouts by the length of these outages. Older
-    /// outages do not matter, because they ended before any current timeout began.
+    /// The number of watch outages to remember. Older outages ended before any current timeout began.
     private static let maxCount = 100
 
     mutating func begin(at now: Instant) { began = began ?? now }

@@ -1,22 +1,18 @@
 import ClusterModel
 
 extension WatchedClusterCache {
-    /// Returns how many pods of a workload without a PDB may be evicted under Evenkeel's default disruption limit.
+    /// Returns how many pods of a workload without a PDB may be evicted. `count` must exclude the pods that are being
+    /// evicted.
     ///
-    /// Some pods may have been unhealthy already before the wave. They could use up the limit, and block the drain
-    /// forever. In that case, one eviction may still be allowed. The workload must then have as many healthy pods as
-    /// when the wave began.
-    ///
-    /// - Parameters:
-    ///   - count: the pod counts of the workload, without the pods that are being evicted.
-    ///   - before: the number of healthy pods when the wave began.
-    func allowed(
+    /// Pods that were unhealthy before the wave could block the drain forever. So one eviction may be allowed while the
+    /// workload is as healthy as at the wave's start.
+    func allowedEvictions(
         _ count: DisruptionBudgetPodCounts,
         of workload: WorkloadID,
-        byDefault share: CountOrPercent,
-        before: Int
+        defaultLimit share: CountOrPercent,
+        healthyAtWaveStart: Int
     ) -> Int {
         let isAlone = workload.hasInterchangeablePods && snapshot.serviceGroups[workload] == nil
-        return count.allowed(byDefault: share, leavesBroken: isAlone && count.healthy >= before)
+        return count.allowedWithoutPDB(limit: share, toleratesUnhealthy: isAlone && count.healthy >= healthyAtWaveStart)
     }
 }

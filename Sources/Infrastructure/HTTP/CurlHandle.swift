@@ -134,7 +134,7 @@ final class CurlHandle {
         evenkeel_curl_set_callback(curl, CURLOPT_HEADERFUNCTION) { bytes, size, count, context in
             let line = UnsafeRawBufferPointer(start: bytes, count: size * count)
             let text = String(decoding: line, as: UTF8.self).trimmingCharacters(in: .newlines)
-            HTTPTransfer.fromContext(context)?.take(header: text)
+            HTTPTransfer.fromContext(context)?.receive(headerLine: text)
             return size * count
         }
         evenkeel_curl_set_callback(curl, CURLOPT_WRITEFUNCTION) { bytes, size, count, context in
@@ -180,8 +180,8 @@ final class CurlHandle {
         let hasProxy = transfer.options.proxy != nil
         switch result {
         case CURLE_URL_MALFORMAT, CURLE_UNSUPPORTED_PROTOCOL: return .badURL(transfer.request.url)
-        case CURLE_SSL_CERTPROBLEM: return .invalidTLSSettings("the client certificate or its key: \(reason)")
-        case CURLE_SSL_CACERT_BADFILE: return .invalidTLSSettings("the authorities: \(reason)")
+        case CURLE_SSL_CERTPROBLEM: return .invalidTLSSettings("the client certificate or its key: \(errorMessage)")
+        case CURLE_SSL_CACERT_BADFILE: return .invalidTLSSettings("the authorities: \(errorMessage)")
         case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY: return .unknownHost
         case CURLE_COULDNT_CONNECT: return .notConnected(code: code)
         case CURLE_OPERATION_TIMEDOUT:
@@ -191,7 +191,7 @@ final class CurlHandle {
         case CURLE_WRITE_ERROR: return .responseTooLarge
         case CURLE_PROXY: return .proxyFailed(status: 0)
         case CURLE_RECV_ERROR where isClientCertificateRejected: return .tls(.clientCertificateRejected)
-        case _ where hasProxy && isOnlyAtProxy:
+        case _ where hasProxy && endedWhileConnecting:
             return .proxyFailed(status: evenkeel_curl_number(curl, CURLINFO_HTTP_CONNECTCODE))
         default: return .connectionLost(code: code, isFirst: isFirstUseOfConnection)
         }
@@ -202,24 +202,22 @@ final class CurlHandle {
         evenkeel_curl_number(curl, CURLINFO_NUM_CONNECTS) > 0 && evenkeel_curl_number(curl, CURLINFO_RESPONSE_CODE) == 0
     }
 
-    /// True if the transfer ended before the request could be sent. libcurl was still connecting to the proxy, or
-    /// through the proxy to the server.
-    private var isOnlyAtProxy: Bool { evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) == 0 }
+    /// True if the transfer ended while libcurl was still connecting to the proxy, or through it to the server.
+    private var endedWhileConnecting: Bool { evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) == 0 }
 
     /// The error message of libcurl or OpenSSL.
-    private var reason: String { String(cString: errorBuffer) }
+    private var errorMessage: String { String(cString: errorBuffer) }
 
-    /// The reason why the server's certificate was rejected, from OpenSSL's verification result (`x509_vfy.h`).
+    /// Why the server's certificate was rejected, from OpenSSL's verification result (`x509_vfy.h`).
     ///
-    /// The result 0 means that OpenSSL found no error, and 1 means that no result was set. libcurl also checks the host
-    /// name itself. So both results are treated as a host name mismatch.
+    /// The results 0 (no error) and 1 (not set) count as a host name mismatch, because libcurl checks the name itself.
     private var verificationError: HTTPError.TLSError {
         switch evenkeel_curl_number(curl, CURLINFO_SSL_VERIFYRESULT) {
         case 0, 1, 62, 64: .hostNameMismatch
         case 9: .notYetValid
         case 10: .expired
         case 2, 18, 19, 20, 21, 24, 27: .unknownAuthority
-        default: .other(reason)
+        default: .other(errorMessage)
         }
     }
 
@@ -228,15 +226,15 @@ final class CurlHandle {
         let other = [
             "wrong version number", "packet length too long", "http request", "unknown protocol", "record layer",
         ]
-        if other.contains(where: reason.contains) { return .notTLS }
+        if other.contains(where: errorMessage.contains) { return .notTLS }
         let ends = ["SSL_ERROR_SYSCALL", "unexpected eof", "SSL_ERROR_ZERO_RETURN", "reset by peer"]
-        return ends.contains(where: reason.contains) ? .handshakeAborted : .other(reason)
+        return ends.contains(where: errorMessage.contains) ? .handshakeAborted : .other(errorMessage)
     }
 
     /// True for the TLS alerts by which a server rejects a client (RFC 8446, 6.2).
     private var isClientCertificateRejected: Bool {
         let reasons = ["certificate", "unknown ca", "handshake failure", "access denied", "decrypt error"]
-        return reason.contains("alert") && reasons.contains(where: reason.contains)
+        return errorMessage.contains("alert") && reasons.contains(where: errorMessage.contains)
     }
 }
 

@@ -59,8 +59,8 @@ private final class CurlEventLoop {
     private let thread: CurlThread
     private let multi = curl_multi_init()
     private var running: [ObjectIdentifier: CurlHandle] = [:]
-    /// The queues that enforce `HTTPOptions.maxConcurrentRequests`, one for each set of options. The field `inside` is
-    /// the number of active transfers. The field `waiting` holds the transfers that have not started yet.
+    /// The queues that enforce `HTTPOptions.maxConcurrentRequests`, one for each set of options. `inside` counts the
+    /// active transfers.
     private var queues: [HTTPOptions: (inside: Int, waiting: [HTTPTransfer])] = [:]
 
     /// The maximum number of idle connections to keep.

@@ -8,12 +8,11 @@ package struct HTTPClient: Sendable {
 
     /// Sends a request and reads the whole response.
     ///
-    /// - Parameter size: the maximum size of the response in bytes.
     /// - Throws: ``HTTPError``.
-    package func exchange(_ request: HTTPRequest, upTo size: Int = 512 << 20) async throws -> HTTPResponse {
+    package func send(_ request: HTTPRequest, maxResponseBytes size: Int = 512 << 20) async throws -> HTTPResponse {
         try await transfer(request, .buffered(limit: size)) { transfer in
             let head = try await transfer.head()
-            return HTTPResponse(head: head, bytes: try await transfer.rest())
+            return HTTPResponse(head: head, bytes: try await transfer.readToEnd())
         }
     }
 
@@ -53,9 +52,8 @@ package struct HTTPClient: Sendable {
 
     /// True if the server rejects the client certificate, or demands one.
     ///
-    /// The check uses TLS 1.2, because a server then rejects a client during the handshake. With TLS 1.3, the rejection
-    /// comes only after the request is sent. If the connection breaks at that moment, the client never sees the
-    /// rejection.
+    /// The check uses TLS 1.2, which rejects during the handshake. TLS 1.3 rejects later, and the client can miss that
+    /// if the connection breaks.
     package func isClientCertificateRejected(by url: String, within timeout: Duration) async throws -> Bool {
         do {
             try await transfer(HTTPRequest(.GET, url, timeout: timeout), .handshakeOnly) { try await $0.end() }
@@ -113,17 +111,16 @@ package struct HTTPBodyStream: Sendable {
     /// Reads all remaining bytes.
     ///
     /// - Throws: ``HTTPError``.
-    package func rest() async throws -> [UInt8] {
+    package func readToEnd() async throws -> [UInt8] {
         var all: [UInt8] = []
         while let bytes = try await next() { all += bytes }
         return all
     }
 
-    /// Passes each line to `take` as it arrives, until `take` returns false. Skips empty lines, and a last line without
-    /// a newline.
+    /// Passes each line to `handleLine` until it returns false. Skips empty lines, and a last line without a newline.
     ///
-    /// - Throws: ``HTTPError``, or the error that `take` throws.
-    package func eachLine(_ take: ([UInt8]) async throws -> Bool) async throws {
+    /// - Throws: ``HTTPError``, or the error of `handleLine`.
+    package func forEachLine(_ handleLine: ([UInt8]) async throws -> Bool) async throws {
         var partialLine: [UInt8] = []
         while let bytes = try await next() {
             var start = bytes.startIndex
@@ -131,7 +128,7 @@ package struct HTTPBodyStream: Sendable {
                 let line = partialLine + bytes[start..<end]
                 partialLine = []
                 start = end + 1
-                if !line.isEmpty, try await !take(line) { return }
+                if !line.isEmpty, try await !handleLine(line) { return }
             }
             partialLine += bytes[start...]
         }

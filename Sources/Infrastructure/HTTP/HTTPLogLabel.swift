@@ -10,13 +10,12 @@ package struct HTTPLogLabel: Sendable {
     private let purpose: String?
     let isWatch: Bool
 
-    /// Creates the label with which a request appears in the debug log.
+    /// Creates the label of a request in the debug log.
     ///
     /// - Parameters:
-    ///   - path: A URL path that Evenkeel has built and that contains no secret. Never pass a part of a URL from the
-    ///     user's settings.
-    ///   - purpose: The name of the operation, for an API that uses the same path for all operations.
-    ///   - isWatch: True if the response is a long stream. The start of such a stream is logged too, not only its end.
+    ///   - path: Must contain no secret. Never pass a part of a URL from the user's settings.
+    ///   - purpose: The operation's name, for an API that has only one path.
+    ///   - isWatch: True for a long stream, whose start is logged too.
     package init(_ component: String, path: String? = nil, purpose: String? = nil, isWatch: Bool = false) {
         (self.component, self.path, self.purpose, self.isWatch) = (component, path, purpose, isWatch)
     }

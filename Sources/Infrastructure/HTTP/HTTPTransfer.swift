@@ -77,7 +77,7 @@ final class HTTPTransfer: Sendable {
     }
 
     /// Processes one line of the response's status line and headers. An empty line ends the headers.
-    func take(header line: String) {
+    func receive(headerLine line: String) {
         change { state in
             guard !state.hasHead else { return }
             if line.hasPrefix("HTTP/") {
@@ -138,7 +138,7 @@ final class HTTPTransfer: Sendable {
     }
 
     /// Waits for the end of the response, and returns all bytes.
-    func rest() async throws -> [UInt8] {
+    func readToEnd() async throws -> [UInt8] {
         try await end()
         return state.withLock { state in
             defer { state.bytes = [] }

@@ -62,8 +62,8 @@ private enum BcryptKeyDerivation {
                 last = hash(secret, words(sha512(last)))
                 for index in sum.indices { sum[index] ^= last[index] }
             }
-            // Interleave the output blocks to form the key, as `bcrypt_pbkdf` requires. The key gets the first byte of
-            // every block, then the second byte of every block, and so on.
+            // Interleave the blocks, as `bcrypt_pbkdf` requires: byte 1 of each block, then byte 2 of each block, and
+            // so on.
             for (index, byte) in sum.enumerated() where index * blocks + block < key.count {
                 key[index * blocks + block] = byte
             }
@@ -71,8 +71,7 @@ private enum BcryptKeyDerivation {
         return Array(key.prefix(count))
     }
 
-    /// Computes the bcrypt hash of the passphrase and the salt, which are both given as SHA-512 digests. Runs
-    /// Blowfish's key expansion with each digest in turn, then encrypts a fixed text.
+    /// Computes the bcrypt hash of the passphrase and the salt, both given as SHA-512 digests.
     private static func hash(_ secret: [UInt32], _ salt: [UInt32]) -> [UInt8] {
         var cipher = Blowfish()
         cipher.expand(with: secret, salt)
@@ -103,15 +102,15 @@ private enum BcryptKeyDerivation {
 /// Blowfish with bcrypt's key schedule, which libcrypto does not offer.
 private struct Blowfish {
     /// The number of 32-bit words in the state: 18 subkeys, then four S-boxes of 256 words.
-    private static let count = 18 + 4 * 256
-    private var state = start
+    private static let stateWordCount = 18 + 4 * 256
+    private var state = initialState
 
     /// The initial state is the fractional digits of pi.
-    private static let start: BF_KEY = {
+    private static let initialState: BF_KEY = {
         var key = BF_KEY()
         withUnsafeMutableBytes(of: &key) { bytes in
             let words = bytes.bindMemory(to: UInt32.self)
-            for (index, word) in fractionOfPi(count).enumerated() { words[index] = word }
+            for (index, word) in fractionOfPi(stateWordCount).enumerated() { words[index] = word }
         }
         return key
     }()
@@ -128,7 +127,7 @@ private struct Blowfish {
                 let pair = bytes.assumingMemoryBound(to: UInt32.self)
                 guard let address = pair.baseAddress else { return }
                 var index = 0
-                while index < Self.count {
+                while index < Self.stateWordCount {
                     pair[0] ^= salt[index % salt.count]
                     pair[1] ^= salt[(index + 1) % salt.count]
                     BF_encrypt(address, state)

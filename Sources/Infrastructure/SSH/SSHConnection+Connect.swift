@@ -2,19 +2,14 @@ package import NIOCore
 import Synchronization
 
 extension SSHConnection {
-    /// Connects to an SSH server, checks the server's host key, and logs in.
-    ///
-    /// If the server drops the connection before it sends its banner, the connection is retried according to `retry`.
-    /// No other failure is retried.
+    /// Connects to an SSH server, checks its host key, and logs in. Retries only if the server drops the connection
+    /// before its banner.
     ///
     /// - Parameters:
-    ///   - node: the name of the node in the debug log. Nil if the server is not a node.
-    ///   - jump: the connection to a jump host, which may itself use another jump host. Nil for a direct TCP
-    ///     connection. Closing `jump` ends the new connection, but closing the new connection leaves `jump` open.
-    ///   - program: the `ssh` program to use if libssh2 and the server have no algorithm in common. Nil for no
-    ///     fallback.
-    /// - Throws: ``SSHError``, or `CancellationError` when the task is cancelled. No connection stays open after an
-    ///   error.
+    ///   - node: the node's name for the debug log.
+    ///   - jump: the connection to a jump host. It stays open when the new connection closes.
+    ///   - program: the fallback if libssh2 and the server have no algorithm in common.
+    /// - Throws: ``SSHError``, or `CancellationError`. No connection stays open after an error.
     package static func connect(
         to endpoint: SSHEndpoint,
         node: String? = nil,
@@ -30,7 +25,7 @@ extension SSHConnection {
         let route = SSHConnectionParameters(
             endpoint: endpoint,
             timeouts: timeouts,
-            jump: jump,
+            jumpConnection: jump,
             loop: jump?.loop ?? group.next()
         )
         let log = SSHConnectionLogger(endpoint: endpoint, node: node)
@@ -41,7 +36,7 @@ extension SSHConnection {
                 let connection = try await log.measure("connect", ["jump": jump?.endpoint.description]) {
                     try await dial(route, login: login, hostKeys: hostKeys, program: program)
                 }
-                connection.node.withLock { $0 = node }
+                connection.nodeName.withLock { $0 = node }
                 return connection
             } catch let error as SSHError where error.isRetryable && attempt < retry.maxAttempts {
                 let delay = retry.pause(afterAttempt: attempt)
@@ -68,8 +63,7 @@ extension SSHConnection {
 
     /// Connects with libssh2.
     ///
-    /// - Parameter hasNoFallback: true if Evenkeel cannot fall back to the `ssh` program. Evenkeel needs this fallback
-    ///   if libssh2 supports none of the server's key types in `known_hosts`.
+    /// - Parameter hasNoFallback: true if Evenkeel cannot use the `ssh` program for host key types that libssh2 lacks.
     private static func dial(
         _ route: SSHConnectionParameters,
         login: LoadedSSHCredentials,
@@ -78,21 +72,23 @@ extension SSHConnection {
     ) async throws -> SSHConnection {
         let endpoint = route.endpoint
         let known = hostKeys.knownHosts.keyTypes(host: endpoint.listedHost, port: endpoint.listedPort)
-        let engine = try await route.open { loop in
+        let driver = try await route.open { loop in
             SSHSessionDriver(
                 endpoint: endpoint,
                 session: try LibSSH2Session(known, hasNoFallback: hasNoFallback),
                 loop: loop
             )
         }
-        let connection = try await route.loop.submit { SSHConnection(engine.value) }.get()
+        let connection = try await route.loop.submit { SSHConnection(driver.value) }.get()
         do {
             let key = try await connection.handshake(limit: route.timeouts.handshake)
             try hostKeys.verify(key, of: endpoint)
             try await connection.logIn(with: login, limit: route.timeouts.authenticate)
             // Behind a jump host, TCP keepalive cannot detect a dead server. So probe the server with SSH messages
             // instead.
-            if route.jump != nil { route.loop.execute { engine.value.probe(every: route.timeouts.keepalive) } }
+            if route.jumpConnection != nil {
+                route.loop.execute { driver.value.scheduleLivenessProbe(every: route.timeouts.keepalive) }
+            }
             return connection
         } catch {
             await connection.close()
@@ -101,7 +97,7 @@ extension SSHConnection {
     }
 
     private func handshake(limit: Duration) async throws -> SSHPublicKey {
-        try await perform { [endpoint] engine, promise in
+        try await perform { [endpoint] driver, promise in
             let operation = SSHConnectionSetupOperation(promise) { session in
                 if let mismatch = session.findAlgorithmMismatch() {
                     return .done(.failure(.noCommonAlgorithm(endpoint, mismatch)))
@@ -110,11 +106,11 @@ extension SSHConnection {
             } mapError: { failure, _ in
                 .handshakeFailed(endpoint, reason: failure.message)
             }
-            engine.start(operation, limit: limit) { session in
+            driver.start(operation, limit: limit) { session in
                 .timedOut(endpoint, session.hasBanner ? .keyExchange : .banner, after: limit)
             }
-        } onCancel: { [endpoint] engine in
-            engine.finish(.connectionClosed(endpoint), as: CancellationError())
+        } onCancel: { [endpoint] driver in
+            driver.finish(.connectionClosed(endpoint), as: CancellationError())
         }
     }
 }

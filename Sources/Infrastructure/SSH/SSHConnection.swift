@@ -7,47 +7,41 @@ import Synchronization
 /// close the connection: call ``close()``.
 package final class SSHConnection: Sendable {
     package let endpoint: SSHEndpoint
-    let engine: NIOLoopBound<SSHSessionDriver>
+    let driver: NIOLoopBound<SSHSessionDriver>
     let loop: any EventLoop
     private let closed: EventLoopFuture<Void>
     private let isClosed = Atomic<Bool>(false)
     private let lastID = Atomic<UInt64>(0)
     /// The name of the node in the debug log. Nil if the server is not a node.
-    let node = Mutex<String?>(nil)
+    let nodeName = Mutex<String?>(nil)
 
-    /// Wraps an SSH session. Call this on the event loop of `engine`.
+    /// Wraps an SSH session. Call this on the event loop of `driver`.
     ///
-    /// - Parameter closed: a future that completes when the connection is fully closed. By default, the connection
-    ///   counts as closed when `engine` has ended. Pass a future to wait for something else too, such as the end of an
-    ///   `ssh` process.
-    init(_ engine: SSHSessionDriver, closed: EventLoopFuture<Void>? = nil) {
-        self.endpoint = engine.endpoint
-        self.loop = engine.loop
-        self.engine = NIOLoopBound(engine, eventLoop: engine.loop)
-        self.closed = closed ?? engine.closed.futureResult
+    /// - Parameter closed: completes when the connection is fully closed, for example when its `ssh` process has
+    ///   exited. Nil means when `driver` ends.
+    init(_ driver: SSHSessionDriver, closed: EventLoopFuture<Void>? = nil) {
+        self.endpoint = driver.endpoint
+        self.loop = driver.loop
+        self.driver = NIOLoopBound(driver, eventLoop: driver.loop)
+        self.closed = closed ?? driver.closed.futureResult
         // A busy server may already have closed the connection.
-        if engine.endError != nil { isClosed.store(true, ordering: .releasing) }
-        engine.onEnd = { self.isClosed.store(true, ordering: .releasing) }
+        if driver.endError != nil { isClosed.store(true, ordering: .releasing) }
+        driver.onEnd = { self.isClosed.store(true, ordering: .releasing) }
     }
 
     /// True until Evenkeel closes the connection, or notices that the connection is closed.
     package var isOpen: Bool { !isClosed.load(ordering: .acquiring) }
 
-    var log: SSHConnectionLogger { SSHConnectionLogger(endpoint: endpoint, node: node.withLock { $0 }) }
+    var log: SSHConnectionLogger { SSHConnectionLogger(endpoint: endpoint, node: nodeName.withLock { $0 }) }
 
-    /// Runs a command on the server, and waits until the command ends.
+    /// Runs a command in the user's shell on the server, and waits for it. A non-zero exit status is not an error.
     ///
     /// - Parameters:
-    ///   - command: passed unchanged to the user's shell on the server.
-    ///   - purpose: the text that the debug log shows in place of the command, because the command can contain secrets.
-    ///   - standardInput: the complete input of the command.
-    ///   - timeout: counted from this call. At the timeout the SSH channel is closed, but the command may keep running
-    ///     on the server.
-    ///   - outputLimit: how many bytes of each output stream are kept, half from the beginning and half from the end.
-    ///   - onOutput: called with all output as it arrives. The closure runs on the event loop, so it must return
-    ///     quickly.
-    /// - Returns: the exit status and the output. A non-zero exit status is not an error.
-    /// - Throws: ``SSHError``, or `CancellationError` when the task is cancelled.
+    ///   - purpose: logged instead of the command, which can contain secrets.
+    ///   - timeout: counted from this call. The command may keep running on the server afterwards.
+    ///   - outputLimit: the bytes to keep of each output stream, half from the start and half from the end.
+    ///   - onOutput: runs on the event loop, so it must return quickly.
+    /// - Throws: ``SSHError``, or `CancellationError`.
     package func execute(
         _ command: String,
         purpose: String? = nil,
@@ -69,14 +63,14 @@ package final class SSHConnection: Sendable {
 
     private func send(_ request: SSHCommandRequest, timeout: Duration?) async throws -> SSHCommandResult {
         let id = nextID()
-        return try await perform { [endpoint] engine, promise in
-            engine.start(
+        return try await perform { [endpoint] driver, promise in
+            driver.start(
                 RemoteCommandOperation(id: id, endpoint: endpoint, request: request, promise: promise),
                 limit: timeout,
                 timeout: timeout.map { SSHError.commandTimedOut(endpoint, after: $0) }
             )
-        } onCancel: { engine in
-            engine.stop(id, CancellationError())
+        } onCancel: { driver in
+            driver.stop(id, CancellationError())
         }
     }
 
@@ -102,8 +96,8 @@ package final class SSHConnection: Sendable {
     /// Fails all running commands and disconnects from the server. Safe to call twice.
     package func close() async {
         if isOpen { log.record("disconnect") }
-        let engine = engine
-        loop.execute { engine.value.disconnect() }
+        let driver = driver
+        loop.execute { driver.value.disconnect() }
         // The future always succeeds, so `try?` loses no error.
         try? await closed.get()
     }
@@ -120,12 +114,12 @@ package final class SSHConnection: Sendable {
         onCancel: @escaping @Sendable (SSHSessionDriver) -> Void
     ) async throws -> Value {
         let promise = loop.makePromise(of: Value.self)
-        let engine = engine
-        loop.execute { start(engine.value, promise) }
+        let driver = driver
+        loop.execute { start(driver.value, promise) }
         return try await withTaskCancellationHandler {
             try await promise.futureResult.get()
         } onCancel: { [loop] in
-            loop.execute { onCancel(engine.value) }
+            loop.execute { onCancel(driver.value) }
         }
     }
 }

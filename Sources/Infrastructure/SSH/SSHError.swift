@@ -40,8 +40,8 @@ package enum SSHError: Error, Equatable, Sendable {
     case keyUnusable(path: String, reason: String)
     case keyNeedsPassphrase(path: String)
     case wrongPassphrase(path: String)
-    /// The server accepted no credential. `rsaSignatureTooOld` is true if an RSA key was tried with an old libssh2.
-    /// Such a version signs only with SHA-1, which current servers refuse.
+    /// The server accepted no credential. `rsaSignatureTooOld` means that an old libssh2 signed with RSA and SHA-1,
+    /// which current servers refuse.
     case authenticationRefused(SSHEndpoint, tried: [String], offered: [String], rsaSignatureTooOld: Bool)
 
     /// The connection broke. A running command may or may not have finished.

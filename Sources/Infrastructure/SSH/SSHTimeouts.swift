@@ -2,13 +2,12 @@
 package struct SSHTimeouts: Sendable, Equatable {
     /// The timeout for the TCP connection.
     package var connect: Duration
-    /// The timeout for the SSH handshake. It starts when the TCP connection is open, and ends with the key exchange.
-    /// Waiting for the server's version banner counts toward this time.
+    /// The timeout from the open TCP connection to the end of the key exchange, including the wait for the server's
+    /// banner.
     package var handshake: Duration
     /// The timeout for the login.
     package var authenticate: Duration
-    /// The idle time before each TCP keepalive probe. After three unanswered probes the connection counts as lost. The
-    /// kernel sends the probes, so an idle connection costs Evenkeel no CPU.
+    /// The idle time before each TCP keepalive probe. After three unanswered probes, the connection counts as lost.
     package var keepalive: Duration
 
     package init(

@@ -1,9 +1,9 @@
 package import ClusterModel
 import Foundation
 
-/// A clock that is not affected by changes of the system time, so such changes move no deadline. The clock reads the
-/// system time once, and then adds the elapsed time from a monotonic clock. It keeps counting while a laptop is
-/// suspended.
+/// A clock that ignores changes of the system time, so that they move no deadline.
+///
+/// It reads the system time once, then adds monotonic time. It keeps counting while a laptop is suspended.
 package struct MonotonicWallClock: WallClock {
     private static let anchor = (wall: Date().timeIntervalSince1970, steady: ContinuousClock.now)
 
@@ -15,7 +15,7 @@ package struct MonotonicWallClock: WallClock {
     }
 
     /// How far the system time has been adjusted since this clock first read it, for example by NTP.
-    package static var shift: Duration {
+    package static var systemTimeAdjustment: Duration {
         let wall = Instant(milliseconds: Int64((Date().timeIntervalSince1970 * 1000).rounded()))
         return wall.since(MonotonicWallClock().now)
     }
@@ -31,7 +31,7 @@ package struct MonotonicWallClock: WallClock {
 package struct SystemWallClock: WallClock {
     package init() {}
 
-    package var now: Instant { MonotonicWallClock().now + MonotonicWallClock.shift }
+    package var now: Instant { MonotonicWallClock().now + MonotonicWallClock.systemTimeAdjustment }
 
     /// Computes the time until `instant` once, and sleeps that long. A change of the system time during the sleep has
     /// no effect.

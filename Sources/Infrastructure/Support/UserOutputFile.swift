@@ -2,8 +2,7 @@ package import Foundation
 
 /// An output file that the user has named.
 package struct UserOutputFile: Sendable {
-    /// The file's path, with symbolic links resolved. So a write replaces the link's target and keeps the link. Nil for
-    /// a device or a pipe, which Evenkeel writes to directly.
+    /// The path with symbolic links resolved, so that a write keeps the link. Nil for a device or a pipe.
     package let resolvedPath: String?
     private let path: String
 

@@ -1,8 +1,8 @@
 import ClusterModel
 import Planning
 
-/// Before a wave starts, Evenkeel validates it against the live cluster. This type caches a failed validation, together
-/// with its input. While the cluster is unchanged, the validation would fail again, so it is not repeated.
+/// A cached failure of a wave's validation against the live cluster. While the cluster is unchanged, the validation
+/// would fail again, so it is skipped.
 struct CachedWaveValidationFailure: Sendable {
     struct ValidationInput: Equatable, Sendable {
         var wave: Wave
@@ -17,8 +17,8 @@ struct CachedWaveValidationFailure: Sendable {
     var fix: String?
     var at: Instant
 
-    /// How long a failed validation of a wave stays cached. The result can change even if the cluster does not. The
-    /// reason is that `evenkeel.io/hold` annotations expire, and so does the user's acceptance of a finding.
+    /// How long a failure stays cached. The time is limited because `evenkeel.io/hold` annotations and accepted
+    /// findings expire without any cluster change.
     private static let validity: Duration = .seconds(60)
 
     func isValid(_ other: ValidationInput, at now: Instant) -> Bool { now < at + Self.validity && input == other }

@@ -4,9 +4,8 @@ import Synchronization
 
 /// An input to the main loop of a run.
 enum RunInput: Sendable {
-    /// Evenkeel has created a test pod to check that the node can start pods. The test pod has not started yet, and
-    /// `reason` says why.
-    case probeWaits(node: String, reason: String)
+    /// The test pod on this node has not started yet, and `reason` says why.
+    case testPodPending(node: String, reason: String)
     case tick
     case snapshot(Cluster)
     case changed(ClusterChange)

@@ -3,11 +3,10 @@ package import Planning
 import Rollout
 package import Support
 
-/// Validates against the live cluster that a wave is safe to start. The planner finds a target node for each pod to
-/// evict. Then `PlanVerifier` checks the result against the safety rules.
+/// Checks against the live cluster that a wave is safe to start.
 ///
-/// The scheduler may have put pods on other nodes than the plan expected. A wave may then no longer be possible as
-/// planned. In that case, all remaining waves are planned again.
+/// Pods may run on other nodes than the plan expected. If that makes the wave unsafe, all remaining waves are planned
+/// again.
 package struct LiveWaveValidator: WaveValidator {
     private let policy: MaintenancePolicy
     private let planRequest: PlanRequest
@@ -19,11 +18,8 @@ package struct LiveWaveValidator: WaveValidator {
     /// Creates a validator for the waves of one run.
     ///
     /// - Parameters:
-    ///   - run: the ID of the run. Nodes that this run has cordoned do not block a wave.
-    ///   - time: the clock for checking expiry dates. The user's acceptance of a finding has such a date.
-    ///   - drainLimit: the timeout for all pods to leave a node.
-    ///   - drainAhead: how many extra nodes may be drained in advance, beyond the limit on nodes in maintenance. Nil
-    ///     for none.
+    ///   - run: the run's ID. Nodes that this run has cordoned do not block a wave.
+    ///   - drainAhead: how many nodes may be drained in advance, beyond the limit on nodes in maintenance.
     package init(
         policy: MaintenancePolicy,
         planRequest: PlanRequest,
@@ -37,9 +33,8 @@ package struct LiveWaveValidator: WaveValidator {
         self.run = run
         self.time = time
         self.drainAhead = drainAhead
-        // The planner refuses to drain a node if one of its pods needs longer to terminate than the drain timeout. The
-        // configured timeout was already checked in this way when the plan was made. So if the configured timeout is
-        // shorter than the default, use the default here.
+        // Use at least the default drain timeout. Pods that terminate too slowly for a shorter timeout were already
+        // checked during planning.
         var estimates = WaveDurationEstimates()
         estimates.drainTimeout = max(estimates.drainTimeout, drainLimit / .seconds(1))
         self.estimates = estimates
@@ -52,7 +47,7 @@ package struct LiveWaveValidator: WaveValidator {
         in cluster: Cluster
     ) -> WaveValidationResult {
         let input = WaveValidationInput(wave, remaining: remaining, settled: settled, at: time.now)
-        if let fresh = findPlacement(for: input, in: cluster) { return .safe(waiting: fresh.waiting) }
+        if let fresh = findPlacement(for: input, in: cluster) { return .safe(waiting: fresh.podsLeftPending) }
         return replanned(input, in: cluster)
     }
 
@@ -83,7 +78,7 @@ package struct LiveWaveValidator: WaveValidator {
                 in: relevant,
                 at: input.now,
                 effort: effort,
-                hasRounds: true
+                isPlannedWave: true
             )
             if let fresh = plan.onlyWave, Set(fresh.nodes) == nodes, input.violations(on: fresh, by: checker).isEmpty {
                 return fresh
@@ -106,36 +101,35 @@ package struct LiveWaveValidator: WaveValidator {
         )
         // Find the nodes that the new plan leaves out, for example because another tool is maintaining them. These
         // nodes must not block the other nodes, so they are put into an extra wave at the end.
-        let late = Set(remaining).subtracting(rest.nodes)
+        let unplannedNodes = Set(remaining).subtracting(rest.nodes)
         let isLeftOut = wave.nodes.allSatisfy {
-            !late.contains($0) || rest.hasExternalObstacle($0) || cluster.node($0) == nil
+            !unplannedNodes.contains($0) || rest.hasExternalObstacle($0) || cluster.node($0) == nil
         }
         guard let first = rest.waves.first, isLeftOut else {
-            let obstacle = rest.obstacle(to: wave)
+            let obstacle = rest.mainBlocker(of: wave)
             return .blocked(reason: obstacle?.message ?? "its pods stand elsewhere than planned", fix: obstacle?.fix)
         }
-        // Verify the first wave of the new plan. It may have the same nodes as the wave that failed validation, and
-        // only move their pods to other target nodes. In that case the run keeps its original waves.
+        // Verify the first wave of the new plan. If it has the same nodes as the failed wave, the run keeps its
+        // original waves.
         if let violation = input.violations(on: first, by: verifier(of: cluster)).first {
             return .blocked(reason: "\(violation)")
         }
         let isSame = Set(first.nodes) == Set(wave.nodes) && first.version == wave.version ?? planRequest.targetVersion
-        if isSame { return .safe(waiting: first.waiting) }
-        let waves = rest.waves.map(PlannedWave.init) + lastWave(of: remaining, late)
+        if isSame { return .safe(waiting: first.podsLeftPending) }
+        let waves = rest.waves.map(PlannedWave.init) + lastWave(of: remaining, unplannedNodes)
         return .replaced(reason: "wave \(wave.number) no longer fits where its pods stand now", by: waves)
     }
 
-    /// Creates one extra wave at the end, for the nodes that cannot be planned now. In an upgrade, these nodes skip the
-    /// intermediate versions.
+    /// Creates an extra, last wave for the nodes that cannot be planned now.
     ///
-    /// The late upgrade of these nodes cannot violate the version skew policy. Before each control plane upgrade,
-    /// Evenkeel checks that no kubelet would fall too far behind. That check includes these nodes.
-    private func lastWave(of remaining: [String], _ late: Set<String>) -> [PlannedWave] {
-        if late.isEmpty { return [] }
-        var late = late
+    /// In an upgrade, these nodes skip the intermediate versions. That is safe, because their version skew is checked
+    /// before each control plane upgrade.
+    private func lastWave(of remaining: [String], _ unplannedNodes: Set<String>) -> [PlannedWave] {
+        if unplannedNodes.isEmpty { return [] }
+        var unplannedNodes = unplannedNodes
         // List each node only once. In an upgrade through several versions, `remaining` has a node once for each
         // version.
-        let nodes = remaining.filter { late.remove($0) != nil }
+        let nodes = remaining.filter { unplannedNodes.remove($0) != nil }
         return [PlannedWave(rounds: 1, nodes: nodes, version: planRequest.targetVersion.map { "\($0)" })]
     }
 
@@ -144,10 +138,6 @@ package struct LiveWaveValidator: WaveValidator {
     }
 
     /// Returns nodes of later waves that can safely be drained now, while other nodes are still in maintenance.
-    ///
-    /// Each candidate node must pass two checks. First, the policy and the PDBs must allow its drain, in addition to
-    /// the already cordoned nodes. Second, the cluster must have room for its pods, in addition to the pods from drains
-    /// in progress.
     package func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
         let now = time.now
         var rules = policy()
@@ -159,17 +149,16 @@ package struct LiveWaveValidator: WaveValidator {
         var refusals = 0
         // If the first candidate nodes cannot be drained now, try the next candidates. A node whose pods fit nowhere
         // must not block the other candidates.
-        while refusals < Self.maxRefusals,
-            let (nodes, relevant, verifier) = admissible(from: &queue, request, by: rules, in: cluster, at: now)
+        while refusals < Self.maxFailedCandidates,
+            let (nodes, relevant, verifier) = takeDrainableNodes(from: &queue, request, by: rules, in: cluster, at: now)
         {
-            // The disruption limits were checked above, so check only capacity here. Remove the PDBs, and also
-            // `defaultBudget`, which is Evenkeel's limit for workloads without a PDB. The drains in progress have
-            // already used up the allowed disruptions. So a second check of these limits would wrongly fail.
-            var unbound = rules
-            unbound.defaultBudget = nil
+            // Check only capacity here, because the disruption limits were checked above. Checking them again would
+            // wrongly fail: the drains in progress have used up the allowed disruptions.
+            var rulesWithoutBudgets = rules
+            rulesWithoutBudgets.defaultBudget = nil
             let (baseCluster, checker) = (relevant.withoutBudgets, verifier.withoutBudgets)
             let batch = Self.largestSafeBatch(of: nodes) {
-                waiting(with: $0, request, unbound, in: baseCluster, by: checker, at: now)
+                podsLeftPending(draining: $0, request, rulesWithoutBudgets, in: baseCluster, by: checker, at: now)
             }
             if !batch.isEmpty { return batch }
             refusals += nodes.count
@@ -177,11 +166,9 @@ package struct LiveWaveValidator: WaveValidator {
         return []
     }
 
-    /// Finds a batch of nodes that can be drained together. Tries all nodes, then the first half of them, and so on.
-    /// Skips a node that cannot even be drained alone.
+    /// Finds nodes that can be drained together. Tries all nodes, then the first half, and so on.
     ///
-    /// - Parameter waiting: a function that checks a batch. It returns nil if the batch cannot be drained. Otherwise it
-    ///   returns the pods that fit on no other node. These pods would stay Pending until their own node is back.
+    /// - Parameter waiting: returns the pods that a batch would leave Pending, or nil if the batch cannot be drained.
     private static func largestSafeBatch(
         of nodes: [String],
         waiting: (ArraySlice<String>) -> Set<PodID>?
@@ -189,9 +176,9 @@ package struct LiveWaveValidator: WaveValidator {
         var queue = nodes[...]
         var size = queue.count
         var refusals = 0
-        while !queue.isEmpty, refusals < maxRefusals {
+        while !queue.isEmpty, refusals < maxFailedCandidates {
             let batch = queue.prefix(size)
-            if let pods = waiting(batch) { return batch.map { EarlyStart(node: $0, waiting: pods) } }
+            if let pods = waiting(batch) { return batch.map { EarlyStart(node: $0, podsLeftPending: pods) } }
             if size > 1 {
                 size /= 2
             } else {
@@ -202,12 +189,10 @@ package struct LiveWaveValidator: WaveValidator {
         return []
     }
 
-    /// Checks whether the nodes in `batch` can be drained in addition to the drains in progress.
-    ///
-    /// - Returns: nil if the cluster has too little capacity. Otherwise the pods that would stay Pending until their
-    ///   own node is back.
-    private func waiting(
-        with batch: some Collection<String>,
+    /// Returns the pods that would stay Pending if `batch` were drained now too. Nil if the cluster lacks the capacity
+    /// for this drain.
+    private func podsLeftPending(
+        draining batch: some Collection<String>,
         _ request: EarlyStartInput,
         _ rules: MaintenancePolicy,
         in baseCluster: Cluster,
@@ -228,23 +213,21 @@ package struct LiveWaveValidator: WaveValidator {
             of: fresh.nodes,
             rounds: fresh.rounds,
             placements: fresh.moves,
-            settled: request.settled,
+            settled: request.finishedNodes,
             wave: fresh.number,
             version: request.version,
             remaining: Set(request.remaining).subtracting(nodes),
             at: now
         )
-        guard violations.isEmpty, !isNeedlessOutage(fresh.waiting, request, rules, in: baseCluster, at: now) else {
+        guard violations.isEmpty, !isNeedlessOutage(fresh.podsLeftPending, request, rules, in: baseCluster, at: now)
+        else {
             return nil
         }
-        return fresh.waiting
+        return fresh.podsLeftPending
     }
 
-    /// True if draining these nodes now would cause an avoidable outage of a workload. In such an outage, all healthy
-    /// pods of the workload are evicted and stay Pending.
-    ///
-    /// Other nodes are cordoned now, and may have room for these pods after their maintenance. If so, a later drain
-    /// avoids the outage. The run then waits, because availability matters more than speed.
+    /// True if draining now would take a whole workload down, but draining later would not. Nodes that are cordoned now
+    /// may have room later, and availability matters more than speed.
     private func isNeedlessOutage(
         _ waiting: Set<PodID>,
         _ request: EarlyStartInput,
@@ -264,20 +247,14 @@ package struct LiveWaveValidator: WaveValidator {
         }
         return Dictionary(grouping: down) { $0.node ?? "" }.contains { node, pods in
             let alone = plan(for: [node], to: request.version, rules, in: later, at: now, effort: Self.quickEffort)
-            return alone.onlyWave?.waiting.isSuperset(of: pods.map(\.id)) != true
+            return alone.onlyWave?.podsLeftPending.isSuperset(of: pods.map(\.id)) != true
         }
     }
 
-    /// Returns the first candidate nodes that the safety rules allow to drain now. Checks the limit on unavailable
-    /// nodes, but not whether the evicted pods fit elsewhere. Nil if no candidate may be drained.
+    /// Takes from `queue` the first nodes that the safety rules allow to drain now. Does not check capacity.
     ///
-    /// Candidates are checked in small batches: the first ones usually pass, and each extra node makes the check
-    /// slower.
-    ///
-    /// - Parameter queue: the candidate nodes. On return, it holds the candidates that are left for the next call.
-    /// - Returns: the chosen nodes, the part of the cluster that is relevant for their drain, and the verifier for that
-    ///   part.
-    private func admissible(
+    /// Nodes are checked in small batches, because the first ones usually pass and large batches are slow.
+    private func takeDrainableNodes(
         from queue: inout ArraySlice<String>,
         _ request: EarlyStartInput,
         by rules: MaintenancePolicy,
@@ -292,9 +269,9 @@ package struct LiveWaveValidator: WaveValidator {
             let next = queue.prefix(size)
             let relevant = relevantPart(forDraining: Set(request.draining + nodes + next), in: cluster)
             let verifier = PlanVerifier(cluster: relevant, policy: rules, request: planRequest, run: run)
-            nodes += verifier.admissible(
+            nodes += verifier.nodesSafeToDrain(
                 among: Array(next),
-                beside: request.cordoned + nodes,
+                whileUnavailable: request.cordoned + nodes,
                 draining: request.draining + nodes,
                 version: request.version,
                 at: now
@@ -315,9 +292,8 @@ package struct LiveWaveValidator: WaveValidator {
     /// The planner's effort level for a quick search. Waves are validated often during a run, so each validation must
     /// be fast.
     private static let quickEffort = 0
-    /// Evenkeel searches for nodes whose maintenance can start before their planned wave. The search ends when this
-    /// many candidate nodes have failed the checks.
-    private static let maxRefusals = 4
+    /// The search for nodes to drain early ends after this many candidates have failed.
+    private static let maxFailedCandidates = 4
 
     /// Returns the candidate nodes whose maintenance may start before their planned wave. If some candidates are
     /// control plane nodes, only the control plane nodes are returned.
@@ -328,10 +304,8 @@ package struct LiveWaveValidator: WaveValidator {
 
     /// Makes a new plan for these nodes on the live cluster.
     ///
-    /// - Parameters:
-    ///   - version: the target version of the wave, in an upgrade through several versions.
-    ///   - hasRounds: true if the nodes already form one planned wave. PDBs may force the wave to evict its pods in
-    ///     several batches, called rounds. If true, the planner accepts any number of rounds.
+    /// - Parameter isPlannedWave: true if the nodes already form one wave. The planner then accepts any number of
+    ///   eviction batches, which PDBs may require.
     private func plan(
         for nodes: [String],
         to version: Version?,
@@ -339,14 +313,14 @@ package struct LiveWaveValidator: WaveValidator {
         in cluster: Cluster,
         at now: Instant,
         effort: Int = HopPlanner.defaultEffort,
-        hasRounds: Bool = false,
+        isPlannedWave: Bool = false,
         detail: PlanDetailLevel = .waves
     ) -> Plan {
         var narrowed = planRequest
         narrowed.nodeNames = nodes
         if let version { narrowed.purpose = .upgrade(to: version) }
         var estimates = estimates
-        if hasRounds { estimates.round = EstimatedDurationRange(low: 0, high: 0) }
+        if isPlannedWave { estimates.round = EstimatedDurationRange(low: 0, high: 0) }
         var planner = Planner(
             cluster: cluster,
             policy: policy,
@@ -359,8 +333,8 @@ package struct LiveWaveValidator: WaveValidator {
         return planner.plan()
     }
 
-    /// Returns the maintenance policy for planning. The policy may have a canary setting: a few worker nodes are
-    /// maintained first, as a test. This setting is removed unless `withCanary` is true.
+    /// Returns the policy for planning. Its canary setting (maintain a few nodes first) is removed unless `withCanary`
+    /// is true.
     private func policy(withCanary: Bool = false) -> MaintenancePolicy {
         var policy = policy
         if !withCanary { policy.canary = nil }
@@ -373,18 +347,16 @@ private struct WaveValidationInput {
     let wave: Wave
     /// All nodes that still need maintenance, including those of the wave.
     let remaining: [String]
-    /// The nodes that will still need maintenance after this wave.
-    let later: Set<String>
+    let nodesRemainingAfterWave: Set<String>
     let settled: Set<String>
     let now: Instant
 
     init(_ wave: Wave, remaining: [String], settled: Set<String>, at now: Instant) {
         (self.wave, self.remaining, self.settled, self.now) = (wave, remaining, settled, now)
-        later = Set(remaining).subtracting(wave.nodes)
+        nodesRemainingAfterWave = Set(remaining).subtracting(wave.nodes)
     }
 
-    /// Verifies the wave `fresh` against the safety rules, and returns the violations. `fresh` is normally this wave,
-    /// planned again on the live cluster.
+    /// Returns the safety rules that the wave `fresh` violates. `fresh` is normally the input's wave, planned again.
     func violations(on fresh: Wave, by verifier: PlanVerifier, hasPlacement: Bool = true) -> [PlanViolation] {
         verifier.liveViolations(
             of: fresh.nodes,
@@ -393,16 +365,15 @@ private struct WaveValidationInput {
             settled: settled,
             wave: wave.number,
             version: fresh.version,
-            remaining: later,
+            remaining: nodesRemainingAfterWave,
             at: now
         )
     }
 }
 
 extension Wave {
-    /// The evicted pods for which the plan has no other node. They stay Pending until their own node is back in
-    /// service.
-    fileprivate var waiting: Set<PodID> { Set(moves.filter { $0.to == $0.from }.map(\.pod)) }
+    /// The evicted pods that fit on no other node. They stay Pending until their own node is back.
+    fileprivate var podsLeftPending: Set<PodID> { Set(moves.filter { $0.to == $0.from }.map(\.pod)) }
 }
 
 extension Plan {
@@ -416,10 +387,9 @@ extension Plan {
         .externalCordon, .externalMaintenance, .nodeNotReady, .slowShutdown, .evictionForbidden,
     ]
 
-    /// Returns the finding that best explains why the wave is blocked. A finding about one of the wave's own nodes is
-    /// preferred. Among these, a cause outside the run's control comes first, such as a NotReady node. The other
-    /// findings are only consequences of such a cause.
-    fileprivate func obstacle(to wave: Wave) -> Finding? {
+    /// Returns the finding that best explains why the wave is blocked. Prefers an external cause, such as a NotReady
+    /// node, because other findings follow from it.
+    fileprivate func mainBlocker(of wave: Wave) -> Finding? {
         let own = obstacles.filter { $0.node.map(wave.nodes.contains) == true }
         return own.first { Self.externalRules.contains($0.rule) } ?? own.first ?? obstacles.first
     }

@@ -29,13 +29,8 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
         try await Self.during([self], time: time, limit: .seconds(15), waitForStop: nil, body)
     }
 
-    /// Delivers the messages of all outboxes in parallel while `body` runs. After `body` has ended, delivers the
-    /// remaining messages.
-    ///
-    /// - Parameters:
-    ///   - limit: how long the delivery may continue after `body` has ended.
-    ///   - waitForStop: waits until the user asks to stop. It is called after `body`. When it returns, the delivery
-    ///     ends. If nil, only `limit` applies.
+    /// Delivers the messages of all outboxes while `body` runs. Afterwards, delivery continues for at most `limit`, or
+    /// until `waitForStop` returns.
     package static func during<Value: Sendable>(
         _ boxes: [MessageOutbox],
         time: any WallClock,

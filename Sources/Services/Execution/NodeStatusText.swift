@@ -36,7 +36,7 @@ package struct NodeStatusText {
 
     private func waiting(_ node: String) -> String {
         let number = stateMachine.spec.waves.first { $0.nodes.contains(node) }?.number ?? 0
-        if number == stateMachine.wave?.number {
+        if number == stateMachine.currentWave?.number {
             return reason ?? (isRunning ? "its wave's proof is next" : "its wave has not begun")
         }
         return "waits for wave \(number)"

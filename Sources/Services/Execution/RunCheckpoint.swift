@@ -43,14 +43,12 @@ package struct RunCheckpoint: Sendable {
         }
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
-        // Drop the events of finished nodes, except `probeUnavailable`. That event means that Evenkeel could not start
-        // a test pod to check the node. The run must keep watching such a node after the node's wave has ended, so the
-        // event is still needed.
+        // Drop the events of finished nodes, but keep `probeUnavailable`. No test pod could check such a node, so the
+        // run must keep watching it.
         recentEvents.removeAll { entry in
             !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }
-        // Resuming a run retries its failed nodes. So a `resumed` event is needed to restore the state of a failed
-        // node. Keep `resumed` events only if the checkpoint still has `nodeFailed` events.
+        // Keep `resumed` events only if nodes have failed, because a resume retries those nodes.
         let hasFailures = recentEvents.contains { if case .nodeFailed = $0.event { true } else { false } }
         recentEvents = recentEvents.filter { entry in
             if case .resumed = entry.event { return hasFailures }
@@ -175,9 +173,8 @@ extension RunEvent {
         }
     }
 
-    /// True if this event replaces some details of earlier events of the same kind. The checkpoint can then drop those
-    /// details. For example, each `waveAdmitted` event has new counts of healthy pods, so the counts of the previous
-    /// wave are no longer needed.
+    /// True if this event makes details of earlier events obsolete. For example, each `waveAdmitted` replaces the
+    /// previous counts of healthy pods.
     fileprivate var supersedesEarlier: Bool {
         switch self {
         case .sessionStarted, .waveAdmitted: true
@@ -185,8 +182,7 @@ extension RunEvent {
         }
     }
 
-    /// Drops the details of this event that are no longer needed after the newer event `later`. For example, when a new
-    /// wave starts, the previous wave's counts of healthy pods are dropped.
+    /// Drops the details that the newer event `later` makes obsolete, such as old counts of healthy pods.
     fileprivate mutating func dropDetails(supersededBy later: RunEvent) {
         switch (self, later) {
         case (.sessionStarted(var session), .sessionStarted):

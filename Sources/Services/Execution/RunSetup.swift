@@ -15,8 +15,8 @@ package struct RunSetup: Sendable {
     package var session: RunSession?
     /// True to abort the run instead of continuing it.
     package var abortsRun: Bool
-    /// The holder name that this process writes into the Lease. The name is unique to this computer and its journal.
-    /// Defaults to the run's ID.
+    /// The holder name that this process writes into the Lease. It is unique to this computer and its journal, and
+    /// defaults to the run's ID.
     package var holder: String
     /// The run's metadata and plan, as they are stored in the cluster. To save space, the stored plan omits the parts
     /// that can be computed again.
@@ -28,9 +28,8 @@ package struct RunSetup: Sendable {
     package var unreachableNodes: [String: String]
     /// A node that this process has found to be powered off. `proof` describes how the process has found that out.
     package var poweredOffNode: (node: String, proof: String)?
-    /// True if a user can see the run's progress. The run then finds out every few seconds why each node is waiting,
-    /// and shows the reasons. False in a simulation.
-    package var isWatched: Bool
+    /// True if the run should regularly find out and show why each node is waiting. False in a simulation.
+    package var showsWaitReasons: Bool
 
     package init(
         run: RunMetadata,
@@ -45,9 +44,9 @@ package struct RunSetup: Sendable {
         gates: [HealthGateSettings] = [],
         unreachableNodes: [String: String] = [:],
         poweredOffNode: (node: String, proof: String)? = nil,
-        isWatched: Bool = true
+        showsWaitReasons: Bool = true
     ) {
-        self.isWatched = isWatched
+        self.showsWaitReasons = showsWaitReasons
         self.poweredOffNode = poweredOffNode
         self.unreachableNodes = unreachableNodes
         self.gates = gates
@@ -103,8 +102,8 @@ package struct NodePlaybookSteps: Sendable {
     /// True if the playbook runs anything on the node.
     package var hasWork: Bool { hasPreparation || !steps.isEmpty }
 
-    /// Returns the environment variables for playbook scripts. In an upgrade through several versions, each wave has
-    /// its own target version. The variables then contain the wave's target version instead of the plan's.
+    /// Returns the environment variables for playbook scripts. In an upgrade through several versions, they name the
+    /// current wave's target version.
     package func variables(towards version: Version?, from present: Version?) -> [String: String] {
         guard let version else { return variables }
         var own = [ScriptEnvironmentVariables.targetVersionName: "\(version)"]

@@ -9,7 +9,7 @@ package enum RunUpdate: Sendable {
     /// The run is waiting, and the associated value says why. Sent when the waiting begins, and then every minute.
     case waiting(RunWaitReason, at: Instant)
     /// A pod of the workload is being evicted from the node.
-    case leaving(PodID, of: WorkloadID, from: String, at: Instant)
+    case evicting(PodID, of: WorkloadID, from: String, at: Instant)
     /// An informational message that does not change the state of the run.
     case notice(String)
     /// The new maintenance conditions to set in the status of nodes, by node name.
@@ -20,16 +20,15 @@ package enum RunUpdate: Sendable {
 
 /// The reason why a run or one of its nodes is waiting.
 package enum RunWaitReason: Hashable, Sendable {
-    /// The next wave cannot start, because Evenkeel cannot confirm on the live cluster that the wave is safe. `until`
-    /// is the deadline for the waiting. `fix` is advice for the user on how to remove the cause.
-    case unproven(wave: Int, reason: String, until: Instant?, fix: String? = nil)
+    /// The next wave has failed its safety check on the live cluster. `until` is the deadline, and `fix` is advice for
+    /// the user.
+    case unsafeWave(wave: Int, reason: String, until: Instant?, fix: String? = nil)
     /// A gate (a configured health check) is failing. `until` is the deadline: if the check has not passed by then, the
     /// run halts.
     case gate(name: String, reason: String, until: Instant)
-    /// The run has lost its watch on the cluster's API, so it cannot see the cluster's state.
-    case unreadable(reason: String)
-    /// The next wave cannot start before a certain time. Either no maintenance window is open, or an observation period
-    /// has not ended. Such a period follows the maintenance of the first few (canary) nodes.
+    /// The run cannot see the cluster's state.
+    case watchLost(reason: String)
+    /// The next wave waits for a maintenance window, or for the observation period after the canary nodes to end.
     case window(reason: String)
     /// This run's maintenance window has opened, but another run holds the Lease. This run waits until the Lease is
     /// free.
@@ -46,9 +45,9 @@ package enum RunWaitReason: Hashable, Sendable {
     /// The reason for the wait, in one line.
     package var text: String {
         switch self {
-        case .unproven(let wave, let reason, _, _): "wave \(wave) cannot start yet: \(reason)"
+        case .unsafeWave(let wave, let reason, _, _): "wave \(wave) cannot start yet: \(reason)"
         case .gate(let name, let reason, _): "gate \u{201C}\(name)\u{201D} is closed: \(reason)"
-        case .unreadable(let reason): "the cluster cannot be seen: \(reason)"
+        case .watchLost(let reason): "the cluster cannot be seen: \(reason)"
         case .window(let reason), .run(let reason, _): reason
         case .leaseHeld(let holder): "the cluster is taken by \(holder)"
         case .step(let node, let reason): "the next step on \(node) waits: \(reason)"
@@ -60,9 +59,9 @@ package enum RunWaitReason: Hashable, Sendable {
     /// reason changes.
     package var key: String {
         switch self {
-        case .unproven(let wave, _, _, _): "wave \(wave)"
+        case .unsafeWave(let wave, _, _, _): "wave \(wave)"
         case .gate(let name, _, _): "gate \(name)"
-        case .unreadable: Self.cluster
+        case .watchLost: Self.cluster
         case .window, .run: "run"
         case .leaseHeld: "lease"
         case .step(let node, _): "step on \(node)"
@@ -80,9 +79,7 @@ package enum RunWaitReason: Hashable, Sendable {
         }
     }
 
-    /// True if the run remembers this reason for waiting. The run then repeats the message about it until the reason is
-    /// explicitly cleared. The other reasons need not be remembered, because the run determines them again at each
-    /// check.
+    /// True if the message repeats until it is explicitly cleared. The other reasons are recomputed at each check.
     fileprivate var isPersistent: Bool {
         switch self {
         case .step, .node, .run: false
@@ -94,8 +91,8 @@ package enum RunWaitReason: Hashable, Sendable {
 /// Limits how often Evenkeel repeats a "waiting for …" message about a run or a node.
 struct WaitMessageThrottle {
     static let interval: Duration = .seconds(60)
-    /// The minimum time between two "waiting for …" messages, even if the reason has changed. A reason can contain
-    /// numbers that change all the time. Without this limit, each change would print a new message.
+    /// The minimum time between two "waiting for …" messages with different reasons. A reason can contain numbers that
+    /// change all the time.
     static let changeInterval: Duration = .seconds(10)
     /// The interval for repeating a "waiting for …" message about a single node. Many nodes can wait at once, so this
     /// interval is longer than the one for the whole run.
@@ -105,8 +102,7 @@ struct WaitMessageThrottle {
     private(set) var current: [String: RunWaitReason] = [:]
     private var lastReports: [String: (wait: RunWaitReason, at: Instant)] = [:]
 
-    /// True if a "waiting for …" message with this reason should be shown now. A message is shown when the waiting
-    /// begins, soon after the reason changes, and otherwise at a regular interval.
+    /// True if this "waiting for …" message should be shown now: it is new, has changed, or is due to be repeated.
     mutating func isDue(_ wait: RunWaitReason, at instant: Instant) -> Bool {
         let key = wait.key
         if wait.isPersistent { current[key] = wait }
@@ -126,8 +122,8 @@ struct WaitMessageThrottle {
     /// Forgets all reasons for waiting, because the wave has started.
     mutating func waveBegan() { self = WaitMessageThrottle() }
 
-    /// Records that the run no longer waits for this gate (a configured health check), because the check has passed.
-    mutating func gateOpened(_ gate: String) {
+    /// Stops the "waiting for …" message about a health check that has passed.
+    mutating func gatePassed(_ gate: String) {
         end(RunWaitReason.gate(name: gate, reason: "", until: Instant(milliseconds: 0)).key)
     }
 

@@ -41,7 +41,7 @@ final class RunningStepTracker: Sendable {
         }
     }
 
-    func record(_ activity: StepActivity, on node: String, at now: Instant) {
+    func record(_ activity: PlaybookStepProgress, on node: String, at now: Instant) {
         state.withLock { state in
             guard var step = state.steps[node] else { return }
             switch activity {

@@ -20,8 +20,7 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     /// An ID that changes each time another computer takes the run over. The ID comes from the journal of the computer
     /// that wrote this state.
     package var ownershipID: String?
-    /// The IDs of earlier runs that have ended. The journal on another computer may still show such a run as
-    /// unfinished. That computer sees in this list that it must not resume the run.
+    /// The IDs of earlier runs that have ended. The list keeps a computer with an outdated journal from resuming them.
     package var ended: [String]?
     /// The run's current waves. They differ from the plan's waves if Evenkeel has planned the remaining nodes again
     /// during the run.
@@ -30,14 +29,10 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     var isReplanned: Bool?
     /// The finished waves, in the format of `RunCheckpoint`.
     var finishedWaves: [[String]]?
-    /// The number of healthy pods of each workload at the start of the current wave. Each entry has the form `KIND
-    /// NAMESPACE NAME HEALTHY WAITING`.
-    ///
-    /// A run may begin with a small canary wave, followed by an observation period. During that period, this property
-    /// keeps the numbers from the start of the canary wave.
+    /// The number of healthy pods of each workload when the current wave started, as `KIND NAMESPACE NAME HEALTHY
+    /// WAITING`. While canary nodes are being observed, the numbers are those of the canary wave.
     var baseline: [String]?
-    /// The run's events since the last finished wave. Some events contain the number of healthy pods of each workload.
-    /// Encoding moves these numbers from the events to the property `baseline`.
+    /// The run's events since the last finished wave. Encoding moves their counts of healthy pods to `baseline`.
     var events: [RecordedEvent]
 
     package init(run: RunMetadata, holder: String, user: String, savedAt: Instant) {
@@ -56,8 +51,8 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         self.holder == holder || self.holder == Self.legacyName(of: holder)
     }
 
-    /// Returns the Lease holder name in the form that the first Evenkeel releases wrote. The name ends in four
-    /// hexadecimal bytes. Those releases omitted the leading zero of each byte, and wrote `a` for `0a`.
+    /// Returns the Lease holder name as the first Evenkeel releases wrote it, without leading zeros: `a` for the byte
+    /// `0a`.
     private static func legacyName(of holder: String) -> String {
         let digits = Array(holder.suffix(8))
         guard digits.count == 8, digits.allSatisfy(\.isHexDigit) else { return holder }
@@ -67,15 +62,14 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         return holder.dropLast(8) + bytes.joined()
     }
 
-    /// True if the run was last executed with this journal, and not with the journal of another computer. The check
-    /// works even if the journal's folder has moved or the host was renamed.
+    /// True if the run was last executed with this journal, even if its folder or host was renamed.
     ///
-    /// - Throws: `FatalRunError.journalTruncated` if the journal lacks the last event that is stored in the cluster.
-    ///   This can happen if the folder was copied, and the run was continued from the copy.
+    /// - Throws: `FatalRunError.journalTruncated` if the cluster has newer events, for example from a copy of the
+    ///   folder.
     package func isLatest(in journal: any RunJournal) async throws -> Bool {
         guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
-        // Evenkeel writes each event first to the journal, and then to the cluster, with the same timestamp. `savedAt`
-        // is the time of the last event in the cluster. So a complete journal has an event with this time.
+        // Each event goes to the journal first, and then to the cluster. So a complete journal has an event at
+        // `savedAt`.
         guard try await journal.events(of: run.id).contains(where: { $0.at == savedAt }) else {
             throw FatalRunError.journalTruncated(keptAt: savedAt)
         }
@@ -97,11 +91,10 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         let waves = stateMachine.spec.waves.map(PlannedWave.init)
         copy.waves = waves
         copy.isReplanned = waves != planned.map(PlannedWave.init)
-        // `soakEnd` is set during the observation period that follows the canary wave (a first, small wave). In this
-        // period, Evenkeel compares each workload's healthy pods with the number from the start of the canary wave. So
-        // store those numbers.
+        // While the canary nodes are being observed, store the pod counts from the start of the canary wave. The run
+        // compares with those counts.
         if stateMachine.soakEnd != nil {
-            copy.baseline = stateMachine.baseline.sorted { $0.key < $1.key }
+            copy.baseline = stateMachine.healthyPodsAtWaveStart.sorted { $0.key < $1.key }
                 .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
         }
         return copy
@@ -119,15 +112,15 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         let all = allNodes
         for index in events.indices { events[index].event.restoreNodeNames(all) }
         guard let baseline, let index = events.lastIndex(where: \.event.isAdmission) else { return }
-        events[index].event.healthy = baseline.compactMap(WorkloadHealth.init(compactText:))
+        events[index].event.healthyPodCounts = baseline.compactMap(WorkloadHealth.init(compactText:))
         self.baseline = nil
     }
 
     package func text() throws -> String {
         var copy = self
         if let index = events.lastIndex(where: \.event.isAdmission) {
-            copy.baseline = events[index].event.healthy.map(\.compactText)
-            copy.events[index].event.healthy = []
+            copy.baseline = events[index].event.healthyPodCounts.map(\.compactText)
+            copy.events[index].event.healthyPodCounts = []
         }
         let all = allNodes
         for index in copy.events.indices { copy.events[index].event.dropNodeNames(all) }
@@ -138,17 +131,13 @@ package struct SharedRunState: Hashable, Sendable, Codable {
 
     private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }
 
-    /// True if the event must be stored in the cluster, because another computer needs the event to take the run over.
-    /// Such an event records work that is already done. The other computer must either undo that work, or avoid
-    /// repeating it.
+    /// True if another computer needs this event to take over the run, so that it can undo the work or avoid repeating
+    /// it.
     static func mustStore(_ event: RunEvent) -> Bool {
         switch event {
-        // These events need not be stored in the cluster. If another computer takes the run over, it can safely repeat
-        // the actions that these events record. For example, a node's preparation steps first check whether they are
-        // already done.
+        // Not stored, because a computer that takes over can safely repeat these actions.
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .nodeStartsPaused, .prepared: false
-        // These events need not be stored in the cluster. A computer that takes the run over reads node readiness from
-        // the cluster, and starts its own test pod on the node.
+        // Not stored, because a computer that takes over checks the node again itself.
         case .nodeNotReady, .nodeReadyAgain, .podStarted: false
         case .stepNotice, .stepRetried: false
         default: true
@@ -177,8 +166,8 @@ extension RunEvent {
 
     fileprivate var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
 
-    /// Saves space in a `sessionStarted` event, which lists the playbook steps of each node. If all nodes have the same steps,
-    /// the node names are removed from the event. The names can be restored from the stored waves.
+    /// Saves space in a `sessionStarted` event by dropping the node names if all nodes have the same steps. The stored
+    /// waves also have the names.
     fileprivate mutating func dropNodeNames(_ all: [String]) {
         guard case .sessionStarted(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else {
             return
@@ -195,9 +184,8 @@ extension RunEvent {
         self = .sessionStarted(by: session)
     }
 
-    /// The number of healthy pods of each workload at the start of a wave, from a `waveAdmitted` event. Empty for other
-    /// events.
-    fileprivate var healthy: [WorkloadHealth] {
+    /// The pod counts in a `waveAdmitted` event. Empty for other events.
+    fileprivate var healthyPodCounts: [WorkloadHealth] {
         get { if case .waveAdmitted(_, let healthy) = self { healthy } else { [] } }
         set { if case .waveAdmitted(let wave, _) = self { self = .waveAdmitted(wave: wave, healthy: newValue) } }
     }
@@ -226,8 +214,7 @@ actor SharedRunStateWriter {
     private var wanted = 0
     private var saved = 0
     private var isSaving = false
-    /// The run states, as text, that this process has sent to the API server since the last confirmed write. The server
-    /// has not confirmed these writes, but may still have stored any of them.
+    /// The states that were sent since the last confirmed write. The API server may still have stored any of them.
     private var unconfirmedTexts: Set<String> = []
     private var waiters: [CheckedContinuation<Void, Never>] = []
     /// The earliest time for the next write. Nil while writes succeed.
@@ -245,15 +232,11 @@ actor SharedRunStateWriter {
         self.version = version
     }
 
-    /// Stores the run's state in the cluster, and waits for the write.
-    ///
-    /// After a write has failed, further calls write nothing until the retry delay has passed. These calls only check
-    /// whether another computer has written the state. The next successful write includes the skipped changes.
+    /// Stores the run's state in the cluster, and waits for the write. After a failure, writes are skipped until
+    /// `retryDelay` has passed.
     ///
     /// - Throws: `FatalRunError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable` for
     ///   the first failed write only.
-    ///
-    /// - Parameter event: the event that was just recorded, and led to this state.
     func save(_ state: SharedRunState, after event: RunEvent) async throws {
         latest = state
         wanted += 1
@@ -286,9 +269,9 @@ actor SharedRunStateWriter {
     private func write(_ text: String) async throws {
         let isOurs =
             if nextTry == nil {
-                try await replaceCopy(by: text)
+                try await replaceStoredState(with: text)
             } else {
-                try await withTimeout { try await self.replaceCopy(by: text) }
+                try await withTimeout { try await self.replaceStoredState(with: text) }
             }
         if !isOurs { throw FatalRunError.takenOver(by: "another machine", at: nil) }
     }
@@ -323,20 +306,15 @@ actor SharedRunStateWriter {
         }
     }
 
-    /// The maximum number of attempts to write the run's state. The API server may apply an earlier write of this
-    /// process late. The current write then fails with a conflict. If all attempts fail in this way, the state is
-    /// written again after a later event.
+    /// The maximum number of attempts for one write. An earlier write that the API server applies late can cause a
+    /// conflict.
     private static let maxAttempts = 8
 
-    /// Replaces the run state in the cluster, unless another process has written it. If the stored state was deleted,
-    /// it is created again.
+    /// Replaces the run state in the cluster. Returns false if another process has written it.
     ///
-    /// This process may have stopped waiting for an earlier write, and a slow server may still apply that write. This
-    /// method recognizes its own earlier write by the text, and overwrites it. The Lease holder name cannot be used for
-    /// this check, because a cloned computer has the same host name and folder.
-    ///
-    /// - Returns: false if another process has written the state.
-    private func replaceCopy(by text: String) async throws -> Bool {
+    /// A slow server may apply one of this process's own writes late. Such a write is recognized by its text, because a
+    /// cloned computer has the same holder name.
+    private func replaceStoredState(with text: String) async throws -> Bool {
         unconfirmedTexts.insert(text)
         for attempt in 1...Self.maxAttempts {
             if let next = try await store.storeRunState(text, replacing: version) {

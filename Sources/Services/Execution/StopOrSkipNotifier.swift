@@ -21,9 +21,8 @@ final class StopOrSkipNotifier: Sendable {
         for one in waiting { one.finish() }
     }
 
-    /// Waits until this notifier has signalled more than `count` stop or skip requests in total. Also returns if the
-    /// task is cancelled.
-    func next(after count: Int) async {
+    /// Waits until more than `count` requests have arrived in total, or until the task is cancelled.
+    func waitForRequest(after count: Int) async {
         let (stream, continuation) = AsyncStream<Void>.makeStream()
         let isSignalled = state.withLock { state in
             if state.count > count { return true }

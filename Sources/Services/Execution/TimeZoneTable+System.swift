@@ -27,7 +27,7 @@ extension TimeZoneTable {
             }
             shifts.append(OffsetChange(from: Instant(milliseconds: after * 1000), offset: present))
         }
-        self.init(name: name, shifts: shifts)
+        self.init(name: name, offsetChanges: shifts)
     }
 }
 
@@ -42,7 +42,7 @@ extension MaintenanceWindowSchedule {
                 guard let zone = TimeZoneTable(systemZone: window.zone, from: now) else {
                     throw UserError(
                         "\(window.zone) is not a time zone, or means several: \(TimeZoneParser.formatHint)",
-                        isUsage: true
+                        isUsageError: true
                     )
                 }
                 return MaintenanceWindow(days: window.days, start: window.start, end: window.end, zone: zone)

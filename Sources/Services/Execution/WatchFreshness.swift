@@ -11,16 +11,13 @@ struct WatchFreshness {
 
     mutating func end() { lastResponse = nil }
 
-    /// The maximum round-trip time of a liveness check of the API. A slower response probably means that Evenkeel's
-    /// computer was suspended during the request. Such a response is outdated, and is ignored. Even a slow API server
-    /// answers within this limit.
+    /// A response that takes longer is ignored as outdated. Even a slow API server is faster, so this computer has
+    /// probably slept.
     private static let maxRoundTrip: Duration = .seconds(60)
 
     /// Records a response from the API.
     ///
-    /// - Parameter sentAt: the time when the request was sent.
-    /// - Returns: true if the run was waiting for this response. A run waits like this when its view of the cluster is
-    ///   too old for a decision.
+    /// - Returns: true if the run was waiting for it, because its view of the cluster was outdated.
     mutating func recordResponse(sentAt: Instant, receivedAt now: Instant) -> Bool {
         guard lastResponse != nil, now.since(sentAt) <= Self.maxRoundTrip else { return false }
         lastResponse = now

@@ -11,12 +11,10 @@ package protocol WaveValidator: Sendable {
     ///   - settled: the nodes whose maintenance is complete.
     func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
 
-    /// Returns the nodes that may start maintenance now, before their planned wave and while other nodes are still in
-    /// maintenance. Empty if no node may start now. Used only if the setting `policy.pace` is `eager`.
+    /// Returns the nodes that may start maintenance before their planned wave. Used only if `policy.pace` is `eager`.
     func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart]
 
-    /// Describes the risk to the control plane's quorum if this node goes down now. Nil if the quorum would be kept.
-    /// Also nil if the node is already down, or is not in the control plane.
+    /// Describes how the control plane would lose its quorum without this node. Nil if there is no such risk.
     func quorumProblem(without node: String, in cluster: Cluster) -> String?
 }
 
@@ -28,12 +26,12 @@ extension WaveValidator {
 /// A node whose maintenance may start before its planned wave, while other nodes are still in maintenance.
 package struct EarlyStart: Hashable, Sendable {
     package var node: String
-    /// The pods that fit on no other node, and stay Pending until their own node is back.
-    package var waiting: Set<PodID>
+    /// The pods that fit on no other node. They stay Pending until their own node is back.
+    package var podsLeftPending: Set<PodID>
 
-    package init(node: String, waiting: Set<PodID> = []) {
+    package init(node: String, podsLeftPending: Set<PodID> = []) {
         self.node = node
-        self.waiting = waiting
+        self.podsLeftPending = podsLeftPending
     }
 }
 
@@ -51,7 +49,7 @@ package struct EarlyStartInput: Hashable, Sendable {
     /// All nodes that still need maintenance, including the candidates.
     package var remaining: [String]
     /// The nodes whose maintenance is complete.
-    package var settled: Set<String>
+    package var finishedNodes: Set<String>
 
     package init(
         candidates: [String],
@@ -59,14 +57,14 @@ package struct EarlyStartInput: Hashable, Sendable {
         draining: [String],
         version: Version?,
         remaining: [String],
-        settled: Set<String>
+        finishedNodes: Set<String>
     ) {
         self.candidates = candidates
         self.cordoned = cordoned
         self.draining = draining
         self.version = version
         self.remaining = remaining
-        self.settled = settled
+        self.finishedNodes = finishedNodes
     }
 }
 

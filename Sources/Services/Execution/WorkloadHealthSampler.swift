@@ -2,8 +2,7 @@ import Availability
 import ClusterModel
 import Rollout
 
-/// Turns snapshots and changes of the cluster into health samples. A sample is produced whenever the pod counts of a
-/// workload or PDB change. After a change, only the affected workloads and PDBs are recounted.
+/// Produces a health sample whenever the pod counts of a workload or PDB change.
 struct WorkloadHealthSampler {
     private var counts: ClusterHealthTracker?
     private var last: [RunHealthSample.WorkloadOrPDB: RunHealthSample] = [:]
@@ -23,7 +22,7 @@ struct WorkloadHealthSampler {
         var fresh = ClusterHealthTracker(cluster, guarded: selectedWorkloads)
         _ = fresh.changes()
         counts = fresh
-        let present = fresh.readings.compactMap { RunHealthSample($0, at: instant) }
+        let present = fresh.currentHealth.compactMap { RunHealthSample($0, at: instant) }
         let subjects = Set(present.map(\.subject))
         let gone = last.values.filter { $0.wanted != 0 && !subjects.contains($0.subject) }.map {
             RunHealthSample(at: instant, subject: $0.subject, healthy: 0, wanted: 0)
@@ -41,9 +40,8 @@ struct WorkloadHealthSampler {
         }
     }
 
-    /// Records that Evenkeel cannot observe the cluster, starting at the time `instant`. Returns one sample, marked as
-    /// unobserved, for every workload and PDB. The sample has the time `instant`, or the time of the object's previous
-    /// sample if that is later.
+    /// Records that the cluster cannot be observed from `instant` on. Returns an "unobserved" sample for every workload
+    /// and PDB.
     mutating func beginGap(at instant: Instant) -> [RunHealthSample] {
         counts = nil
         let gaps = last.values.filter(\.observed).map { sample in

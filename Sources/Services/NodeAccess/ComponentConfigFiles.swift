@@ -20,8 +20,8 @@ package struct ComponentConfigFiles: Hashable, Sendable {
     package var files: [ConfigFile] = []
     /// The cgroup version, 1 or 2. Nil if /sys/fs/cgroup is missing or has another file system type.
     package var cgroupVersion: Int?
-    /// True if the ID range of the user `kubelet` in /etc/subuid or /etc/subgid reaches the highest possible ID,
-    /// 4294967295. The kubelet uses this range for the user namespaces of pods.
+    /// True if the `kubelet` user's range in /etc/subuid or /etc/subgid reaches the highest ID, 4294967295. Pods' user
+    /// namespaces use this range.
     package var subordinateIDsReachMax = false
 
     /// Parses the output of ``script``.
@@ -45,9 +45,8 @@ package struct ComponentConfigFiles: Hashable, Sendable {
         }
     }
 
-    /// The script that prints the kubelet's arguments on a node. The arguments of Kubernetes components can name
-    /// configuration files, and the script prints those files too. Possible secrets are removed before the output
-    /// leaves the node.
+    /// Prints the kubelet's arguments, and the configuration files of the Kubernetes components. Possible secrets are
+    /// removed on the node.
     static let script = #"""
         export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/sbin:/sbin"
         tab=$(printf '\t')

@@ -1,27 +1,24 @@
 import NIOCore
 import SSH
 
-/// A pool of SSH connections to a jump host, shared by the nodes behind that host.
+/// A pool of SSH connections to a jump host, shared by the nodes behind it.
 ///
-/// Each node needs a channel on such a connection. A connection can open only one channel at a time. If a node is down,
-/// the attempt to open its channel may take minutes to fail. So while one connection is opening a channel, the next
-/// node gets another connection.
+/// A connection opens one channel at a time, and a dead node can block it for minutes. So the next node gets another
+/// connection.
 actor JumpHostConnectionPool {
     private struct Entry {
         let connection: SSHConnection
-        /// The connections to the earlier jump hosts in the chain, which lead to this jump host. They are closed after
-        /// the property `connection` is closed.
+        /// The connections to the earlier jump hosts in the chain. They are closed after `connection`.
         let earlierHops: [SSHConnection]
         var isOpening = false
-        /// True if this connection cannot open a channel now. An earlier request to open a channel is still unanswered
-        /// by the jump host, although Evenkeel has stopped waiting for it.
+        /// True while an abandoned request for a channel is still unanswered. No other channel can be opened until
+        /// then.
         var isStuck = false
         var uses = 0
     }
 
-    /// The maximum number of channels on one SSH connection. A connection with many channels is slow, because all its
-    /// channels are scanned for every packet.
-    private static let maxUses = 64
+    /// A connection with many channels is slow, because all of them are scanned for every packet.
+    private static let maxChannelsPerConnection = 64
 
     private nonisolated let jumps: [SSHNodeShell.Options.JumpHostOptions]
     private let options: SSHNodeShell.Options
@@ -79,7 +76,9 @@ actor JumpHostConnectionPool {
             entries[id] = nil
             await Self.close(entry)
         }
-        let free = entries.filter { !$0.value.isOpening && !$0.value.isStuck && $0.value.uses < Self.maxUses }
+        let free = entries.filter {
+            !$0.value.isOpening && !$0.value.isStuck && $0.value.uses < Self.maxChannelsPerConnection
+        }
         if let (id, entry) = free.min(by: { $0.value.uses < $1.value.uses }) {
             entries[id]?.isOpening = true
             entries[id]?.uses += 1

@@ -32,11 +32,10 @@ package struct ParallelNodeRunner: Sendable {
         return runner
     }
 
-    /// Runs `work` on every node, and returns the results in the order of the nodes. After a cancellation, the
-    /// remaining results are `CancellationError`.
+    /// Runs `work` on every node, and returns the results in node order. After a cancellation, the remaining results
+    /// are `CancellationError`.
     ///
-    /// - Parameter onResult: called with each result, in the order of the nodes. A result is passed on as soon as all
-    ///   earlier nodes have finished too.
+    /// - Parameter onResult: receives each result as early as node order allows.
     package func runOnEach<Value: Sendable>(
         onResult: @Sendable (PerNodeResult<Value>) -> Void = { _ in },
         _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value

@@ -24,9 +24,8 @@ enum RemoteScriptResult: Equatable {
             case .timedOut: return Self.timeoutMessage(limit)
             }
         case .exited(.signal(let name), let elapsed):
-            // At the time limit, the command `timeout -k` sends KILL to its whole process group, including itself. The
-            // script then ends with a signal, not with the usual exit status of `timeout`. So treat TERM or KILL as a
-            // timeout if the time limit has passed.
+            // Treat TERM or KILL after the time limit as a timeout. `timeout -k` also kills itself, so its usual exit
+            // status is missing.
             let isTimeout = ["TERM", "KILL"].contains(name) && elapsed >= limit
             return isTimeout ? Self.timeoutMessage(limit) : "killed by signal \(name)"
         case .timedOut: return Self.timeoutMessage(limit)

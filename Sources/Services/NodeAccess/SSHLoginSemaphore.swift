@@ -42,8 +42,8 @@ final class SSHLoginSemaphore: Sendable {
         }
     }
 
-    /// Takes a free slot, or adds the task to the queue. Cancellation is checked under the lock, to avoid a race.
-    /// Either this check sees the cancellation, or the cancellation handler finds the task in the queue.
+    /// Takes a free slot, or queues the task. Cancellation is checked under the lock, to avoid a race with the
+    /// cancellation handler.
     private func acquireOrEnqueue(_ entry: CheckedContinuation<Void, any Error>, _ ticket: Int) {
         let outcome: Result<Void, any Error>? = state.withLock { state in
             if Task.isCancelled { return .failure(CancellationError()) }

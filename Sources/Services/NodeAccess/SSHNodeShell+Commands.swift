@@ -5,16 +5,11 @@ package import SSH
 
 /// Runs single commands, outside of playbooks.
 extension SSHNodeShell {
-    /// Runs a command as the login user, and closes the node's connection afterwards.
-    ///
-    /// The command is never repeated. If the connection breaks before the command has ended, this method throws an
-    /// error.
+    /// Runs a command once as the login user, and then closes the connection. Throws if the connection breaks.
     ///
     /// - Parameters:
-    ///   - command: passed unchanged to the user's shell.
-    ///   - purpose: the text that the debug log shows in place of the command, because the command can contain secrets.
-    ///   - standardInput: the input of the command.
-    ///   - outputLimit: how many bytes are kept of standard output, and how many of standard error.
+    ///   - purpose: logged in place of the command, which can contain secrets.
+    ///   - outputLimit: the bytes to keep of each output stream.
     package func run(
         _ command: String,
         purpose: String = "run command",
@@ -46,7 +41,7 @@ extension SSHNodeShell {
     /// - Returns: the reason for a failure, in one line. Nil on success.
     package func checkRootAccess(_ node: NodeSSHTarget) async throws -> String? {
         let step = PlaybookStep(name: "become root", run: "true", timeout: Self.shortCommandTimeout)
-        guard options.become(step, user: node.ssh.user) != .no else { return nil }
+        guard options.sudoMode(for: step, user: node.ssh.user) != .no else { return nil }
         var work = PlaybookStepExecution(step: step, node: node, variables: [:], rebootTimeout: .zero)
         work.takesLock = false
         let tail = ScriptOutputTail(secrets: options.allSecrets)

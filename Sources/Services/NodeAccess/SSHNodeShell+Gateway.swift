@@ -14,7 +14,10 @@ extension SSHNodeShell {
         let script = Self.readScript(paths)
         let found = try await read(script, .no, on: node)
         if case .text(let path, let text) = found { return (path, text) }
-        let become = options.become(PlaybookStep(name: "read", timeout: Self.shortCommandTimeout), user: node.ssh.user)
+        let become = options.sudoMode(
+            for: PlaybookStep(name: "read", timeout: Self.shortCommandTimeout),
+            user: node.ssh.user
+        )
         let user = node.ssh.user
         guard become != .no else {
             throw found.error(node.node, paths, user: user, isRoot: user == options.rootName)
@@ -101,7 +104,7 @@ extension SSHNodeShell {
         _ become: RemoteScriptRenderer.SudoMode,
         on node: NodeSSHTarget
     ) async throws -> FileReadResult {
-        let (command, preamble) = RemoteScriptRenderer.invocation(become)
+        let (command, preamble) = RemoteScriptRenderer.shellCommand(become)
         let result = try await reconnectingOnce(node) { connection in
             try await connection.execute(
                 command,

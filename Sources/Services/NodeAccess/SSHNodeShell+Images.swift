@@ -23,12 +23,12 @@ extension SSHNodeShell: ImagePuller {
         $tool pull "$IMAGE"
         """
 
-    /// Pulls a container image on the node. Playbook scripts take a lock on the node, so that only one runs at a time.
-    /// The pull does not take this lock, so no playbook step has to wait for a pull.
+    /// Pulls a container image on the node. Does not take the node's script lock, so that no playbook step waits for a
+    /// pull.
     package func pull(_ image: String, on node: NodeSSHTarget) async throws -> ImagePullOutcome {
         let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullTimeout)
         let text = try RemoteScriptRenderer.render(Self.pull, environment: ["IMAGE": image], timeout: Self.pullTimeout)
-        let (command, preamble) = RemoteScriptRenderer.invocation(options.become(step, user: node.ssh.user))
+        let (command, preamble) = RemoteScriptRenderer.shellCommand(options.sudoMode(for: step, user: node.ssh.user))
         let tail = ScriptOutputTail(secrets: options.allSecrets)
         let result = try await connection(to: node).execute(
             command,

@@ -26,18 +26,18 @@ extension SSHNodeShell {
         package var secrets: [String]
         /// The maximum number of connections that are being set up at the same time.
         package var maxConcurrentLogins = 32
-        /// The command that starts a reboot, and returns before the node goes down. Another program may block the
-        /// reboot. The command then exits with ``rebootInhibitedExitCode``, and prints the name of that program.
+        /// The command that starts a reboot, and returns before the node goes down. If a program blocks the reboot,
+        /// prints its name and exits with ``rebootInhibitedExitCode``.
         package var rebootCommand: String
         /// A file on the nodes whose content changes with each boot.
         package var bootIDFile: String
         /// Measures how long a script runs.
         package var clock: any Clock<Duration>
 
-        /// The default reboot script, which uses `systemctl`. A program such as a package manager can take an inhibitor
-        /// lock, to block reboots while it works. Since systemd 257, `systemctl` honors these locks even for root
-        /// (org.freedesktop.login1(5)). The `reboot` command ignores the locks, so the script uses `reboot` only if
-        /// systemd is not usable.
+        /// Reboots with `systemctl`, and uses `reboot` only if systemd is not usable.
+        ///
+        /// Package managers block reboots with inhibitor locks, which `reboot` ignores. Since systemd 257, `systemctl`
+        /// honors them even for root (org.freedesktop.login1(5)).
         package static let defaultRebootScript = """
             export LC_ALL=C
             words=$(systemctl reboot 2>&1) && exit 0
@@ -103,8 +103,7 @@ extension SSHNodeShell {
             return endpoint
         }
 
-        /// Whether and how a step's scripts use sudo.
-        func become(_ step: PlaybookStep, user: String) -> RemoteScriptRenderer.SudoMode {
+        func sudoMode(for step: PlaybookStep, user: String) -> RemoteScriptRenderer.SudoMode {
             guard step.become, usesSudo, user != rootName else { return .no }
             return sudoPassword.map { .sudoWithPassword($0) } ?? .sudo
         }

@@ -6,10 +6,9 @@ import Support
 
 /// Reboots a node and waits for it.
 extension SSHNodeShell {
-    /// Reboots the node, and waits until the node is back. If the node's boot ID differs from `work.bootID`, the node
-    /// has already rebooted. No second reboot is started in that case.
+    /// Reboots the node, and waits until it is back. Skips the reboot if the boot ID has already changed.
     ///
-    /// - Returns: the reason for a failure. Nil if the node is back.
+    /// - Returns: the reason for a failure, or nil.
     func reboot(
         _ work: inout PlaybookStepExecution,
         _ tail: ScriptOutputTail,

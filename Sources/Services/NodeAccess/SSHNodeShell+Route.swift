@@ -29,8 +29,7 @@ extension SSHNodeShell.Options {
         /// The jump hosts, first to last.
         package var jumps: [JumpHostOptions]
         package var hostKeyAlias: String?
-        /// The node's SSH `ProxyCommand`. Set only if there are no jump hosts. With jump hosts, the proxy command is
-        /// stored in the endpoint of the first jump host.
+        /// The node's SSH `ProxyCommand`. Nil with jump hosts, because the first jump host then has the command.
         package var proxyCommand: String?
         package var bindAddress: String?
 

@@ -13,7 +13,7 @@ extension SSHNodeShell {
         on node: NodeSSHTarget,
         terminate: Bool
     ) async throws -> RunningScript? {
-        let (command, preamble) = RemoteScriptRenderer.invocation(options.become(step, user: node.ssh.user))
+        let (command, preamble) = RemoteScriptRenderer.shellCommand(options.sudoMode(for: step, user: node.ssh.user))
         let text = RemoteScriptRenderer.findRunningScript(under: NodeScriptLock(node: node.node), terminate: terminate)
         let result = try await reconnectingOnce(node) { connection in
             try await connection.execute(

@@ -24,14 +24,10 @@ package struct PreUploadedFile: Hashable, Sendable, Codable {
 }
 
 extension SSHNodeShell {
-    /// Uploads the files of the playbook steps to a node in advance, so that none is missing during the maintenance.
+    /// Uploads the playbook's files to `~/.evenkeel` on a node, so that none is missing during the maintenance. Skips
+    /// files that are already there, and resumes interrupted uploads.
     ///
-    /// The files are stored in the staging folder `.evenkeel` in the login user's home folder. So the upload changes no
-    /// file that the node uses. A file is not sent again if it is already in that folder or at its target path. An
-    /// interrupted upload is resumed.
-    ///
-    /// - Parameter progress: called periodically with a file's path and its progress.
-    /// - Returns: the uploaded files in order, and the reason if a file could not be uploaded.
+    /// - Returns: the uploaded files, and the reason if an upload has failed.
     /// - Throws: ``SSHError`` if the node cannot be reached, or `CancellationError`.
     package func stage(
         _ steps: [PlaybookStep],
@@ -60,7 +56,7 @@ extension SSHNodeShell {
         let rooted = work.forInstalling(file, at: target, mode: transfer.mode)
         if try await status(of: Self.checkTargetScript, rooted).failure(limit: work.step.timeout) != nil {
             switch try await send(file, to: work.stagingPath(file), permissions: 0o600, work) {
-            case .alreadyThere: outcome = .present
+            case .alreadyUploaded: outcome = .present
             case .uploaded(let resumedAt): outcome = resumedAt > 0 ? .resumed : .sent
             }
         }

@@ -7,14 +7,9 @@ import Support
 
 /// Runs a playbook step on a node: check, upload, run, reboot, verify, and undo after a failure.
 extension SSHNodeShell {
-    /// Runs a playbook step on the node. See ``NodeShell`` for the parameters.
+    /// Runs a playbook step on the node; see ``NodeShell``.
     ///
-    /// The step's `check` script runs once, before the first attempt. An attempt may fail after its reboot has begun.
-    /// The retry then repeats neither the `run` script nor a completed reboot. It only waits for the node, and runs the
-    /// `verify` script.
-    ///
-    /// - Throws: ``SSHError`` if the node cannot be reached or refuses commands, `CancellationError`, the errors of the
-    ///   ``StepGuard`` callbacks, and `StepSupersededError`.
+    /// Once the reboot has begun, a retry only waits for the node and runs the `verify` script.
     package func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
@@ -24,7 +19,7 @@ extension SSHNodeShell {
         stepGuard: StepGuard
     ) async throws -> PlaybookStepResult {
         var work = PlaybookStepExecution(step: step, node: node, variables: variables, rebootTimeout: rebootTimeout)
-        work.ticket = stepGuard.ticket
+        work.fencingToken = stepGuard.fencingToken
         work.reportActivity = stepGuard.onActivity
         if step.reboot { work.bootID = rebootedFrom }
         do {
@@ -58,23 +53,20 @@ extension SSHNodeShell {
         }
     }
 
-    /// Runs the playbook's `needed` script, as ``NodeShell`` specifies. Exit status 0 means that the node needs
-    /// maintenance, and 1 means that it does not. Any other status is a failure, so that a broken script never causes a
-    /// node to be skipped.
+    /// Runs the playbook's `needed` script. Exit status 0 means "needs maintenance", and 1 means "does not". Any other
+    /// status is a failure, so that a broken script never skips a node.
     package func checkNeeded(
         script: String,
         on node: NodeSSHTarget,
         variables: [String: String]
     ) async throws -> PlaybookStepResult {
-        try await ask(needed: script, on: node, variables: variables, takesLock: true)
+        try await runNeededScript(script, on: node, variables: variables, takesLock: true)
     }
 
-    /// Runs the playbook's `needed` script, which checks whether the node needs maintenance.
-    ///
-    /// - Parameter takesLock: true to take the node's script lock, which allows only one Evenkeel script at a time; see
-    ///   ``PlaybookStepExecution/takesLock``.
-    package func ask(
-        needed script: String,
+    /// Runs the script that checks whether the node needs maintenance. For `takesLock`, see
+    /// ``PlaybookStepExecution/takesLock``.
+    package func runNeededScript(
+        _ script: String,
         on node: NodeSSHTarget,
         variables: [String: String],
         takesLock: Bool
@@ -111,8 +103,8 @@ extension SSHNodeShell {
         }
         if work.bootID == nil, let script = work.step.run {
             let end = try await execute(script, work, tail, by: stepGuard)
-            // The node records which scripts have succeeded, so that a resumed run can skip them. But a retry of the
-            // step must really run the script again. Setting `hasRun` turns the skipping off for all later attempts.
+            // The node skips scripts that have already succeeded, which helps a resumed run. A retry must really run
+            // the script, so turn the skipping off.
             work.hasRun = true
             if let failure = end.failure(limit: work.step.timeout) {
                 guard case .connectionLost = end else { return failure }
@@ -147,7 +139,7 @@ extension SSHNodeShell {
         var undoFailure: String?
         if let script = work.step.undo {
             var stepGuard = stepGuard
-            stepGuard.ticket = stepGuard.ticket?.forUndo
+            stepGuard.fencingToken = stepGuard.fencingToken?.forUndo
             do {
                 undoFailure = try await executeRetryingOnce(script, work, tail, by: stepGuard).failure(
                     limit: work.step.timeout
@@ -170,13 +162,12 @@ extension SSHNodeShell {
         return end.failure(limit: work.step.timeout) == nil
     }
 
-    /// Finds out whether a script succeeded although its SSH connection was lost. Reads the exit result that the script
-    /// has saved on the node, then runs the step's `check` script. Returns nil if the script succeeded, and otherwise
+    /// Finds out whether a script succeeded although its SSH connection was lost. Returns nil if it did, and otherwise
     /// the reason for the failure.
     private func failureUnlessDone(_ work: PlaybookStepExecution, _ failure: String) async throws -> String? {
         do {
-            if let ticket = work.ticket {
-                let query = StepGuard(ticket: ticket.forStatusQuery)
+            if let ticket = work.fencingToken {
+                let query = StepGuard(fencingToken: ticket.forStatusQuery)
                 let end = try await executeRetryingOnce("exit 1", work, ScriptOutputTail(secrets: []), by: query)
                 if end == .refused(.ended) { return nil }
             }
@@ -203,12 +194,8 @@ extension SSHNodeShell {
         return try await execute(script, work, tail, by: stepGuard)
     }
 
-    /// Runs a script, but first waits until any other Evenkeel script on the node has ended. The other script may be
-    /// left over from a crashed process or a lost connection. The waiting cannot last forever, because the other script
-    /// has its own timeout.
-    ///
-    /// Before each attempt, the ``StepGuard`` confirms that the run may still change the node. A read-only script needs
-    /// no such guard.
+    /// Runs a script after any other Evenkeel script on the node has ended or timed out. A crash or a lost connection
+    /// can leave such a script running.
     ///
     /// - Throws: `StepSupersededError` if a later run has already worked on the node.
     func execute(
@@ -218,7 +205,7 @@ extension SSHNodeShell {
         by stepGuard: StepGuard? = nil
     ) async throws -> RemoteScriptResult {
         let deadline = time.now + work.step.timeout + RemoteScriptRenderer.killDelay
-        var ticket = stepGuard?.ticket ?? work.ticket?.forReadOnlyScript
+        var ticket = stepGuard?.fencingToken ?? work.fencingToken?.forReadOnlyScript
         if work.hasRun { ticket?.skipsIfSucceeded = false }
         while true {
             try await stepGuard?.waitForPermission(clock: time)
@@ -249,11 +236,11 @@ extension SSHNodeShell {
             environment: work.variables,
             timeout: limit,
             lock: work.takesLock ? NodeScriptLock(node: work.node.node) : nil,
-            ticket: ticket,
+            fencingToken: ticket,
             isYesNoScript: work.isYesNoScript
         )
-        let become = options.become(work.step, user: work.node.ssh.user)
-        let (command, preamble) = RemoteScriptRenderer.invocation(become)
+        let become = options.sudoMode(for: work.step, user: work.node.ssh.user)
+        let (command, preamble) = RemoteScriptRenderer.shellCommand(become)
         let connection = try await connection(to: work.node)
         let elapsed = Self.stopwatch(options.clock)
         work.reportActivity(.script(limit: limit) { tail.text })
@@ -292,18 +279,17 @@ struct PlaybookStepExecution {
     var rebootTimeout: Duration
     /// The boot ID from before the step's reboot. Nil until the reboot has begun.
     var bootID: String?
-    /// The fencing token that is sent with each script. It identifies the script's run and step. After another process
-    /// has taken the run over, the node rejects scripts with the old token.
-    var ticket: ScriptFencingToken?
-    /// True if the script takes the node's script lock. The lock allows only one Evenkeel script at a time. The scripts
-    /// of `evenkeel plan` do not take the lock, so they leave no lock file and never delay a run.
+    /// Sent with each script, so that the node can reject it after another process has taken over the run.
+    var fencingToken: ScriptFencingToken?
+    /// True to take the lock that allows only one Evenkeel script on the node. False for `evenkeel plan`, which must
+    /// leave no lock file and never delay a run.
     var takesLock = true
     /// True if the script answers a yes/no question, so that exit code 1 means "no" and is not a failure.
     var isYesNoScript = false
-    /// True after this Evenkeel process has executed the playbook step's main script (its `run` field).
+    /// True once this process has executed the step's `run` script.
     var hasRun = false
     /// Called when the step starts a script, starts a reboot, or begins to wait for something.
-    var reportActivity: @Sendable (StepActivity) -> Void = { _ in }
+    var reportActivity: @Sendable (PlaybookStepProgress) -> Void = { _ in }
     /// Called with the local path and the progress of each upload.
     var progress: (@Sendable (String, SSHUploadProgress) -> Void)?
 }

@@ -57,9 +57,8 @@ extension SSHNodeShell {
         file.hasPrefix("/") ? file : "\(options.uploadFolder)/\(file)"
     }
 
-    /// Installs a file at its target path on the node. Uses the copy that was uploaded in advance, if there is one.
-    /// Otherwise uploads the file now. A step without sudo uploads directly to the target path. A step with sudo
-    /// uploads to a staging folder first.
+    /// Installs a file at its target path on the node, and uploads it first if needed. With sudo, the upload goes
+    /// through a staging folder.
     private func put(
         _ file: LocalFileToUpload,
         at target: String,
@@ -72,7 +71,7 @@ extension SSHNodeShell {
         case .exited(.status(Self.notStagedExitCode), _): break
         case let end: throw UploadError("\(target): \(end.failure(limit: work.step.timeout) ?? "")")
         }
-        guard options.become(work.step, user: work.node.ssh.user) != .no else {
+        guard options.sudoMode(for: work.step, user: work.node.ssh.user) != .no else {
             _ = try await send(file, to: target, permissions: mode, work)
             return
         }
@@ -92,9 +91,8 @@ extension SSHNodeShell {
 
     private static let notStagedExitCode = 69
 
-    /// The script that installs a file which was uploaded to the staging folder. The script copies the file into the
-    /// target's folder, and renames the copy atomically. The staged file is removed last, so the script is safe to
-    /// repeat.
+    /// Copies a staged file next to its target, and renames it atomically. The staged file is removed last, so the
+    /// script is safe to repeat.
     private static let installStagedScript = """
         holds() { test -f "$1" && test "$(sha256sum <"$1")" = "$DIGEST  -"; }
         if holds "$TARGET"; then
@@ -154,17 +152,14 @@ struct UploadError: Error, CustomStringConvertible {
 }
 
 extension PlaybookStepExecution {
-    /// The files that the step uploads. A file name can come from a playbook input. If that input has no value, the
-    /// name is empty, and the upload is left out.
+    /// The files that the step uploads. Omits a file whose name is empty because a playbook input has no value.
     var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.expanded(with: variables).isEmpty } }
 
-    /// The temporary path of an uploaded file on the node. The file stays there until a playbook step installs it. The
-    /// path is relative to the login user's home folder. Each node has its own subfolder, because nodes may share a
-    /// home folder.
+    /// The temporary path of an uploaded file, relative to the home folder. Each node has a subfolder, because nodes
+    /// may share a home folder.
     func stagingPath(_ file: LocalFileToUpload) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
 
-    /// Returns a copy of this step execution, with added environment variables that describe one uploaded file.
-    /// Evenkeel's scripts read these variables when they check and install the file.
+    /// Returns a copy with the environment variables that the scripts need to check and install this file.
     func forInstalling(_ file: LocalFileToUpload, at target: String, mode: UInt32) -> PlaybookStepExecution {
         var work = self
         work.variables = [

@@ -83,8 +83,8 @@ package actor SSHNodeShell: NodeShell {
         await connections.removeValue(forKey: node)?.close()
     }
 
-    /// Runs `body` with the node's SSH connection. Idle connections often break. If the connection has broken, runs
-    /// `body` once more on a new connection. So `body` must be safe to repeat.
+    /// Runs `body` with the node's SSH connection, and once more if the connection has broken. Idle connections often
+    /// break, so `body` must be safe to repeat.
     func reconnectingOnce<Value: Sendable>(
         _ node: NodeSSHTarget,
         _ body: (SSHConnection) async throws -> Value

@@ -11,8 +11,7 @@ final class ScriptNoticeScanner: Sendable {
     }
 
     private static let prefix = Array("evenkeel-notice: ".utf8)
-    /// The maximum number of `evenkeel-notice:` messages that are reported for one step on one node, over all attempts
-    /// of the step.
+    /// The maximum number of notices for one step on one node, over all attempts.
     static let maxCount = 20
     /// An `evenkeel-notice:` message is cut after this many bytes. The prefix is not included in this length.
     static let maxLength = 500
@@ -22,8 +21,7 @@ final class ScriptNoticeScanner: Sendable {
     private let state = Mutex(State())
 
     init(secrets: [String], notify: @escaping @Sendable (String) -> Void) {
-        // The scanner masks secrets in one output line at a time. A multi-line secret would never match a single line.
-        // So treat each line of such a secret as a secret of its own.
+        // Treat each line of a multi-line secret as its own secret, because the output is masked line by line.
         mask = SecretRedactor(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
         self.notify = notify
     }
@@ -40,8 +38,7 @@ final class ScriptNoticeScanner: Sendable {
     func endScript() { for stream in 0...1 { append([UInt8(ascii: "\n")], to: stream) } }
 
     private func append(_ bytes: [UInt8], to stream: Int) {
-        // Keep more bytes of the line than `maxLength`. Otherwise a secret that crosses this limit would be cut in two,
-        // and its first part would not be masked.
+        // Keep some extra bytes, so that a secret that crosses `maxLength` is still recognized and masked.
         let capacity = Self.prefix.count + Self.maxLength + mask.maxSecretBytes + 1
         let notices = state.withLock { state in
             var notices: [String] = []

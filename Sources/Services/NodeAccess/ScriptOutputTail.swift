@@ -13,8 +13,7 @@ final class ScriptOutputTail: Sendable {
 
     private let limit: Int
     private let mask: SecretRedactor
-    /// Scans the complete output for messages to the user, before the output is truncated. Such a message is a line
-    /// that begins with `evenkeel-notice: `. Nil for scripts that cannot send such messages.
+    /// Finds the `evenkeel-notice: ` lines before the output is truncated. Nil for scripts that cannot send notices.
     let notices: ScriptNoticeScanner?
     private let buffer = Mutex(Buffer())
 
@@ -31,8 +30,7 @@ final class ScriptOutputTail: Sendable {
         }
     }
 
-    /// Appends output. Keeps a few more bytes than `limit`. Without these bytes, a secret at the truncation point would
-    /// be cut in two, and its second part would not be masked.
+    /// Appends output. Keeps some extra bytes, so that a secret that crosses `limit` is still recognized and masked.
     func append(_ bytes: [UInt8]) {
         let capacity = limit + mask.maxSecretBytes
         buffer.withLock { kept in

@@ -1,8 +1,7 @@
 package import ClusterModel
 
-/// The information that `evenkeel agent` has about its cluster. The information is saved on disk for times when the
-/// cluster is unreachable. The agent can then still send reports, and accept a signed instruction to end its recurring
-/// maintenance.
+/// What `evenkeel agent` knows about its cluster. Saved on disk, so that the agent can report and take instructions
+/// while the cluster is unreachable.
 package struct AgentClusterInfo: Hashable, Sendable, Codable {
     package var name: String
     /// An ID that distinguishes this cluster from all others.
@@ -19,10 +18,8 @@ package struct AgentClusterInfo: Hashable, Sendable, Codable {
     }
 
     /// The last saved information. Nil if the agent has never reached the cluster.
-    ///
-    /// - Parameter runs: the state folder.
-    package static func lastKnown(in runs: String) throws -> AgentClusterInfo? {
-        try PersistedAgentState.read(from: RemoteSiteAgent.recordFile(in: runs)).cluster
+    package static func lastKnown(in stateFolder: String) throws -> AgentClusterInfo? {
+        try PersistedAgentState.read(from: RemoteSiteAgent.recordFile(in: stateFolder)).cluster
     }
 
     private enum CodingKeys: String, CodingKey {

@@ -17,8 +17,7 @@ struct AgentInstanceLock: ~Copyable {
         }
         descriptor = open("\(folder)/agent.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw UserError("\(folder): cannot be written: name another --state-dir") }
-        // Take the lock. A failure does not leak the file descriptor. All properties are set by now, so after a throw
-        // Swift calls `deinit`, which closes the file.
+        // A throw here does not leak the file descriptor: all properties are set, so Swift calls `deinit`.
         guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
             throw UserError("\(folder): another agent is at work here: end it first")
         }

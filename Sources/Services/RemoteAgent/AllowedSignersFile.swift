@@ -7,7 +7,7 @@ struct AllowedSignersFile {
     private struct Signer {
         var name: String
         /// The allowed signature namespaces. Nil allows all.
-        var purposes: [String]?
+        var namespaces: [String]?
     }
 
     private var signers: [[UInt8]: Signer] = [:]
@@ -29,15 +29,15 @@ struct AllowedSignersFile {
             else { return nil }
             var signer = Signer(name: name)
             if let option {
-                guard let purposes = Self.purposes(option) else { return nil }
-                signer.purposes = purposes
+                guard let purposes = Self.parseNamespaces(option) else { return nil }
+                signer.namespaces = purposes
             }
             signers[Array(key)] = signer
         }
     }
 
     /// Parses `namespaces="…"`. Nil for any other option.
-    private static func purposes(_ option: String) -> [String]? {
+    private static func parseNamespaces(_ option: String) -> [String]? {
         let start = "namespaces=\""
         guard option.hasPrefix(start), option.hasSuffix("\""), option.count > start.count + 1 else { return nil }
         let list = option.dropFirst(start.count).dropLast()
@@ -45,9 +45,9 @@ struct AllowedSignersFile {
         return list.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
 
-    /// The name of the key's owner. Nil if the key is unknown, or may not sign in the signature namespace `purpose`.
-    func name(of key: [UInt8], for purpose: String) -> String? {
-        guard let signer = signers[key], signer.purposes?.contains(purpose) != false else { return nil }
+    /// The name of the key's owner. Nil if the key is unknown, or may not sign in this namespace.
+    func name(of key: [UInt8], for namespace: String) -> String? {
+        guard let signer = signers[key], signer.namespaces?.contains(namespace) != false else { return nil }
         return signer.name
     }
 }

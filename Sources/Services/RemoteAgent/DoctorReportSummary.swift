@@ -1,9 +1,8 @@
 import Foundation
 import Support
 
-/// Counts the findings of `evenkeel doctor --output json`, for the agent's status report. The report is sent to people
-/// outside the cluster's site. The messages of the findings contain confidential names, so the report includes only the
-/// counts.
+/// Counts the findings of `evenkeel doctor` for the agent's report. Only counts leave the site, because the messages
+/// contain confidential names.
 struct DoctorReportSummary {
     /// Lines such as `2 warnings: unhealthy-pod`, the most severe first.
     let lines: [String]

@@ -4,8 +4,7 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// Starts Evenkeel commands as child processes of the agent. The agent uses these commands to carry out the signed
-/// instructions (orders) that it receives.
+/// Runs Evenkeel commands as child processes of the agent.
 package struct EvenkeelSubprocessRunner: Sendable {
     /// The output and the error of a command.
     struct CommandResult: Sendable {
@@ -51,34 +50,31 @@ package struct EvenkeelSubprocessRunner: Sendable {
     /// self-updates.
     func executablePath(of digest: String) -> String { selfUpdate.executablePath(of: digest) }
 
-    /// The signals that halt a run when the agent has to exit. The agent sends SIGUSR1 first. The run then finishes the
-    /// nodes that are in maintenance, and records that the stop did not come from a user. If that takes too long, the
-    /// agent sends SIGINT, and the run stops after its current playbook steps.
+    /// The signals that halt a run when the agent must exit.
+    ///
+    /// SIGUSR1 lets the run finish its current nodes, and marks the stop as not coming from a user. If that takes too
+    /// long, SIGINT stops the run after its current playbook steps.
     private static let shutdownSequence: [TeardownStep] = [
         .send(signal: .userDefinedOne, allowedDurationToNextStep: .seconds(600)),
         .send(signal: .interrupt, allowedDurationToNextStep: .seconds(3600)),
     ]
 
-    /// Runs an Evenkeel command as a child process.
-    ///
-    /// - Parameter program: the path of another Evenkeel executable. Nil to use the agent's own executable.
-    func run(_ words: [String], of program: String? = nil) async throws -> CommandResult {
+    /// Runs an Evenkeel command as a child process. Uses the agent's own executable unless `otherExecutable` is given.
+    func run(_ words: [String], of otherExecutable: String? = nil) async throws -> CommandResult {
         let logLine = log
         var platform = PlatformOptions()
         platform.teardownSequence = Self.shutdownSequence
-        if program != nil {
-            // `program` is another Evenkeel executable, which has not been tested yet. Give it its own process group,
-            // so that all its child processes can be killed with it.
+        if otherExecutable != nil {
+            // Give the untested executable its own process group, so that its children can be killed with it.
             platform.processGroupID = 0
             platform.teardownSequence = [
                 .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
             ]
         }
-        // Pass the debug log options only to the agent's own executable. Another Evenkeel executable may be a release
-        // that does not know these options.
-        let logOptions = program == nil ? LogDestination.childArguments : []
+        // Pass the debug log options only to the agent's own executable, because another release may not know them.
+        let logOptions = otherExecutable == nil ? LogDestination.childArguments : []
         let result = try await Subprocess.run(
-            .path(FilePath(program ?? Self.currentExecutable)),
+            .path(FilePath(otherExecutable ?? Self.currentExecutable)),
             arguments: Arguments(logOptions + words),
             platformOptions: platform,
             input: .none,

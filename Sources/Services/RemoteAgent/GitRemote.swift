@@ -1,7 +1,7 @@
 import Foundation
 
-/// The URL, options and environment for running Git against a remote. All local users can read the arguments of a
-/// process. So a password or token is removed from the URL, and passed in the environment instead.
+/// The URL, options and environment for running Git against a remote. Passwords go into the environment, because all
+/// local users can read process arguments.
 struct GitRemote {
     /// The URL without user name and password.
     private(set) var url: String
@@ -21,9 +21,8 @@ struct GitRemote {
         if var parts = URLComponents(string: rawURL), ["http", "https"].contains(parts.scheme), let user = parts.user {
             variables = ["EVENKEEL_USER": user, "EVENKEEL_PASSWORD": parts.password ?? ""]
             if parts.password == nil {
-                // The URL has a user name but no password. Either the name is an access token, or one of the user's Git
-                // credential helpers has the password. Both cases work: Git tries the user's helpers first, and then
-                // Evenkeel's own helper.
+                // A user name without a password is either an access token, or known to the user's credential helpers.
+                // Both work, because Git tries those helpers before Evenkeel's own.
                 variables.merge(Self.setting("credential.username", user)) { $1 }
             } else {
                 // An empty value disables the Git credential helpers that are configured on this computer.

@@ -4,13 +4,13 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// Connects the agent to a Git repository. Fetches orders (signed instructions for the agent) from the repository, and
-/// pushes the agent's reports to it. Reads Git objects directly, so nothing is checked out and no Git hook runs.
+/// Fetches the agent's signed instructions from a Git repository, and pushes its reports there. Nothing is checked out,
+/// so no Git hook runs.
 struct GitWorkOrderTransport: WorkOrderTransport {
     let url: String
     let branch: String
-    /// The Git branch to which the agent pushes its reports. Nil if no reports are pushed.
-    let reports: String?
+    /// Nil if no reports are pushed.
+    let reportsBranch: String?
     /// The folder of the agent's own bare repository.
     let folder: String
 
@@ -23,8 +23,7 @@ struct GitWorkOrderTransport: WorkOrderTransport {
 
     func orders() async throws -> [UnverifiedWorkOrder] {
         try await prepare()
-        // A missing branch is not an error. The Git branch for orders (the agent's signed instructions) is created only
-        // when the first order is pushed.
+        // A missing branch is not an error, because it is created only with the first instruction for the agent.
         if try await gitLine(["ls-remote", "--heads", remote.url, "refs/heads/\(branch)"]).isEmpty { return [] }
         // The refspec has no `+`, so Git refuses a branch whose history was rewritten.
         do {
@@ -82,11 +81,11 @@ struct GitWorkOrderTransport: WorkOrderTransport {
     // MARK: Reports
 
     func deliver(_ data: Data, as path: String) async throws {
-        guard let reports else { return }
+        guard let reportsBranch else { return }
         try await prepare()
         // Retry, because the agent of another cluster may push to the same branch between this agent's fetch and push.
         for attempt in 1...3 {
-            let head = "refs/heads/\(reports)"
+            let head = "refs/heads/\(reportsBranch)"
             await tryOrLog { try await git(["fetch", "--quiet", "--no-tags", remote.url, "+\(head):\(head)"]) }
             let parent = await tryOrLog { try await gitLine(["rev-parse", "--verify", "--quiet", head]) }
             let index = ["GIT_INDEX_FILE": "\(folder)/evenkeel-index"]

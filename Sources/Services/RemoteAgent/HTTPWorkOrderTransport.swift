@@ -4,24 +4,21 @@ import HTTP
 import Monitoring
 import Support
 
-/// Fetches orders (signed instructions for the agent) from a folder on a web server, and uploads the agent's reports
-/// with PUT. The file `orders.txt` in that folder lists one file name on each line. Each listed file is an order, or a
-/// bundle (an archive with an order and its files).
+/// Fetches the agent's signed instructions from a web server, and uploads its reports with PUT. The server's
+/// `orders.txt` lists the files to fetch, one on each line.
 struct HTTPWorkOrderTransport: WorkOrderTransport {
     /// The URL of the folder, with a trailing slash.
     let url: String
-    /// The URL for reports, with a trailing slash. Nil for no reports.
-    let reports: String?
-    /// The local folder for cached orders (signed instructions), and for partly downloaded bundles (archives with an
-    /// order and its files).
+    /// Has a trailing slash. Nil if no reports are sent.
+    let reportsURL: String?
+    /// The local folder for cached and partial downloads.
     let folder: String
     let client: HTTPClient
 
     static let indexFileName = "orders.txt"
     private static let maxIndexBytes = 1 << 20
     private static let requestTimeout = Duration.seconds(600)
-    /// The timeout for downloading a bundle (an archive with an order and its files). After a timeout, the download
-    /// continues at the next poll.
+    /// The timeout for downloading a tar bundle. After a timeout, the download continues at the next poll.
     private static let bundleTimeout = Duration.seconds(3600)
 
     // MARK: Orders
@@ -84,7 +81,7 @@ struct HTTPWorkOrderTransport: WorkOrderTransport {
     }
 
     private func exchange(_ request: HTTPRequest, upTo size: Int) async throws -> HTTPResponse {
-        try await withUserErrors(request.url) { try await client.exchange(request, upTo: size) }
+        try await withUserErrors(request.url) { try await client.send(request, maxResponseBytes: size) }
     }
 
     private func statusError(_ name: String, _ status: Int) -> UserError {
@@ -103,8 +100,7 @@ struct HTTPWorkOrderTransport: WorkOrderTransport {
 
     // MARK: Bundles
 
-    /// Reads the order (a signed instruction) at the start of a bundle, without downloading the rest. A bundle is a tar
-    /// archive with an order and its files. Nil if the file is not a bundle.
+    /// Downloads only the signed instruction at the start of a tar bundle. Nil if the file is not a bundle.
     private func orderText(of name: String) async throws -> Data? {
         try await withUserErrors(url + name) {
             try await client.stream(HTTPRequest(.GET, url + name, timeout: Self.requestTimeout)) { head, body in
@@ -124,8 +120,7 @@ struct HTTPWorkOrderTransport: WorkOrderTransport {
         }
     }
 
-    /// Returns the maximum size of a bundle, in bytes. A bundle is a tar archive with an order (a signed instruction)
-    /// and its files. The size is computed from the file list in the order `text`.
+    /// Returns the maximum size of a tar bundle, computed from the file list in its signed instruction.
     private func maxBundleBytes(of text: Data) throws -> Int {
         let files = try SignedDocument(fileContents: text).read(WorkOrder.self).allFiles
         // In a tar archive, each file also needs a header and padding. Some tar programs also end the archive with 10
@@ -133,7 +128,7 @@ struct HTTPWorkOrderTransport: WorkOrderTransport {
         return files.reduce(text.count + (32 << 10)) { $0 + $1.bytes + 2 * TarHeader.size }
     }
 
-    /// Downloads a bundle (a tar archive with a signed order and its files). Resumes an interrupted download.
+    /// Downloads a tar bundle, and resumes an interrupted download.
     private func download(_ name: String, size: Int) async throws -> WorkOrderBundle {
         let path = "\(folder)/\(name)"
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
@@ -173,13 +168,13 @@ struct HTTPWorkOrderTransport: WorkOrderTransport {
     // MARK: Reports
 
     func deliver(_ data: Data, as path: String) async throws {
-        guard let reports else { return }
-        let request = HTTPRequest(.PUT, reports + path, body: Array(data), timeout: Self.requestTimeout)
+        guard let reportsURL else { return }
+        let request = HTTPRequest(.PUT, reportsURL + path, body: Array(data), timeout: Self.requestTimeout)
         let response = try await exchange(request, upTo: Self.maxIndexBytes)
         guard (200..<300).contains(response.status) else {
             let need =
                 response.status == 413 ? "files of \(data.count >> 10 + 1) KiB" : "files by PUT, also into new folders"
-            throw UserError("\(reports)\(path): the server answers \(response.status): it must take \(need)")
+            throw UserError("\(reportsURL)\(path): the server answers \(response.status): it must take \(need)")
         }
     }
 }

@@ -6,8 +6,7 @@ import SystemPackage
 extension InputProtocol where Self == FileDescriptorInput {
     /// Provides a child process's standard input from an unnamed temporary file.
     ///
-    /// A pipe is not safe here. A child can exit before it has read all its input, for example when a run is stopped.
-    /// With a pipe, the Subprocess library would then end the Evenkeel process.
+    /// A pipe is unsafe: if the child exits without reading it, the Subprocess library ends the Evenkeel process.
     static func file(of data: Data) throws -> Self {
         let path = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString)").path
         let file = try FileDescriptor.open(

@@ -1,12 +1,10 @@
 import ClusterModel
 
-/// Digests of the agent's last report. The agent compares them with the digests of its next report, to find out what
-/// has changed. Depending on the change, the agent skips the next report, overwrites the last report, or writes a new
-/// file.
+/// Digests of the agent's last report. They decide whether the next report is skipped, overwrites the last one, or gets
+/// a new file.
 struct LastAgentReportDigests: Codable {
-    /// The digest of the report fields that a later report must not overwrite. These fields are the run's ID, one-time
-    /// messages, and the serial number of the last order (signed instruction). If this digest changes, the next report
-    /// is written to a new file.
+    /// The digest of the fields that must not be overwritten, such as the run's ID. If it changes, the next report gets
+    /// a new file.
     var historyDigest: String
     /// The digest of the report's content. It leaves out the fields that change in every report: the number, the time
     /// and the availability figures.

@@ -1,12 +1,10 @@
 package import ClusterModel
 import Execution
 
-/// The status of the scheduled maintenance, as part of the report of `evenkeel agent`. The report is sent to people
-/// outside the cluster's site. So names of nodes and workloads may appear only in the fields that explain a problem,
-/// such as `reason`.
+/// The status of scheduled maintenance in the agent's report. The report leaves the site, so only fields that explain a
+/// problem may name nodes or workloads.
 package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
-    /// The status of one scheduled maintenance. The agent has received this maintenance in a signed instruction (an
-    /// order).
+    /// The status of one scheduled maintenance.
     package struct ScheduleStatus: Hashable, Sendable, Codable {
         package var name: String
         /// The result of the last maintenance window, as in `evenkeel status --output json`. Nil before the first
@@ -18,8 +16,7 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
         package var reason: String?
         package var nodesDone: Int?
         package var nodesLeft: Int?
-        /// The number of consecutive maintenance windows without progress, counted back from the latest window. In such
-        /// a window, nodes needed maintenance, but no node was finished.
+        /// How many of the latest maintenance windows in a row had work to do, but finished no node.
         package var windowsWithoutProgress = 0
         /// The last time when all nodes of this maintenance were up to date.
         package var lastSuccess: Instant?
@@ -36,17 +33,16 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
     }
 
     package var entries: [ScheduleStatus] = []
-    /// The number of notifications that are not yet delivered to a hook (a webhook or command). The report has only
-    /// this number, because the notification texts must not be sent outside.
+    /// The number of notifications not yet delivered to hooks. Their texts are omitted, because they must not leave the
+    /// site.
     package var undeliveredNotices = 0
     /// The reason why the scheduler could not do all the maintenance that was due at its last check.
     package var failure: String?
 }
 
 extension MaintenanceStatusReport {
-    /// Builds the report from the saved state of the maintenance scheduler. Omits scheduled maintenances that were
-    /// removed or revoked. Such a maintenance never runs again, so its last result would otherwise stay in the report
-    /// forever.
+    /// Builds the report from the scheduler's saved state. Omits removed maintenances, whose last result would
+    /// otherwise stay forever.
     init(_ record: UnattendedMaintenanceState) {
         entries = (record.accountedUntil ?? [:]).keys.sorted().map { ScheduleStatus($0, in: record) }
         undeliveredNotices = record.notices?.count ?? 0

@@ -12,8 +12,8 @@ struct PersistedAgentState: Codable {
         /// The name of the order's file.
         var name: String
         var order: WorkOrder
-        /// Identifies the last run from before the agent began to execute this order (a signed instruction). The agent
-        /// later reads the last run again. If the two values differ, the order has started or resumed a run.
+        /// The last run before the agent began this instruction. A different value later shows that the instruction has
+        /// started or resumed a run.
         var runBefore: RunIDAndSessionCount?
         /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
@@ -31,20 +31,18 @@ struct PersistedAgentState: Codable {
     var serial = 0
     /// The digest of the signed text of the last accepted order.
     var lastOrderDigest: String?
-    /// The serial number of the last accepted `run`, `resume` or `maintain` order. An order is a signed instruction,
-    /// and these three kinds start work. A pause or abort order with a lower serial number is ignored.
+    /// The serial number of the last accepted `run`, `resume` or `maintain` instruction. Older `pause` and `abort`
+    /// instructions are ignored.
     var lastStartSerial: Int?
-    /// The digests of all accepted pause, abort and revoke orders (signed instructions). The agent uses the digests to
-    /// execute each such order only once.
+    /// The digests of the accepted `pause`, `abort` and `revoke` instructions, so that each is executed only once.
     var stopOrderDigests: Set<String>?
-    /// Describes the last `revoke` order, a signed instruction that cancels recurring maintenance. Cleared when the
-    /// agent accepts a new order for recurring maintenance.
+    /// The last cancellation of recurring maintenance. Cleared when new recurring maintenance is accepted.
     var revocation: RemoteSiteReport.WorkOrderRevocation?
     /// The number of the last report.
     var reportNumber = 0
     /// The digests of the last report's content.
     var lastReportDigests: LastAgentReportDigests?
-    /// What the agent knew about its cluster when it last polled for orders (its signed instructions).
+    /// What the agent knew about its cluster at the last poll.
     var cluster: AgentClusterInfo?
     /// The reason why the scheduled maintenance failed in the agent's last polling cycle.
     var maintenanceFailure: String?
@@ -56,8 +54,7 @@ struct PersistedAgentState: Codable {
     var work: ActiveWorkOrder?
     /// The orders (signed instructions) that were rejected or have failed since the agent's last report.
     var failures: [RemoteSiteReport.WorkOrderFailure]?
-    /// The findings of `evenkeel doctor` for the agent's next report. Set only if a signed instruction (an order) has
-    /// requested this check since the last report.
+    /// The findings of `evenkeel doctor` for the next report. Nil unless the agent was asked to run that command.
     var findings: [String]?
     /// The orders (instructions for the agent) that cannot be executed yet, because they have too few signatures.
     var unsigned: [RemoteSiteReport.WorkOrderFailure]?
@@ -66,8 +63,7 @@ struct PersistedAgentState: Codable {
     /// True if the agent's next report must include a snapshot of the cluster, for example because a run could not
     /// start.
     var needsSnapshot: Bool?
-    /// When a run halts, the agent tries to take a cluster snapshot. This field identifies the run of the last such
-    /// attempt.
+    /// The last halted run for which the agent has tried to take a cluster snapshot.
     var lastSnapshotRun: RunIDAndSessionCount?
 
     static func read(from file: String) throws -> PersistedAgentState {
@@ -120,18 +116,17 @@ struct PersistedAgentState: Codable {
 }
 
 extension PersistedAgentState {
-    /// True if `order` has the same serial number as the last accepted order, but different content. This happens when
-    /// two people each create an order (a signed instruction) at the same time.
+    /// True if `order` has the last accepted serial number, but different content. That happens when two people write
+    /// an instruction at the same time.
     func hasSerialConflict(_ order: WorkOrder, _ text: SignedDocument) -> Bool {
         guard let lastOrderDigest, order.serial == serial else { return false }
         return lastOrderDigest != text.digest
     }
 
-    /// True if the agent still has to execute this pause, abort or revoke order (a signed instruction). Each such order
-    /// is executed once, even if another order has the same serial number. The result is false if a newer order has
-    /// started the work.
+    /// True if this `pause`, `abort` or `revoke` instruction still has to be executed. False if it is older than the
+    /// work that it would stop.
     ///
-    /// - Parameter standing: the serial number of the active order for recurring maintenance. Nil if there is none.
+    /// - Parameter standing: the serial number of the active recurring maintenance, if any.
     func isPending(stop order: WorkOrder, _ text: SignedDocument, standing: Int?) -> Bool {
         if stopOrderDigests?.contains(text.digest) == true { return false }
         if order.serial > serial { return true }

@@ -57,8 +57,8 @@ package struct PlaybookFilesToUpload: Sendable {
         path.hasPrefix("/") ? path : "\(folder)/\(path)"
     }
 
-    /// Lists the files of a local folder. If the folder does not exist on this computer, returns just `path`. The
-    /// folder may exist only on the remote computer that will execute the plan.
+    /// Lists the files of a local folder. Returns just `path` for a missing folder, because it may exist only where the
+    /// plan will run.
     private static func files(inFolder path: String, from folder: String) throws -> [String] {
         let resolved = localPath(of: path, from: folder)
         guard !path.isEmpty, LocalFolderToUpload.exists(at: resolved) else { return [path] }
@@ -67,8 +67,7 @@ package struct PlaybookFilesToUpload: Sendable {
 }
 
 extension EmbeddedPlaybook {
-    /// Returns a copy of the playbook with changed upload paths. The new paths point into `folder`, where the agent
-    /// unpacks the files. For example, `/opt/a` becomes `folder/root/opt/a`.
+    /// Returns a copy whose upload paths point into `folder`. For example, `/opt/a` becomes `folder/root/opt/a`.
     func moved(to folder: String) throws -> EmbeddedPlaybook {
         let playbook = try Playbook.load(file: file, text: text)
         let leading = Set(playbook.distinctSteps.flatMap(\.uploads).compactMap { $0.file.variableNames?.first })

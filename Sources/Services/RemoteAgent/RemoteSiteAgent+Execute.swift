@@ -10,8 +10,7 @@ extension RemoteSiteAgent {
 
     // MARK: Checks before an order is accepted
 
-    /// Unpacks the files of an order (a signed instruction for the agent), and uploads them to the nodes. Each file is
-    /// first checked against its digest in the order. This method drains no node, and is safe to repeat.
+    /// Unpacks the files of a signed instruction, checks their digests, and uploads them to the nodes. Safe to repeat.
     func prepareFiles(of verified: VerifiedWorkOrder) async throws {
         let (order, files) = (verified.order, verified.order.files ?? [])
         if order.action == .renew {
@@ -48,8 +47,8 @@ extension RemoteSiteAgent {
     }
 
     /// The mappings between real and anonymous names, one for each snapshot that this agent took.
-    func replacedNames() throws -> [AnonymizedNameMap] {
-        try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasPrefix(Self.namesPrefix) }
+    func anonymizedNameMaps() throws -> [AnonymizedNameMap] {
+        try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasPrefix(Self.nameMapFilePrefix) }
             .compactMap { FileManager.default.contents(atPath: "\(folder)/\($0)") }
             .compactMap { AnonymizedNameMap(text: String(decoding: $0, as: UTF8.self)) }
     }
@@ -57,7 +56,9 @@ extension RemoteSiteAgent {
     /// Restores the real names in a plan that was made from one of this agent's anonymous snapshots.
     private func restoringRealNames(_ source: PlanWithFileText) throws -> PlanWithFileText {
         guard let moment = source.plan.anonymizedAt else { return source }
-        if let names = try replacedNames().first(where: { $0.at == moment }) { return try source.restored(with: names) }
+        if let names = try anonymizedNameMaps().first(where: { $0.anonymizedAt == moment }) {
+            return try source.restored(with: names)
+        }
         throw WorkOrderRejectedError(
             "its plan was made from an anonymous snapshot that this agent did not send: plan from "
                 + "one in its reports, which an order with `--action check` brings"
@@ -109,9 +110,8 @@ extension RemoteSiteAgent {
             record.revocation = nil
         case .revoke: _ = try await stopWork(by: work.order, &record)
         }
-        // If the command has started or resumed a run, the run records the failure itself. Otherwise add the failure to
-        // the agent's report. `marker` identifies the last run, so an unchanged `marker` means that no run was started
-        // or resumed.
+        // Report the failure only if no run was started or resumed (`marker` is unchanged). A run records its own
+        // failures.
         if let failure = result?.failure, try await status()?.marker == work.runBefore {
             record.addFailure(work.name, failure)
             record.needsSnapshot = work.order.action == .run
@@ -119,24 +119,23 @@ extension RemoteSiteAgent {
         return false
     }
 
-    /// Continues an order (a signed instruction) after the previous agent process has died while executing it. If a
-    /// user has paused the run, the run stays paused.
+    /// Continues the instruction that the previous agent process was executing when it died. A run that a user paused
+    /// stays paused.
     func resumeInterrupted(
         _ work: PersistedAgentState.ActiveWorkOrder,
         _ record: inout PersistedAgentState
     ) async throws {
         let now = try await status()
         let hasBegun = now?.marker != work.runBefore
-        // Older agent versions paused the run when the agent had to exit, and set `isInterrupted` to record that. Clear
-        // the flag. Otherwise a user's later pause would be mistaken for such an interruption.
+        // Clear this flag, which older agents set on exit. Otherwise a user's later pause would be mistaken for such an
+        // exit.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
         let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == "person"
         let mayResume = ["service", "crash"].contains(now?.stoppedBy) || wasInterrupted
         switch (work.order.action, now?.state) {
         case (.run, _) where hasBegun && mayResume, (.resume, _) where hasBegun && mayResume:
-            // An order (a signed instruction) to pause or abort the run may have arrived while the agent was down. In
-            // that case, do not resume the run.
+            // Do not resume the run if a `pause` or `abort` instruction arrived while the agent was down.
             let stops = await stopOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
             if stops.contains(where: \.order.action.stopsRun) { return }
             _ = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.options)
@@ -152,15 +151,15 @@ extension RemoteSiteAgent {
         case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
         default:
             _ = try await execute(work, &record)
-            // The previous agent process may have left a child process that has just started the same run. The attempt
-            // above to start or resume the run then fails. In that case, wait for the child's run instead.
+            // A leftover child process may have just started the same run, so that the attempt above has failed. Wait
+            // for that child's run instead.
             guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
             if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }
     }
 
-    /// Removes the files that the agent has unpacked for a run. Does so only after the run has finished or was aborted.
-    /// A halted run may be resumed, and then needs the files again.
+    /// Removes a run's unpacked files once the run has finished or was aborted. A halted run needs them again when it
+    /// is resumed.
     func removeFilesIfRunEnded() async throws {
         guard let state = try await status()?.state, ["finished", "aborted"].contains(state) else { return }
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where name.hasPrefix("files-") {

@@ -13,11 +13,8 @@ extension RemoteSiteAgent {
     /// creates a commit there.
     private static let commitInterval = Duration.seconds(1800)
 
-    /// Writes a status report to the outbox folder, and delivers the report. A report stays in the outbox until it is
-    /// delivered, so a network outage loses nothing.
-    ///
-    /// Normally the new report overwrites the previous report. The previous report is kept if the receiver still needs
-    /// some of its information.
+    /// Writes a status report to the outbox folder, and delivers it. The report stays there until it is delivered, so a
+    /// network outage loses nothing.
     func sendReport(_ record: inout PersistedAgentState) async throws {
         let outbox = "\(folder)/outbox"
         try FileManager.default.createDirectory(atPath: outbox, withIntermediateDirectories: true)
@@ -37,7 +34,9 @@ extension RemoteSiteAgent {
             if digests.historyDigest != record.lastReportDigests?.historyDigest { record.reportNumber += 1 }
             (report.number, record.lastReportDigests) = (record.reportNumber, digests)
             var text = try SignedDocument(report)
-            if let key = settings.key { text = try await WorkOrderSignatures.sign(text, as: .report, with: key) }
+            if let key = settings.reportSigningKey {
+                text = try await WorkOrderSignatures.sign(text, as: .report, with: key)
+            }
             let file = URL(fileURLWithPath: "\(outbox)/\(Self.paddedNumber(record.reportNumber)).json")
             try text.fileContents.write(to: file, options: .atomic)
         }
@@ -83,10 +82,9 @@ extension RemoteSiteAgent {
         return report
     }
 
-    /// Converts the status of the last run to the format of the agent's report.
+    /// Converts the last run's status to the report's format.
     ///
-    /// - Parameter pause: a user's request to pause a run that had already stopped. For example, the run was waiting
-    ///   for its next maintenance window. The run's own status does not show such a pause.
+    /// - Parameter pause: a pause requested after the run had stopped, which the run's own status does not show.
     private static func runReport(
         _ status: EvenkeelSubprocessRunner.RunStatusOutput,
         pause: UnattendedMaintenanceState.PendingPauseRequest?
@@ -104,20 +102,15 @@ extension RemoteSiteAgent {
         return run
     }
 
-    /// Takes a cluster snapshot with anonymized names. People without access to the cluster need the snapshot to make a
-    /// new plan.
-    ///
-    /// If the snapshot fails, the failure is reported. The agent tries again only if an order (a signed instruction)
-    /// requests another snapshot.
-    ///
-    /// - Parameter report: the number of the report that the snapshot belongs to.
+    /// Takes an anonymized cluster snapshot, so that people outside the site can make a new plan. A failure is
+    /// reported, and not retried automatically.
     private func takeSnapshot(
         of status: EvenkeelSubprocessRunner.RunStatusOutput?,
         for report: Int,
         to outbox: String,
         _ record: inout PersistedAgentState
     ) async throws {
-        let names = ["--anonymous", "--names", "\(folder)/\(Self.namesPrefix)\(report).tsv"]
+        let names = ["--anonymous", "--names", "\(folder)/\(Self.nameMapFilePrefix)\(report).tsv"]
         let file = "\(outbox)/\(Self.paddedNumber(report))\(RemoteSiteReportFolder.snapshotSuffix)"
         let arguments = ["snapshot", "--file", file] + names + program.clusterOptions
         if let failure = try await program.run(arguments).failure {
@@ -128,9 +121,8 @@ extension RemoteSiteAgent {
         (record.lastSnapshotRun, record.needsSnapshot) = (status?.marker, nil)
     }
 
-    /// The name prefix of the files that map the anonymized names in a snapshot to the real names. The agent never
-    /// sends these files out. It uses them to restore the real names in a plan that was made from the snapshot.
-    static let namesPrefix = "names-"
+    /// The prefix of the files that map anonymized names to real names. These files never leave the site.
+    static let nameMapFilePrefix = "names-"
 
     /// Delivers reports before snapshots. A snapshot is much larger, and must not block reports if the receiver rejects
     /// it.

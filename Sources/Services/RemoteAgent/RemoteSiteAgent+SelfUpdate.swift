@@ -3,20 +3,18 @@ import Foundation
 import Support
 
 extension RemoteSiteAgent {
-    /// Installs the new Evenkeel executable that came with an order (a signed instruction for the agent). The new
-    /// executable then validates and executes the order itself.
+    /// Installs the Evenkeel executable that came with a signed instruction. The new executable then handles the
+    /// instruction.
     ///
     /// - Returns: true if the agent has switched to the new executable.
-    /// - Throws: ``WorkOrderRejectedError`` if the new executable fails its test. To pass, it must start and send a
-    ///   report.
+    /// - Throws: ``WorkOrderRejectedError`` if the new executable cannot start and send a report.
     func installProgram(of verified: VerifiedWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
         guard verified.order.action == .run, let file = verified.order.program, !program.isInUse(file) else {
             return false
         }
         guard let bundle = verified.incoming.bundle else { throw Self.missingProgramError }
         try await bundle.fetch().unpack([(file, program.executablePath(of: file.sha256))])
-        // Save the agent's state first, because the new executable builds its report from the state file. That report
-        // must list the orders (signed instructions) that the agent has rejected so far.
+        // Save the state first, because the new executable builds its report from the state file.
         try record.write(to: recordFile)
         do { try await selfUpdate(by: file, of: verified.order, &record) } catch let error as UserError {
             throw WorkOrderRejectedError("\(error)")
@@ -29,15 +27,14 @@ extension RemoteSiteAgent {
         isTemporary: true
     )
 
-    /// Tests a new Evenkeel executable, and switches to it if the test passes. To pass, the new executable must write a
-    /// status report. The old executable stays in use during the test, so no rollback is needed.
+    /// Switches to a new Evenkeel executable if it can write a status report. The old one stays in use during this
+    /// test, so no rollback is needed.
     ///
-    /// - Throws: `UserError` if the test fails and the old executable stays in use.
+    /// - Throws: `UserError` if the test fails.
     func selfUpdate(by file: WorkOrderAttachment, of order: WorkOrder, _ record: inout PersistedAgentState) async throws
     {
         let program = self.program
-        // An earlier agent process may have switched to the new executable, and been killed before it recorded the
-        // update. In that case, the new executable is already selected, and there is nothing to do.
+        // An earlier agent process may have switched executables, and been killed before recording the update.
         if program.selfUpdate.selectedDigest == file.sha256 { return }
         let path = program.executablePath(of: file.sha256)
         let limit = Duration.seconds(order.trialSeconds ?? WorkOrder.defaultTrialSeconds)

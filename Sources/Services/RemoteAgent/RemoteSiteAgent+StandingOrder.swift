@@ -8,22 +8,20 @@ import Support
 /// Runs scheduled maintenance from a standing order: a signed instruction for the agent that stays in effect until it
 /// is revoked.
 extension RemoteSiteAgent {
-    /// The file with the standing order, which is a signed instruction to run recurring maintenance. The agent verifies
-    /// the signatures again at each poll. So a signature is no longer accepted after its signer is removed from the
-    /// allowed signers.
+    /// The file with the signed instruction for recurring maintenance. It is verified at each poll, so that a removed
+    /// signer no longer counts.
     private var standingOrderFile: String { "\(folder)/standing.order" }
     private func pendingStandingOrderFile(_ serial: Int) -> String { "\(folder)/standing-\(serial).order" }
 
-    /// Validates a standing order: a signed instruction to run recurring maintenance. Saves the order's text in a file,
-    /// so that the order can be activated later. Called before the agent accepts the order.
+    /// Validates a signed instruction for recurring maintenance, and saves it for later activation.
     ///
-    /// - Throws: ``WorkOrderRejectedError`` if this agent cannot execute the order.
+    /// - Throws: ``WorkOrderRejectedError`` if this agent cannot execute it.
     func savePendingStandingOrder(_ verified: VerifiedWorkOrder) throws {
         guard let standing = verified.order.standing else { throw WorkOrderRejectedError("has no maintenance in it") }
         do {
             _ = try schedule(standing, order: verified.order.serial)
-            let names = try replacedNames()
-            try standing.rejectAnonymousLabels { word in names.contains { $0.restored(in: word) != word } }
+            let names = try anonymizedNameMaps()
+            try standing.rejectAnonymousLabels { word in names.contains { $0.restoringNames(in: word) != word } }
         } catch let error as UserError {
             throw WorkOrderRejectedError("\(error)")
         }
@@ -34,8 +32,7 @@ extension RemoteSiteAgent {
     /// order of this kind.
     func activate(standing order: WorkOrder) throws {
         let draft = pendingStandingOrderFile(order.serial)
-        // A new order (signed instruction) for recurring maintenance is kept in the file `draft` until it is activated.
-        // If the file is missing, the order is already active.
+        // Without the file `draft`, the recurring maintenance is already activated.
         guard let text = FileManager.default.contents(atPath: draft) else { return }
         try AtomicFile.write(text, to: standingOrderFile)
         try FileManager.default.removeItem(atPath: draft)
@@ -63,8 +60,8 @@ extension RemoteSiteAgent {
         return (text, try text.read(WorkOrder.self))
     }
 
-    /// Returns the scheduled maintenances from a signed instruction (an order), each with its maintenance windows. The
-    /// windows may come from the order or from the agent's local settings, but not from both.
+    /// Returns the scheduled maintenances of a signed instruction. Their windows come either from the instruction or
+    /// from the local settings, never from both.
     private func schedule(_ standing: RecurringWorkOrder, order: Int) throws -> [ScheduledMaintenance] {
         let entries = try standing.writePlaybooks(to: "\(folder)/standing")
         let siteSettings = try maintenance.settings()
@@ -74,17 +71,16 @@ extension RemoteSiteAgent {
         return try siteSettings.schedule(entries, of: "its settings", order: order, from: time.now)
     }
 
-    /// Returns the scheduled maintenances from the standing order, which is a signed instruction to run recurring
-    /// maintenance. Empty if the order has expired or was revoked.
+    /// Returns the scheduled maintenances of the active signed instruction. Empty if it has expired or was revoked.
     ///
-    /// - Throws: ``WorkOrderRejectedError`` if too few of the order's signers are still allowed to sign.
-    private func standingEntries() async throws -> [ScheduledMaintenance] {
+    /// - Throws: ``WorkOrderRejectedError`` if too few of its signers are still allowed.
+    private func recurringMaintenances() async throws -> [ScheduledMaintenance] {
         guard let (text, order) = try readStandingOrder(), let standing = order.standing else { return [] }
         if let until = order.until, time.now >= until { return [] }
         let signers = try await signers(of: text)
-        if signers.count < settings.approvals {
+        if signers.count < settings.requiredSignatures {
             throw WorkOrderRejectedError(
-                "\(signers.count) of \(settings.approvals) people have signed the standing order \(order.serial) "
+                "\(signers.count) of \(settings.requiredSignatures) people have signed the standing order \(order.serial) "
                     + "who may sign now: send a new one"
             )
         }
@@ -98,8 +94,8 @@ extension RemoteSiteAgent {
         else { return }
         let tool = MaintenanceCommandRunner(program, maintenance) {
             [cannotFetchOrders = record.fetchError != nil] in
-            let entries = try await standingEntries()
-            if cannotFetchOrders, entries.contains(where: { $0.schedule.closing(after: time.now) != nil }) {
+            let entries = try await recurringMaintenances()
+            if cannotFetchOrders, entries.contains(where: { $0.schedule.closingTime(after: time.now) != nil }) {
                 throw UserError("no orders can be fetched, and one of them may revoke the standing order")
             }
             return entries

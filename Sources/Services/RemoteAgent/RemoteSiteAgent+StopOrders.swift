@@ -14,10 +14,9 @@ extension RemoteSiteAgent {
         try await withStopOrderPolling(&record) { [program] in try await program.run(command) }
     }
 
-    /// Runs the long-running `work`. Meanwhile sends heartbeats and reports, and polls for orders (signed instructions)
-    /// to pause, abort or revoke maintenance.
+    /// Runs `work`, and meanwhile sends reports and polls for `pause`, `abort` and `revoke` instructions.
     ///
-    /// If the agent has to exit, the run halts safely first, and the next agent process resumes the run.
+    /// If the agent must exit, the run halts safely, and the next agent process resumes it.
     func withStopOrderPolling<Value: Sendable>(
         _ record: inout PersistedAgentState,
         _ work: @escaping @Sendable () async throws -> Value
@@ -59,9 +58,7 @@ extension RemoteSiteAgent {
         }
     }
 
-    /// Returns the stop orders among `files`. A stop order is a signed instruction to pause or abort a run, or to
-    /// revoke recurring maintenance. Includes only orders that are valid, have enough signatures and are not yet
-    /// executed.
+    /// Returns the valid `pause`, `abort` and `revoke` instructions among `files` that are not yet executed.
     func stopOrders(
         among files: [UnverifiedWorkOrder],
         _ record: PersistedAgentState
@@ -70,7 +67,7 @@ extension RemoteSiteAgent {
         for file in files {
             guard let text = tryOrLog({ try SignedDocument(fileContents: file.text) }),
                 let signers = await tryOrLog({ try await signers(of: text) }),
-                signers.count >= settings.approvals, let order = tryOrLog({ try text.read(WorkOrder.self) }),
+                signers.count >= settings.requiredSignatures, let order = tryOrLog({ try text.read(WorkOrder.self) }),
                 order.action.isStopOrder,
                 record.isPending(stop: order, text, standing: standingSerial),
                 tryOrLog({ try order.validate(validationContext(record)) }) != nil
@@ -80,11 +77,10 @@ extension RemoteSiteAgent {
         return found
     }
 
-    /// Applies stop orders at once. A stop order is a signed instruction to pause or abort a run, or to revoke
-    /// recurring maintenance. The agent records these orders as accepted only later, after the run has halted. An error
-    /// in this method does not end the run.
+    /// Applies `pause`, `abort` and `revoke` instructions at once. They are recorded as accepted only after the run has
+    /// halted.
     ///
-    /// - Parameter applied: the digests of the orders that were already applied during the current work.
+    /// - Parameter applied: the digests of those that were already applied.
     private func applyStopOrders(
         in files: [UnverifiedWorkOrder],
         except applied: inout Set<String>,
@@ -98,16 +94,14 @@ extension RemoteSiteAgent {
         }
     }
 
-    /// Applies a signed instruction (an order) to pause, abort or revoke maintenance. Does only the part that needs no
-    /// cluster access. Safe to repeat.
+    /// Applies the part of a `pause`, `abort` or `revoke` instruction that needs no cluster access. Safe to repeat.
     ///
-    /// - Returns: true if the order took effect.
+    /// - Returns: true if the instruction took effect.
     func stopWork(by order: WorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
         guard order.action == .revoke else { return try await pause(by: order).failure == nil }
         try revokeStandingOrder(by: order, &record)
-        // The recurring maintenance was revoked, so its run must stop. Normally the maintenance scheduler supervises
-        // the run, and stops it within seconds. But a user or a signed instruction may have resumed the run without the
-        // scheduler. Pause such a run here.
+        // Pause the run of the revoked maintenance. Normally the scheduler does that, but the run may have been resumed
+        // without the scheduler.
         guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
         else { return true }
         return try await pause(by: order).failure == nil

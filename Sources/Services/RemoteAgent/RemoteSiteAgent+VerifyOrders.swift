@@ -15,18 +15,15 @@ struct VerifiedWorkOrder {
         "\(incoming.name): order \(order.serial), \(order.action.rawValue), signed by \(signers.joined(separator: ", "))"
     }
 
-    /// The key that sorts orders (signed instructions for the agent) by serial number. With equal numbers, pause, abort
-    /// and revoke orders come last, so that they override the others. If an order arrives twice, the copy with attached
-    /// files comes first.
+    /// Sorts instructions by serial number. On a tie, `pause`, `abort` and `revoke` come last, so that they win. Of two
+    /// copies, the one with attached files comes first.
     fileprivate var sortKey: (Int, Int, Int) {
         (order.serial, order.action.isStopOrder ? 1 : 0, incoming.bundle == nil ? 1 : 0)
     }
 }
 
 extension RemoteSiteAgent {
-    /// Returns the new orders (instructions for the agent) that have enough signatures, sorted by serial number. The
-    /// source folder or repository also contains old orders that the agent has already processed. This method skips
-    /// them.
+    /// Returns the unprocessed instructions that have enough signatures, sorted by serial number.
     func verifiedOrders(
         _ files: [UnverifiedWorkOrder],
         _ record: inout PersistedAgentState
@@ -41,12 +38,12 @@ extension RemoteSiteAgent {
                 // its signatures is verified.
                 guard !signers.isEmpty else {
                     throw WorkOrderRejectedError(
-                        "0 of \(settings.approvals) people have signed it\(WorkOrderSignatures.unknownSignersHint(of: text))"
+                        "0 of \(settings.requiredSignatures) people have signed it\(WorkOrderSignatures.unknownSignersHint(of: text))"
                     )
                 }
                 let order = try text.read(WorkOrder.self)
                 guard try isUnprocessed(order, text, record) else { continue }
-                if signers.count >= settings.approvals {
+                if signers.count >= settings.requiredSignatures {
                     verified.append(VerifiedWorkOrder(incoming: file, text: text, order: order, signers: signers))
                 } else {
                     recordMissingSignatures(file, signers, &record)
@@ -66,7 +63,7 @@ extension RemoteSiteAgent {
     }
 
     func signers(of text: SignedDocument) async throws -> [String] {
-        guard let signers = settings.signers else {
+        guard let signers = settings.signersFile else {
             throw UserError("orders.signers: names no file: without it no order can be believed")
         }
         return try await WorkOrderSignatures.signers(of: text, as: .order, allowed: signers)
@@ -79,7 +76,7 @@ extension RemoteSiteAgent {
         _ record: inout PersistedAgentState
     ) {
         let hint = WorkOrderSignatures.patternSignerHint(about: signers)
-        let reason = "\(signers.count) of \(settings.approvals) people have signed it\(hint)"
+        let reason = "\(signers.count) of \(settings.requiredSignatures) people have signed it\(hint)"
         note("evenkeel: \(file.name): waits: \(reason)")
         record.unsigned?.append(RemoteSiteReport.WorkOrderFailure(order: file.name, reason: reason))
     }

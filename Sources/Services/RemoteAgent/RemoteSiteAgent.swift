@@ -2,11 +2,10 @@ package import Config
 import Foundation
 package import Support
 
-/// The Evenkeel agent for a site that accepts no connections from outside. The agent fetches signed instructions
-/// (orders), such as "run this plan". It executes the orders, and sends reports back.
+/// The agent for a site that accepts no incoming connections. It fetches signed instructions (orders), executes them,
+/// and sends reports back.
 ///
-/// The agent may be killed at any time. So it saves each action in its state file before it acts, and every action is
-/// safe to repeat.
+/// The agent may be killed at any time, so each action is saved first and is safe to repeat.
 package struct RemoteSiteAgent: Sendable {
     let settings: RemoteAgentSettings
     let transport: any WorkOrderTransport
@@ -22,12 +21,9 @@ package struct RemoteSiteAgent: Sendable {
     /// Creates the agent.
     ///
     /// - Parameters:
-    ///   - from: the folder, repository or server from which the agent fetches its orders (signed instructions).
-    ///   - program: starts Evenkeel commands. The agent's folder is inside the state folder of these commands.
-    ///   - maintenance: the local settings that recurring maintenance needs.
+    ///   - from: where the signed instructions are fetched.
     ///   - release: the Evenkeel version, for reports.
-    ///   - authorities: a file with additional CA certificates. Nil for none.
-    ///   - note: logs what the agent does.
+    ///   - authorities: a file of additional CA certificates to trust.
     package init(
         _ settings: RemoteAgentSettings,
         from: String,
@@ -104,9 +100,8 @@ package struct RemoteSiteAgent: Sendable {
         return isUpdated
     }
 
-    /// Handles an order (a signed instruction) while the cluster is unreachable. Pause, abort and revoke orders take
-    /// effect immediately. Other orders are postponed until the cluster is back. They would fail now, and each order
-    /// gets only one attempt.
+    /// Handles an instruction while the cluster is unreachable. Only `pause`, `abort` and `revoke` take effect. Others
+    /// are postponed, because they would waste their only attempt.
     private func processWithoutCluster(
         _ verified: VerifiedWorkOrder,
         _ record: inout PersistedAgentState
@@ -118,9 +113,8 @@ package struct RemoteSiteAgent: Sendable {
         return false
     }
 
-    /// Rejects the orders (signed instructions) that already exist at the agent's first poll. An earlier agent may have
-    /// executed them, and then lost its state file. Only one kind of order is kept: an order to revoke the active
-    /// recurring maintenance.
+    /// Rejects the instructions that already exist at the first poll, because an earlier agent may have executed them.
+    /// Only a `revoke` of the active recurring maintenance is kept.
     private func rejectOrdersOlderThanAgent(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
         record.serial = orders.map(\.order.serial).max() ?? 0
         (record.lastStartSerial, record.isNew) = (record.serial + 1, nil)
@@ -135,8 +129,7 @@ package struct RemoteSiteAgent: Sendable {
         orders = orders.filter(revokes)
     }
 
-    /// Rejects orders (signed instructions) that a later order cancels. One poll may fetch an order to start or resume
-    /// a run, and also a later order to pause or abort. The first order is then rejected, so that no node is drained
+    /// Rejects a `run` or `resume` instruction if a later one pauses or aborts it, so that no node is drained
     /// needlessly.
     private func rejectStoppedOrders(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
         let valid = orders.map(\.order).filter { order in
@@ -172,17 +165,16 @@ package struct RemoteSiteAgent: Sendable {
 
     func sendHeartbeat() async { await maintenance.sendHeartbeat(of: "evenkeel agent", at: time.now) }
 
-    /// Makes the agent accept the current system time as correct. Normally, the agent distrusts a clock that has gone
-    /// backwards. But the clock may have been ahead, and a user may have corrected it. The user must then request this
-    /// call.
+    /// Accepts the current system time, although the clock has gone backwards. A user requests this after correcting a
+    /// clock that was ahead.
     package func trustClock() throws {
         var record = try PersistedAgentState.read(from: recordFile)
         record.latestSeenTime = time.now
         try record.write(to: recordFile)
     }
 
-    /// Runs the test of a new Evenkeel executable during a self-update. The new executable calls this method, fetches
-    /// the agent's signed instructions, and sends a report. The old executable waits for that report.
+    /// Runs in the new executable during a self-update. Fetches instructions and sends a report, to prove that the
+    /// executable works.
     package func runTrial() async throws {
         var record = try PersistedAgentState.read(from: recordFile)
         _ = try await transport.orders()

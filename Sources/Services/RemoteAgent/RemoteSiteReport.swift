@@ -19,9 +19,8 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         package var nodesTotal: Int
         /// The number of nodes that the run has cordoned and not yet uncordoned. Nil in reports of older versions.
         package var nodesCordoned: Int?
-        /// The reason why the run has stopped: `window`, `service`, `crash`, `person` or `failure`. With `window`, the
-        /// run waits for the next maintenance window. With `service`, the run's parent process, such as the agent, was
-        /// stopped.
+        /// Why the run has stopped: `window` (waits for a maintenance window), `service` (its parent process was
+        /// stopped), `crash`, `person` or `failure`.
         package var stoppedBy: String?
         /// The name of the scheduled maintenance that started the run.
         package var maintenance: String?
@@ -89,8 +88,7 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     package var serial: Int
     /// The serial number of the active order (a signed instruction) for recurring maintenance. Nil if there is none.
     package var standingOrderSerial: Int?
-    /// The expiry time of the standing order, which is a signed instruction to run recurring maintenance. The time may
-    /// be in the past. Nil if the order never expires.
+    /// When the instruction for recurring maintenance expires, or has expired. Nil if it never expires.
     package var standingOrderExpiry: Instant?
     /// Describes the cancellation of the recurring maintenance by a signed `revoke` instruction. Nil if the last
     /// recurring maintenance was not revoked.

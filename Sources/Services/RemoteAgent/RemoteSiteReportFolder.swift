@@ -4,11 +4,9 @@ import Support
 
 /// Loads site reports from a folder, in which each is stored as `SITE/NUMBER.json`.
 package struct RemoteSiteReportFolder {
-    /// The loaded reports that are trusted, unsorted. If signature checks are on, a report is trusted only with the
-    /// signature of its own site (remote location).
+    /// The loaded reports, unsorted. With signature checks, only those signed by their own site.
     package private(set) var reports: [RemoteSiteReport] = []
-    /// The sites (remote locations with an agent) whose last report is not signed with the site's key. Maps each site
-    /// name to the path of that report.
+    /// For each site whose last report lacks a valid signature: the path of that report.
     package private(set) var unsigned: [String: String] = [:]
 
     static let snapshotSuffix = "-snapshot.json.gz"

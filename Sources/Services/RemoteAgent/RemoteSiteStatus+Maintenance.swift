@@ -1,11 +1,9 @@
 import ClusterModel
 import Execution
 
-/// Adds the state of recurring maintenance, and the results of its maintenance windows, to the status of a remote site.
-/// The data comes from the last report of the site's agent.
+/// Adds the state of recurring maintenance to a remote site's status, from the site's last report.
 extension RemoteSiteStatus {
-    /// A maintenance window has made no progress if no node was finished in it. After this many such windows in a row,
-    /// the status shows a problem.
+    /// The status shows a problem after this many maintenance windows in a row have finished no node.
     private static let maxWindowsWithoutProgress = 2
 
     mutating func addStandingOrder(of report: RemoteSiteReport, now: Instant) {

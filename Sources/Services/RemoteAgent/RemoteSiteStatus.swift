@@ -22,8 +22,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     package var certificateDaysLeft: Int?
     /// The most recent runs, newest first.
     package var runs: [RemoteSiteReport.Run]
-    /// What the site's agent is waiting for, as text lines. Lists the instructions (orders) that need more signatures.
-    /// Also gives the reason why the current run is waiting.
+    /// What the site is waiting for, as text lines: missing signatures, or the reason why the run waits.
     package var waiting: [String]
     /// Problems that need a person, the most severe first.
     package var problems: [String]
@@ -64,8 +63,8 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
             )
             problems.append("workloads were available for \(actual) of the time, and the objective is \(target)")
         }
-        // List a rejected order (an instruction for the agent) as a problem. Skip the rejections from before the last
-        // accepted order, because they no longer matter. Also skip orders that only need more signatures.
+        // List the rejected instructions as problems. Skip those that only need more signatures, and those that a newer
+        // accepted instruction made obsolete.
         let unsigned = Set((last.unsigned ?? []).map(\.order))
         var seen: Set<String> = []
         for failure in reports.filter({ $0.serial == last.serial }).reversed().flatMap({ $0.failures.reversed() })

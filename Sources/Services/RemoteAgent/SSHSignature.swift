@@ -42,8 +42,7 @@ struct SSHSignature {
         return "SHA256:\(digest.prefix { $0 != "=" })"
     }
 
-    /// True if the signature is valid for `message`, and was made for `purpose`. OpenSSH calls the purpose of a
-    /// signature its "namespace".
+    /// True if the signature is valid for `message`, and was made for `purpose` (in OpenSSH: its "namespace").
     func isValid(for message: Data, as purpose: String) -> Bool {
         let digest: [UInt8]
         switch String(decoding: hash, as: UTF8.self) {

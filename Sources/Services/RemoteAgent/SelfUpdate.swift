@@ -1,12 +1,10 @@
 import Foundation
 import Support
 
-/// Manages the self-update of the agent. The agent receives a newer Evenkeel executable together with a signed
-/// instruction.
+/// Lets the agent switch to a newer Evenkeel executable that arrives with a signed instruction.
 ///
-/// The executable that the user installed is never overwritten. Instead, it starts the received executable at each
-/// startup. There are two exceptions: the received file is missing, or the user has installed another version since the
-/// update.
+/// The installed executable is never overwritten: at each startup, it starts the newer one. It stops doing so if that
+/// file is missing, or if the user installs another version.
 package struct SelfUpdate: Sendable {
     /// Records which executable the agent should use. The agent may have received several Evenkeel executables through
     /// self-updates.
@@ -24,11 +22,7 @@ package struct SelfUpdate: Sendable {
 
     private static let (ownName, installedName) = ("EVENKEEL_RENEWED", "EVENKEEL_INSTALLED")
 
-    /// Creates the manager for self-updates.
-    ///
-    /// - Parameters:
-    ///   - folder: the folder for the executables that the agent has received.
-    ///   - release: the version of this process's executable.
+    /// Creates the manager, which keeps the received executables in `folder`. `release` is the version of this process.
     package init(in folder: String, release: String) {
         self.folder = folder
         let variables = ProcessInfo.processInfo.environment
@@ -56,16 +50,16 @@ package struct SelfUpdate: Sendable {
             try JSONEncoder().encode(SelectedExecutable(sha256: digest, installed: installedVersion)),
             to: selectionFile
         )
-        // Delete the executables of earlier self-updates. Keep the newly selected executable. Also keep the executable
-        // of this process, because the process needs that file until it exits.
+        // Delete the executables of earlier self-updates. Keep the running one, because this process needs its file
+        // until it exits.
         let kept = [digest, runningDigest, URL(fileURLWithPath: selectionFile).lastPathComponent]
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where !kept.contains(name) {
             tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/\(name)") }
         }
     }
 
-    /// Replaces this process with the executable that a self-update has selected. Returns only if no executable is
-    /// selected, if this process already runs it, or if it cannot be started.
+    /// Replaces this process with the executable that a self-update has selected. Returns only if that is unnecessary
+    /// or fails.
     package func execSelected(_ arguments: [String]) {
         guard let selectedDigest, selectedDigest != runningDigest else { return }
         setenv(Self.ownName, selectedDigest, 1)

@@ -12,34 +12,31 @@ package struct WorkOrder: Hashable, Sendable, Codable {
         case check
         /// Replaces the agent's executable with the one in the order.
         case renew
-        /// Sets up recurring maintenance. The agent performs the maintenance in each maintenance window, until a later
-        /// order replaces or revokes this order. Such an order is also called a standing order.
+        /// Sets up maintenance that repeats in every maintenance window, until a later instruction replaces or revokes
+        /// it.
         case maintain
         /// Ends the recurring maintenance that a `maintain` order has set up.
         case revoke
 
-        /// True for an order (signed instruction) to pause, abort or revoke. Such an order starts no work, so the agent
-        /// executes it even after its expiry time.
+        /// True for pause, abort and revoke. These actions start no work, so the agent executes them even after they
+        /// expire.
         package var isStopOrder: Bool { stopsRun || self == .revoke }
 
         var stopsRun: Bool { self == .pause || self == .abort }
 
-        /// True if this order (signed instruction) starts work. A pause or abort order that was issued earlier does not
-        /// stop that work.
+        /// True if this action starts work. An earlier instruction to pause or abort does not stop that work.
         var startsWork: Bool { [.run, .resume, .maintain].contains(self) }
     }
 
     package var apiVersion = "evenkeel/v1"
     package var kind = "Order"
-    /// The serial number of this order (signed instruction), which increases with each order. An agent never accepts
-    /// the same number twice, except for pause, abort and revoke orders.
+    /// A number that increases with each instruction. The agent accepts each number only once, except for pause, abort
+    /// and revoke.
     package var serial: Int
     package var action: Action
-    /// The ID of the target cluster of this order (signed instruction). The reports of the cluster's agent show this ID
-    /// in their field `identity`.
+    /// The ID of the target cluster, as shown in the `identity` field of the agent's reports.
     package var cluster: String
-    /// The agent accepts this order (signed instruction) only between `notBefore` and `notAfter`. Pause, abort and
-    /// revoke orders do not expire.
+    /// The earliest time at which the agent accepts this instruction.
     package var notBefore: Instant?
     package var notAfter: Instant
     /// The text of the plan file, including its playbook. Set only if the action is `run`.
@@ -48,14 +45,12 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     package var standing: RecurringWorkOrder?
     /// When the recurring maintenance of a `maintain` order ends. Nil if it never ends, and for other actions.
     package private(set) var until: Instant?
-    /// The files that come with the order. For the action `run`, these are the files that the playbook uploads. For
-    /// `renew` (a self-update of the agent), this is the new executable. Nil if there are none.
+    /// The attached files: the playbook's uploads for the action `run`, or the agent's new executable for `renew`.
     package var files: [WorkOrderAttachment]?
-    /// The Evenkeel executable that must execute the plan. The order includes this file, because the agent may have
-    /// another Evenkeel version. Set only if the action is `run`.
+    /// The Evenkeel executable that must execute the plan. It is attached because the agent may have another version.
     package var program: WorkOrderAttachment?
-    /// For a self-update of the agent: the time limit, in seconds, for the new executable to send its first report. If
-    /// no report is sent in time, the agent keeps the old executable.
+    /// How many seconds the new executable has to send its first report after a self-update. If it is late, the agent
+    /// keeps the old executable.
     package var trialSeconds: Int?
     /// A free-text explanation for people.
     package var note: String?
@@ -75,9 +70,8 @@ package struct WorkOrder: Hashable, Sendable, Codable {
         self.files = files
     }
 
-    /// The `apiVersion` of orders (signed instructions) that set an end time for recurring maintenance, in the field
-    /// `until`. Older agents do not know that field, and would repeat the maintenance forever. The new `apiVersion`
-    /// makes them reject the order.
+    /// The `apiVersion` to use if `until` is set. Older agents reject this version, which is intended: they would
+    /// ignore `until`, and repeat the maintenance forever.
     fileprivate static let versionWithEnd = "evenkeel/v2"
 
     /// Sets the end time of the recurring maintenance that this `maintain` order requests.
@@ -96,8 +90,7 @@ package struct WorkOrder: Hashable, Sendable, Codable {
 /// The reason why the agent rejects an order (a signed instruction), in one line.
 package struct WorkOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
-    /// True if the reason for the rejection may go away, so that the agent may accept the same order (signed
-    /// instruction) later.
+    /// True if the agent may accept the same instruction later.
     package var isTemporary: Bool
 
     package init(_ description: String, isTemporary: Bool = false) {
@@ -132,14 +125,11 @@ extension WorkOrder {
     /// All files that come with the order.
     package var allFiles: [WorkOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
 
-    /// How far the agent's clock may go backwards. The agent remembers the latest time that it has seen. If the clock
-    /// is behind that time by more than this tolerance, the agent treats the clock as wrong.
+    /// How far the agent's clock may go backwards before the agent treats the clock as wrong.
     private static let clockTolerance = Duration.seconds(300)
 
-    /// Checks that the agent may accept this order (signed instruction). For pause, abort and revoke orders, the serial
-    /// number is not checked here: `PersistedAgentState.isPending` does that.
-    ///
-    /// - Throws: `WorkOrderRejectedError`.
+    /// Checks that the agent may accept this instruction. For pause, abort and revoke, `PersistedAgentState.isPending`
+    /// checks the serial number instead.
     package func validate(_ context: ValidationContext) throws(WorkOrderRejectedError) {
         guard ["evenkeel/v1", Self.versionWithEnd].contains(apiVersion), kind == "Order" else {
             throw WorkOrderRejectedError("is an order of a newer release: renew Evenkeel at the site")

@@ -14,11 +14,7 @@ package struct WorkOrderAttachment: Hashable, Sendable, Codable {
         (self.path, self.sha256, self.bytes) = (path, sha256, bytes)
     }
 
-    /// Reads the whole file, and computes its digest and size.
-    ///
-    /// - Parameters:
-    ///   - path: the path as in the plan.
-    ///   - localPath: the path on the computer that runs this command.
+    /// Reads the file at `localPath`, and computes its digest and size. `path` is the path as written in the plan.
     package init(path: String, at localPath: String) throws {
         guard let input = FileHandle(forReadingAtPath: localPath) else {
             throw UserError("\(localPath): cannot be read: the order needs it")

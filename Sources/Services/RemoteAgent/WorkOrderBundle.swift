@@ -2,10 +2,10 @@ package import Foundation
 import LibCrypto
 import Support
 
-/// A tar archive with an order (a signed instruction for the agent) and the files that come with the order. The first
-/// entry is `order`, followed by `files/DIGEST` for each file.
+/// A tar archive with a signed instruction for the agent, and its attached files.
 ///
-/// Links, folders and other entry names are ignored, so an archive cannot write to other paths.
+/// The entries are `order`, then `files/DIGEST` for each file. Links and all other entries are ignored, so an archive
+/// cannot write to other paths.
 package struct WorkOrderBundle: Sendable {
     package let path: String
     /// True if the archive is a temporary local copy. Such a copy is deleted after unpacking, even if unpacking fails.
@@ -18,10 +18,8 @@ package struct WorkOrderBundle: Sendable {
 
     // MARK: Writing
 
-    /// Writes an order (a signed instruction for the agent) and its files into the archive.
-    ///
-    /// - Parameter localPaths: the local path of each file.
-    /// - Throws: `UserError` if a file has changed since the order was signed.
+    /// Writes the signed instruction and its attached files into the archive. Throws if a file has changed since the
+    /// signing.
     package func write(_ order: Data, _ localPaths: [(file: WorkOrderAttachment, place: String)]) throws {
         let unwritable = UserError("\(path): cannot be written: name another --file")
         guard let localPath = UserOutputFile(path).resolvedPath else { throw unwritable }
@@ -61,10 +59,8 @@ package struct WorkOrderBundle: Sendable {
         return text
     }
 
-    /// Extracts the files from the archive. Skips a file that already exists at its target path with the right content.
-    /// A file with a wrong digest is never put at its target path.
-    ///
-    /// - Parameter localPaths: the target path of each file.
+    /// Extracts each file to its path in `localPaths`, unless it is already there. A file with a wrong digest never
+    /// reaches that path.
     func unpack(_ localPaths: [(file: WorkOrderAttachment, place: String)]) throws {
         defer { if isTemporaryCopy { tryOrLog { try FileManager.default.removeItem(atPath: path) } } }
         let missing = localPaths.filter { !$0.file.matchesFile(at: $0.place) }

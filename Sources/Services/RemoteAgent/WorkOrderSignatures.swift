@@ -6,8 +6,8 @@ import SystemPackage
 /// Signs and verifies orders (instructions for `evenkeel agent`) and the agent's reports. Uses SSH signatures
 /// (`ssh-keygen -Y`), so that existing SSH keys and tools can be used.
 package enum WorkOrderSignatures {
-    /// The SSH signature namespace: one for orders and one for reports. So a signature on a report cannot be used for
-    /// an order, or the reverse.
+    /// The SSH signature namespace. It prevents reusing a report's signature for an instruction to the agent, or the
+    /// reverse.
     package enum SignatureNamespace: String {
         case order = "order@evenkeel"
         case report = "report@evenkeel"
@@ -60,9 +60,8 @@ package enum WorkOrderSignatures {
             "; signed with \(keys.joined(separator: ", ")), which is not among those who may sign, or for another text"
     }
 
-    /// Returns a hint for the error that an order (an instruction for the agent) has too few signatures.
-    /// `allowed_signers` may contain a pattern, such as `*@example.com`. `ssh-keygen` reports only the pattern, not the
-    /// person. So all people who match the pattern count as one signer.
+    /// Returns a hint for the "too few signatures" error: a pattern such as `*@example.com` counts as only one signer.
+    /// The reason is that `ssh-keygen` reports the pattern, not the person.
     package static func patternSignerHint(about signers: [String]) -> String {
         guard let pattern = signers.first(where: { $0.contains("*") || $0.contains("?") }) else { return "" }
         return "; \(pattern) counts as one person: list each by name among those who may sign"

@@ -32,11 +32,11 @@ protocol WorkOrderTransport: Sendable {
 /// Chooses how the agent fetches its orders (signed instructions): with Git, over HTTP or from a folder. The choice
 /// depends on the setting `orders.from`.
 enum WorkOrderTransportFactory {
-    /// Creates the transport that fetches orders (signed instructions) from the address or folder `from`.
+    /// Creates the transport for the address or folder `from`.
     ///
     /// - Parameters:
-    ///   - folder: the folder for the agent's local copies.
-    ///   - authorities: a file with additional CA certificates. Nil for none.
+    ///   - folder: where the agent keeps its local copies.
+    ///   - authorities: a file with additional CA certificates.
     static func make(
         _ settings: RemoteAgentSettings,
         from: String,
@@ -47,11 +47,11 @@ enum WorkOrderTransportFactory {
             let proxy = URL(string: from).flatMap {
                 HTTPProxyResolver.proxyURL(for: $0, in: ProcessInfo.processInfo.environment)
             }
-            var httpOptions = HTTPOptions.forQueries(trusting: authorities, proxy: proxy)
+            var httpOptions = HTTPOptions.forQueries(extraCAFile: authorities, proxy: proxy)
             httpOptions.idleTimeout = .seconds(60)
             return HTTPWorkOrderTransport(
                 url: from,
-                reports: settings.reports.map { $0.hasSuffix("/") ? $0 : "\($0)/" },
+                reportsURL: settings.reportDestination.map { $0.hasSuffix("/") ? $0 : "\($0)/" },
                 folder: "\(folder)/web",
                 client: HTTPClient(httpOptions)
             )
@@ -60,10 +60,10 @@ enum WorkOrderTransportFactory {
             ? GitWorkOrderTransport(
                 url: from,
                 branch: settings.branch,
-                reports: settings.reports,
+                reportsBranch: settings.reportDestination,
                 folder: "\(folder)/repository"
             )
-            : FolderWorkOrderTransport(from: from, reports: settings.reports)
+            : FolderWorkOrderTransport(from: from, reports: settings.reportDestination)
     }
 }
 
@@ -98,8 +98,7 @@ struct FolderWorkOrderTransport: WorkOrderTransport {
             return UnverifiedWorkOrder(name: file.lastPathComponent, text: data)
         case "bundle":
             let bundle = WorkOrderBundle(path: file.path)
-            // Skip a bundle that cannot be read yet, because it is still being copied. A bundle is an archive with a
-            // signed instruction and its files. The next poll reads the bundle again.
+            // Skip an archive that is still being copied. The next poll reads it again.
             guard let text = tryOrLog({ try bundle.orderText() }) else { return nil }
             return UnverifiedWorkOrder(
                 name: file.lastPathComponent,

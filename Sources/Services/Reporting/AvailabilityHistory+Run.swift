@@ -16,8 +16,7 @@ extension AvailabilityHistory {
         relevantWorkloads(in: window).flatMap { workloads[$0]?.outages(in: window) ?? [] }
     }
 
-    /// Sums the durations of the outages and PDB violations that had already begun at the time `instant`. Each one is
-    /// counted with its full duration, including the part after `instant`.
+    /// Sums the full durations of the outages and PDB violations that had already begun at `instant`.
     func preexistingDowntime(since instant: Instant, in window: TimeRange) -> SingleRunReport.PreexistingDowntime {
         var before = SingleRunReport.PreexistingDowntime(workloads: [], secondsBelowBudget: 0, secondsDown: 0)
         var down: [(length: Double, workload: String)] = []
@@ -25,7 +24,7 @@ extension AvailabilityHistory {
             let below = budgets(of: id, in: window).flatMap { $0.timeline.belowWanted(in: window) }.union
             before.secondsBelowBudget += below.filter { $0.start <= instant }.duration.seconds
             let outages = workloads[id]?.outages(in: window).filter { $0.start <= instant } ?? []
-            let length = outages.reduce(Duration.zero) { $0 + $1.down }.seconds
+            let length = outages.reduce(Duration.zero) { $0 + $1.downtime }.seconds
             if length > 0 { down.append((length, "\(id.namespace)/\(id.name)")) }
         }
         before.secondsDown = down.reduce(0) { $0 + $1.length }
@@ -33,8 +32,7 @@ extension AvailabilityHistory {
         return before
     }
 
-    /// Returns the workloads for the run's report. A workload is included if it existed during the time range `window`,
-    /// or if the run itself has recorded it.
+    /// Returns the workloads that existed during `window`, or that the run itself has recorded.
     private func relevantWorkloads(in window: TimeRange) -> [WorkloadID] {
         knownWorkloads.filter { id in
             let isSeen = workloads[id].map { runs[0].workloads[id] != nil || $0.isPresent(in: window) } ?? false
@@ -58,8 +56,8 @@ extension AvailabilityHistory {
             hasBudget: !kept.isEmpty,
             budgets: kept.map(\.id).sorted().map(\.description),
             secondsBelowBudget: kept.flatMap { $0.timeline.belowWanted(in: window) }.union.duration.seconds,
-            secondsDown: (workloads[id]?.down(in: window).duration ?? .zero).seconds,
-            secondsUnobserved: observedTimelines.flatMap { $0.unobservedSinceFirstStep(in: window) }.union.duration
+            secondsDown: (workloads[id]?.downPeriods(in: window).duration ?? .zero).seconds,
+            secondsUnobserved: observedTimelines.flatMap { $0.observationGaps(in: window) }.union.duration
                 .seconds,
             outages: outages.count,
             stillDown: outages.last?.isOver == false
@@ -69,5 +67,7 @@ extension AvailabilityHistory {
 
 extension HealthTimeline {
     /// True if the workload was observed during the time range `window`, and its desired number of pods was above zero.
-    fileprivate func isPresent(in window: TimeRange) -> Bool { !observed(in: window).isEmpty && isWanted(in: window) }
+    fileprivate func isPresent(in window: TimeRange) -> Bool {
+        !observedPeriods(in: window).isEmpty && isWanted(in: window)
+    }
 }

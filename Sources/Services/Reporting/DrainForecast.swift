@@ -7,15 +7,14 @@ package struct DrainForecast: Encodable, Sendable {
         /// The drain does not touch the pod.
         case stays
         case evicted
-        /// The pod is deleted regardless of its PDBs. The user has explicitly allowed this deletion with a waiver.
+        /// The pod is deleted regardless of its PDBs, because the user has explicitly allowed that.
         case deleted
-        /// The pod is removed, and no controller recreates it. The user has explicitly accepted this loss with a
-        /// waiver.
+        /// The pod is removed, and no controller recreates it. The user has explicitly accepted the loss.
         case lost
         /// The pod fits on no other node, and stays Pending until its own node is back.
         case waits
         case blocked
-        /// The pod stays on the node, because other pods block the drain. No pod is evicted in that case.
+        /// The pod is not evicted, because other pods block the whole drain.
         case held
     }
 
@@ -52,13 +51,11 @@ package struct DrainForecast: Encodable, Sendable {
         case apiVersion, kind, node, cordon, rounds, pods, findings
     }
 
-    /// True if a finding blocks the drain. Such a finding has the severity `obstacle`.
+    /// True if a finding blocks the drain.
     package var isBlocked: Bool { findings.contains { $0.severity == Finding.Severity.obstacle.rawValue } }
 
-    /// Predicts the drain of `node` from a plan for that node.
-    ///
-    /// - Parameter cluster: the current state of the cluster, in which the node may already be cordoned. `plan` was
-    ///   made as if the node were schedulable.
+    /// Predicts the drain of `node`. The node may already be cordoned in `cluster`, but `plan` was made as if it were
+    /// schedulable.
     package init(_ plan: Plan, for node: String, in cluster: Cluster) {
         self.node = node
         wording = cluster.wording
@@ -191,8 +188,7 @@ extension DrainForecast {
     package var text: String {
         var table = TextTable([.left(wording.pod.uppercased()), .left("WOULD BE"), .left("TO"), .left("WHY")])
         for pod in pods {
-            // Show the name of the finding's rule. The user needs this name to accept the finding with a waiver in the
-            // settings.
+            // Show the name of the finding's rule, because the user needs it to accept the finding in the settings.
             let finding = pod.fate == .blocked ? findings.first { $0.message == pod.why } : nil
             let why = pod.why + (finding.map { " [\($0.rule)]" } ?? "")
             table.add([pod.pod, wording.translate(pod.fate.label), pod.to ?? "-", why].map { TextTable.Cell($0) })
@@ -209,9 +205,8 @@ extension DrainForecast {
         let blocked = pods.count { $0.fate == .blocked }
         if blocked > 0 { return "Nothing would be done: \(blocked) of \(pods.count) \(wording.pod)s cannot leave." }
         if findings.contains(where: { $0.severity == "obstacle" }) { return "Nothing would be done." }
-        // The summary can say how many rounds (batches) of evictions the drain needs. Each round waits for the
-        // replacement pods of the previous round. So mention the rounds only if some pods get a replacement on another
-        // node. A pod that fits on no other node gets no replacement until this node is back.
+        // The summary mentions batches of evictions only if some pod gets a replacement on another node. Otherwise no
+        // batch has a replacement to wait for.
         let isReplaced = pods.contains { [.evicted, .deleted].contains($0.fate) }
         let rounds =
             rounds > 1 && isReplaced ? " in \(rounds) rounds, each awaiting the replacements of the one before" : ""

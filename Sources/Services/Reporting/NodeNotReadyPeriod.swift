@@ -46,9 +46,8 @@ extension NodeNotReadyPeriod {
 }
 
 extension [NodeNotReadyPeriod] {
-    /// Returns a text that lists the nodes with their total NotReady time, the longest first. If `inMaintenance` is
-    /// true, only NotReady periods during a node's maintenance are included. Otherwise only periods outside its
-    /// maintenance are included. Nil if no period is included.
+    /// Lists each node with its total NotReady time, the longest first. `inMaintenance` selects the periods during the
+    /// node's maintenance, or those outside it.
     func summary(inMaintenance: Bool) -> String? {
         let byNode = Dictionary(grouping: filter { $0.inMaintenance == inMaintenance }, by: \.node)
         if byNode.isEmpty { return nil }

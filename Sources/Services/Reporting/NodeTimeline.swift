@@ -35,19 +35,16 @@ struct NodeTimeline {
     private var part: (kind: Part, since: Instant)?
     private var failedIn = NodePhase.pending
     private var hasFailed = false
-    /// The assumed start time of the node's current playbook step. The earliest possible time is used, such as the end
-    /// of the previous step.
-    private var stepSince: Instant?
+    /// When the current playbook step started. This is an estimate, such as the end of the previous step.
+    private var stepStartedAt: Instant?
     private var recoveringSince: Instant?
     /// The time of the run's last event about this node.
     private var lastEventAt: Instant?
-    /// The last time when the node was known to be cordoned. Set only if the run later found the node uncordoned, and
-    /// the time of the uncordon is unknown.
+    /// The last time when the node was known to be cordoned. Set only if the time of the uncordon is unknown.
     private var lastKnownCordonedAt: Instant?
     private var evictedPodUIDs: Set<String> = []
     private(set) var wasCordoned = false
-    /// True if it is still unknown whether the node can start pods after its maintenance. No test pod (probe pod) was
-    /// run on the node, and no other pod has started there yet.
+    /// True if no pod has started on the node since its maintenance, not even a test pod.
     var awaitsFirstPod = false
 
     init(name: String, wave: Int) {
@@ -57,11 +54,8 @@ struct NodeTimeline {
 
     /// Records that the node's wave starts.
     ///
-    /// A node that is upgraded more than once is in several waves. It goes through all maintenance phases in each wave,
-    /// and the durations are added up.
-    ///
-    /// The same wave can also start twice, if the run is resumed. A node that has already finished this wave stays
-    /// finished.
+    /// A node that is upgraded twice is in two waves, and its durations are added up. If a resumed run repeats a wave,
+    /// a finished node stays finished.
     mutating func admit(to wave: Int) {
         guard state == .pending || state == .recovered && wave != self.wave else { return }
         self.wave = wave
@@ -69,21 +63,20 @@ struct NodeTimeline {
     }
 
     /// Records that the workloads have recovered after the node's wave. They are now as healthy as before the wave.
-    mutating func recover(at instant: Instant) {
+    mutating func recordRecovery(at instant: Instant) {
         // Mark the node as recovered only if it is back in service. A node keeps its state if it was skipped, has
         // failed or is still out of service.
         if state == .returned { state = .recovered }
-        closeRecovery(at: instant)
+        endRecoveryTime(at: instant)
     }
 
-    /// Counts a pod that was evicted from the node, once for each pod UID. Ignores evictions after the node's wave has
-    /// finished, because they are not part of the node's drain.
+    /// Counts an evicted pod once. Evictions after the node's wave are ignored, because they are not part of the drain.
     mutating func recordEviction(_ uid: String) { if state != .recovered { evictedPodUIDs.insert(uid) } }
 
     mutating func reboot(at instant: Instant) { enter(.reboot, state, at: instant) }
 
-    /// Records that the node was found uncordoned. The real time of the uncordon is unknown. The time of the run's last
-    /// event about the node is used instead.
+    /// Records that the node was found uncordoned. The real time is unknown, so the time of the node's last event is
+    /// used.
     mutating func markFoundUncordoned() { lastKnownCordonedAt = lastEventAt }
 
     mutating func touch(at instant: Instant) { lastEventAt = instant }
@@ -91,8 +84,8 @@ struct NodeTimeline {
     mutating func cordon(at instant: Instant) {
         if let lastKnownCordonedAt { close(at: lastKnownCordonedAt) }
         lastKnownCordonedAt = nil
-        // If a node fails its checks after the uncordon, the run cordons the node again. That cordon starts no new
-        // drain, so the node keeps the state `failed`.
+        // The run cordons a node again if it fails its checks after the uncordon. That starts no drain, so the state
+        // stays `failed`.
         let isIsolated = state == .failed && failedIn == .verifying
         if !isIsolated { state = .draining }
         wasCordoned = true
@@ -104,13 +97,13 @@ struct NodeTimeline {
 
     mutating func drained(at instant: Instant) {
         enter(.service, .inMaintenance, at: instant)
-        stepSince = instant
+        stepStartedAt = instant
     }
 
     /// Records that the node passed the checks after its maintenance. The time since the last playbook step counts as
-    /// the `verify` phase. In that phase, the run waited for the node to be Ready with the right version.
-    mutating func verified(at instant: Instant) {
-        if part?.kind == .service, let ended = stepSince { enter(.verify, state, at: ended) }
+    /// the `verify` phase.
+    mutating func recordVerified(at instant: Instant) {
+        if part?.kind == .service, let ended = stepStartedAt { enter(.verify, state, at: ended) }
         enter(.return, .returning, at: instant)
     }
 
@@ -141,15 +134,19 @@ struct NodeTimeline {
         state = .failed
     }
 
-    /// Resets a failed node when the run is resumed. A node that is still cordoned returns to the phase in which it
-    /// failed. Any other failed node becomes `pending`.
-    mutating func resume() { if state == .failed { state = cordonedAt == nil ? .pending : failedIn } }
+    /// Called when the run is resumed. A failed node returns to the phase in which it failed, or to `pending` if it is
+    /// uncordoned.
+    mutating func resetFailure() { if state == .failed { state = cordonedAt == nil ? .pending : failedIn } }
 
     mutating func add(_ report: PlaybookStepResult, as step: Int, at instant: Instant) {
         stepTimes.append(
-            PlaybookStepTiming(step: step, report: report, interval: TimeRange(from: stepSince ?? instant, to: instant))
+            PlaybookStepTiming(
+                step: step,
+                report: report,
+                interval: TimeRange(from: stepStartedAt ?? instant, to: instant)
+            )
         )
-        stepSince = instant
+        stepStartedAt = instant
         if part?.kind == .reboot { enter(.service, state, at: instant) }
         let times = stepTimes.filter { $0.step == step }
         steps[step] = SingleRunReport.PlaybookStepSummary(
@@ -163,7 +160,7 @@ struct NodeTimeline {
     /// Records that the run does no more work on the node. The node may still be cordoned.
     mutating func endWork(at instant: Instant, as state: NodePhase? = nil) {
         closePart(at: instant)
-        closeRecovery(at: instant)
+        endRecoveryTime(at: instant)
         self.state = state ?? self.state
     }
 
@@ -180,9 +177,8 @@ struct NodeTimeline {
         cordonedAt = nil
     }
 
-    /// Stops measuring the recovery time at `instant`. The recovery time is how long the workloads take to become
-    /// healthy again after the node's uncordon.
-    mutating func closeRecovery(at instant: Instant) {
+    /// Stops measuring how long the workloads take to become healthy after the node's uncordon.
+    mutating func endRecoveryTime(at instant: Instant) {
         guard let since = recoveringSince else { return }
         recoveringSince = nil
         add(.recovery, TimeRange(from: since, to: instant))

@@ -16,8 +16,8 @@ struct NodeTimelines {
     /// The nodes of each wave by its number.
     private var waves: [Int: [String]]
 
-    /// Builds the timelines from the events of a run. A phase that has not finished is measured up to `end`. A node
-    /// that is still cordoned counts as out of service until `now`.
+    /// Builds the timelines from a run's events. Unfinished phases last until `end`, but a cordoned node is out of
+    /// service until `now`.
     init(of plan: Plan, events: [RecordedEvent], until end: Instant, now: Instant) {
         self.init(of: plan)
         for entry in events { apply(entry.event, at: entry.at) }
@@ -40,7 +40,7 @@ struct NodeTimelines {
     mutating func close(at end: Instant) {
         updateAll {
             $0.close(at: end, isOver: false)
-            $0.closeRecovery(at: end)
+            $0.endRecoveryTime(at: end)
         }
     }
 
@@ -60,27 +60,26 @@ struct NodeTimelines {
             currentWave = wave
             updateNodes(of: wave) { $0.admit(to: wave) }
         case .startedEarly(let node, _): startEarly(node)
-        case .replanned(_, let waves): renumber(waves)
+        case .replanned(_, let waves): numberReplannedWaves(waves)
         case .waveFinished(let wave):
             wavesDone = wave
-            // The wave is finished, so mark all nodes that are back in service as recovered. Include the nodes outside
-            // this wave. After the run has replanned its waves, a node that is already done may no longer be in the
-            // current wave.
-            updateAll { $0.recover(at: instant) }
+            // Update all nodes, not only those of the finished wave. After replanning, a finished node may no longer be
+            // listed in its wave.
+            updateAll { $0.recordRecovery(at: instant) }
         case .cordoned(let node): updateNode(node) { $0.cordon(at: instant) }
         case .drained(let node), .evacuated(let node): updateNode(node) { $0.drained(at: instant) }
         case .stepFinished(let node, let step, let report): updateNode(node) { $0.add(report, as: step, at: instant) }
         case .probeUnavailable(let node, _): updateNode(node) { $0.awaitsFirstPod = true }
         case .podStarted(let node, _): updateNode(node) { $0.awaitsFirstPod = false }
-        case .verified(let node): updateNode(node) { $0.verified(at: instant) }
+        case .verified(let node): updateNode(node) { $0.recordVerified(at: instant) }
         case .uncordoned(let node): updateNode(node) { $0.uncordon(at: instant) }
         case .foundUncordoned(let node): updateNode(node) { $0.markFoundUncordoned() }
-        case .recovered(let node): updateNode(node) { $0.recover(at: instant) }
+        case .recovered(let node): updateNode(node) { $0.recordRecovery(at: instant) }
         case .leftCordoned(let node, _): updateNode(node) { if $0.state == .returning { $0.uncordon(at: instant) } }
         case .retired(let node) where awaitsUncordon: updateNode(node) { $0.endWork(at: instant, as: .returned) }
         case .retired(let node), .deleted(let node): updateNode(node) { $0.retire(at: instant) }
         case .nodeFailed(let node, let phase, _): updateNode(node) { $0.fail(in: phase) }
-        case .resumed: updateAll { $0.resume() }
+        case .resumed: updateAll { $0.resetFailure() }
         case .skipped(let node, _, _): updateNode(node) { $0.skip(at: instant) }
         case .evictionAdmitted(let node, _, let uid), .deletionAdmitted(let node, _, let uid, _):
             updateNode(node) { $0.recordEviction(uid) }
@@ -91,19 +90,17 @@ struct NodeTimelines {
 
     private mutating func startEarly(_ node: String) {
         let present = currentWave
-        // The node starts earlier than planned, so move it from its planned wave to the current wave. A node can be in
-        // several future waves, one for each version that it is upgraded to. Remove it only from the first of these
-        // waves.
+        // The node starts early, so move it from its next planned wave to the current wave. It stays in any later
+        // waves, which upgrade it further.
         let plannedWave = waves.filter { $0.key > present && $0.value.contains(node) }.keys.min()
         if let plannedWave { waves[plannedWave]?.removeAll { $0 == node } }
         waves[present, default: []].append(node)
         updateNode(node) { $0.admit(to: present) }
     }
 
-    /// Assigns numbers to the new waves, after the run has replanned its remaining nodes. The new waves replace the
-    /// unfinished old waves, and their numbers start at the first replaced wave. Empty old waves are ignored. A wave
-    /// becomes empty if all its nodes start earlier than planned.
-    private mutating func renumber(_ waves: [PlannedWave]) {
+    /// Replaces the unfinished waves with the replanned ones. The numbering starts at the first unfinished wave that
+    /// still has nodes.
+    private mutating func numberReplannedWaves(_ waves: [PlannedWave]) {
         let open = self.waves.filter { $0.key > wavesDone && !$0.value.isEmpty }.keys
         let first = open.min() ?? wavesDone + 1
         for number in open { self.waves[number] = nil }

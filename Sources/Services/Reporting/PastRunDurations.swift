@@ -15,10 +15,8 @@ package struct PastRunDurations: Sendable {
     package static let minSamples = 5
     private static let minSamplesPerNode = 2
 
-    /// Collects the measured durations from the nodes whose maintenance was completed.
-    ///
-    /// - Parameter nodes: the report entries of nodes from earlier runs. These runs did the same work as the planned
-    ///   run.
+    /// Collects the durations of completed node maintenances. `nodes` must come from earlier runs that did the same
+    /// work as the planned run.
     package init(_ nodes: [SingleRunReport.Node]) {
         for node in nodes where node.state == .recovered && node.service > 0 {
             maintenanceCount += 1
@@ -31,9 +29,10 @@ package struct PastRunDurations: Sendable {
         }
     }
 
-    /// Estimates each duration as the range from the 10th to the 90th percentile, if there are at least five
-    /// measurements. A node whose maintenance was measured at least twice gets its own range of maintenance times.
-    /// Durations with too few measurements come from `defaults`.
+    /// Estimates each duration as the range from the 10th to the 90th percentile. With too few measurements, uses
+    /// `defaults`.
+    ///
+    /// A node that was measured at least twice gets its own maintenance time.
     package func estimates(over defaults: WaveDurationEstimates = WaveDurationEstimates()) -> WaveDurationEstimates {
         var estimates = defaults
         if maintenanceSeconds.count >= Self.minSamples { estimates.maintenance = Self.range(of: maintenanceSeconds) }
@@ -49,12 +48,10 @@ package struct PastRunDurations: Sendable {
         return estimates
     }
 
-    /// How much the maintenance time of a node varies between runs, as a range of factors. Example: a node took 12
-    /// minutes in one run, and on average 10 minutes in its other runs. This gives the factor 1.2. Nil if there are too
-    /// few measurements.
+    /// How much a node's maintenance time varies between runs. Example: 12 minutes instead of the usual 10 is a factor
+    /// of 1.2.
     ///
-    /// The factors of all nodes are combined. One node has only two or three measurements, which would give too narrow
-    /// a range.
+    /// The range combines the factors of all nodes, because one node has too few measurements.
     private var relativeSpread: EstimatedDurationRange? {
         let shares = maintenanceSecondsByNode.values.flatMap { seconds in
             let (sum, others) = (seconds.reduce(0, +), Double(seconds.count - 1))

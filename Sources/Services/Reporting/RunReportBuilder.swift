@@ -33,10 +33,8 @@ package struct RunReportBuilder: Sendable {
         )
     }
 
-    /// Builds an `AvailabilityReport` that covers exactly the time of this run.
-    ///
-    /// - Parameter zone: the time zone in which times are shown.
-    package func period(in zone: TimeZone) -> AvailabilityReport {
+    /// Builds a report that covers exactly the time of this run, with times shown in `zone`.
+    package func availabilityReport(in zone: TimeZone) -> AvailabilityReport {
         AvailabilityHistory(cluster: entry.run.cluster, watch: watch, probes: probes, runs: [entry], now: now)
             .showing(onlyRun: entry.run.id)
             .report(on: ReportPeriod(entry.interval(now: now), name: entry.run.id, zone: zone))

@@ -7,34 +7,31 @@ struct RunTimeSpan {
     var interval: TimeRange
     var state = SingleRunReport.Run.State.running
     var reason: String?
-    /// The start time of each pause. A pause is a time when no process executed the run. It lasts until the next health
-    /// sample.
-    private(set) var pauses: [Instant] = []
-    /// The time of the first health sample in the local journal. Set only if the run began on another computer. The
-    /// earlier samples are then in that computer's journal.
+    /// The times at which the run was left without a process. Each pause lasts until the next health sample.
+    private(set) var pauseStarts: [Instant] = []
+    /// The time of the first health sample in this journal. Set only if the run began on another computer, which has
+    /// the earlier samples.
     private var firstLocalSampleAt: Instant?
 
     private var interruptedFirst = false
     private var failedFirst = false
 
-    /// Determines the run's time interval, pauses and state from its journal.
-    ///
-    /// - Parameter isActive: false if no process is executing the run. An unfinished run then ends with its last
-    ///   journal entry.
+    /// Determines the run's interval, pauses and state from its journal. If no process is executing the run, it ends
+    /// with its last entry.
     init(of run: RunMetadata, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isActive: Bool = true)
     {
         let start = min(run.startedAt, events.first?.at ?? run.startedAt)
         interval = TimeRange(from: start, to: max(start, now))
         var lastSeen = start
-        var followsTakeUp = false
+        var followsSessionStart = false
         for entry in events {
-            let isTakenUp = if case .sessionStarted = entry.event { true } else { false }
+            let isSessionStart = if case .sessionStarted = entry.event { true } else { false }
             // A process that resumes the run records two events: `sessionStarted`, and then `resumed`. Count only one pause
             // for both events.
-            if isTakenUp || entry.event == .resumed && !followsTakeUp {
-                pauses.append(max(lastSeen, Self.lastSampleTime(samples, before: entry.at) ?? lastSeen))
+            if isSessionStart || entry.event == .resumed && !followsSessionStart {
+                pauseStarts.append(max(lastSeen, Self.lastSampleTime(samples, before: entry.at) ?? lastSeen))
             }
-            if isTakenUp || entry.event == .resumed { followsTakeUp = isTakenUp }
+            if isSessionStart || entry.event == .resumed { followsSessionStart = isSessionStart }
             apply(entry)
             lastSeen = max(lastSeen, entry.at)
         }
@@ -52,21 +49,20 @@ struct RunTimeSpan {
 
     var endedAt: Instant? { state == .running ? nil : interval.end }
 
-    /// Converts the health samples of one workload or PDB to timeline entries. Adds an "unobserved" entry for each
-    /// pause, in which no process executed the run.
-    private func steps(_ samples: [RunHealthSample]) -> [HealthTimeline.DataPoint] {
+    /// Converts the health samples of one workload or PDB. Adds an "unobserved" data point for each pause of the run.
+    private func dataPoints(from samples: [RunHealthSample]) -> [HealthTimeline.DataPoint] {
         let seen = samples.map {
             HealthTimeline.DataPoint(at: $0.at, healthy: $0.healthy, wanted: $0.wanted, observed: $0.observed)
         }
         guard let first = seen.map(\.at).min() else { return [] }
-        let gaps = pauses.filter { first <= $0 } + (first == firstLocalSampleAt ? [interval.start] : [])
+        let gaps = pauseStarts.filter { first <= $0 } + (first == firstLocalSampleAt ? [interval.start] : [])
         return seen + gaps.map { HealthTimeline.DataPoint(at: $0, healthy: 0, wanted: 0, observed: false) }
     }
 
     /// Builds the health timeline of one workload or PDB. The time after the run's end counts as unobserved.
     func timeline(_ samples: [RunHealthSample]) -> HealthTimeline {
         let end = HealthTimeline.DataPoint(at: interval.end, healthy: 0, wanted: 0, observed: false)
-        return HealthTimeline(steps(samples).filter { $0.at < interval.end } + [end])
+        return HealthTimeline(dataPoints(from: samples).filter { $0.at < interval.end } + [end])
     }
 
     private mutating func apply(_ entry: RecordedEvent) {

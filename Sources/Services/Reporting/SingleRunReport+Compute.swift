@@ -4,15 +4,11 @@ package import Planning
 package import Rollout
 
 extension SingleRunReport {
-    /// Builds a run's report from its journal.
+    /// Builds a run's report from its journal. Unfinished outages last until the run's end, or until `now` if it is
+    /// still running.
     ///
-    /// Some intervals, such as an outage, may have no end yet. While the run is in progress, they are measured until
-    /// `now`. Otherwise they are measured until the run's end.
-    ///
-    /// - Parameters:
-    ///   - watch: the records of `evenkeel watch` for the time of the run.
-    ///   - isActive: false if no process is executing the run. The time after the last journal entry then counts as
-    ///     unobserved.
+    /// - Parameter isActive: false if no process is executing the run. The time after the last journal entry then
+    ///   counts as unobserved.
     package init(
         run: RunMetadata,
         plan: Plan,
@@ -47,7 +43,7 @@ extension SingleRunReport {
         notices = PlaybookStepReportNote.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
-        mttr = ReliabilityMetrics.toRepair(history.outages(in: time))?.seconds
+        mttr = ReliabilityMetrics.meanTimeToRepair(history.outages(in: time))?.seconds
         movesPerPod = window.state == .finished ? Self.movesPerPod(plan, evictions) : nil
         nodeMeanTimeOut = ReliabilityMetrics.mean(timelines.filter(\.wasCordoned).map(\.outOfService))?.seconds
         rebalance = events.lazy.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }.first

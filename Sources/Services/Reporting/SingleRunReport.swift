@@ -31,8 +31,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     package var movesPerPod: Double?
     /// The mean time that a node was out of service, in seconds. Nil if no node was taken out of service.
     package var nodeMeanTimeOut: Double?
-    /// The result of rebalancing: after the last wave, the run can move pods to emptier nodes. Nil if the run did no
-    /// rebalancing, or if the rebalancing has not ended.
+    /// The result of moving pods to emptier nodes after the last wave. Nil unless such a rebalancing has ended.
     package var rebalance: RebalanceSummary?
     package var totals: Totals
     /// The outages and PDB violations that had already begun when the first node was cordoned.
@@ -74,8 +73,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var outOfService: Double
         /// Seconds from the cordon to the end of the drain.
         package var drain: Double
-        /// The duration of the node's maintenance in seconds, from the end of the drain until the node passed its
-        /// checks. Includes the times in the properties `reboot` and `verify`.
+        /// Seconds from the end of the drain until the node passed its checks. Includes `reboot` and `verify`.
         package var service: Double
         /// Seconds from the reboot command to the end of the playbook step that rebooted the node.
         package var reboot: Double
@@ -83,8 +81,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var verify: Double
         /// Seconds from when the node passed its checks until it was uncordoned.
         package var `return`: Double
-        /// The seconds that the wave's workloads needed to recover after the node's uncordon. They have recovered when
-        /// they are as healthy as before the wave. This time is not included in `outOfService`.
+        /// Seconds from the uncordon until the workloads were as healthy as before the wave. Not included in
+        /// `outOfService`.
         package var recovery: Double
         /// The number of pods that were evicted from the node.
         package var evictions: Int
@@ -122,8 +120,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var wasAffected: Bool { secondsBelowBudget > 0 || secondsDown > 0 }
     }
 
-    /// Outages and PDB violations that began before the run's first cordon, so the run did not cause them. Their time
-    /// is still included in the report's figures for each workload, and in the totals.
+    /// Outages and PDB violations that began before the run's first cordon. The run did not cause them, but the
+    /// report's totals include them.
     package struct PreexistingDowntime: Hashable, Sendable, Codable {
         /// The workloads that were already down before the run's first cordon, as `NAMESPACE/NAME`, by descending
         /// downtime.

@@ -9,8 +9,8 @@ package struct SkippedNodeEntry: Hashable, Sendable, Codable {
 }
 
 extension SkippedNodeEntry {
-    /// Returns all skipped nodes. First come the nodes that the plan skipped because of a blocking finding. Then come
-    /// the nodes that the run skipped. Nodes that are gone or already up to date are not included.
+    /// Returns the nodes that the plan skipped, followed by those that the run skipped. Omits nodes that are gone or up
+    /// to date.
     package static func all(of plan: Plan, _ events: [RecordedEvent]) -> [SkippedNodeEntry] {
         let planned = Set(plan.nodes)
         var found: [SkippedNodeEntry] = []

@@ -53,7 +53,7 @@ extension HealthObservationDatabase: HealthObservationLog {
         }
     }
 
-    package func forget(before instant: Instant) async throws {
+    package func deleteObservations(before instant: Instant) async throws {
         try await write { db in
             let cut: StatementArguments = ["cut": instant.milliseconds]
             try db.execute(

@@ -40,12 +40,11 @@ extension HealthObservationDatabase: ProbeLog {
                 ProbeID(workload: row[1], name: row[2], source: row[3], interval: .milliseconds(row[4] as Int64))
             }
             return try sessions.sorted { $0.key < $1.key }.compactMap { id, rows -> ProbeMeasurements? in
-                var spans = try rows.map { try Self.spans(of: $0[0], in: window, db) }.filter { !$0.isEmpty }
+                var spans = try rows.map { try Self.statusPeriods(of: $0[0], in: window, db) }.filter { !$0.isEmpty }
                 let counts = try rows.flatMap { try Self.resultCounts(of: $0[0], in: window, db) }
                 if spans.isEmpty, counts.isEmpty { return nil }
-                // Also load the last measured period before the requested time range. That period shows that the probe
-                // already existed. If the range then starts without measurements, the report can show that time as
-                // unobserved.
+                // Also load the probe's last period before `window`. It shows that the probe existed, so a gap at the
+                // start counts as unobserved.
                 let before = try rows.compactMap { try Self.lastSpan(of: $0[0], before: window.start, db) }
                 if !spans.isEmpty, let last = before.max(by: { $0.end < $1.end }) { spans.append([last]) }
                 let sum = counts.dropFirst().reduce(counts.first) { sum, next in sum.map { $0 + next } }
@@ -63,10 +62,13 @@ extension HealthObservationDatabase: ProbeLog {
         )
     }
 
-    /// Returns the up and down periods of a probe in the time range `window`. `session` identifies one continuous
-    /// execution of the probe. If the last down period ends after the range, the period that follows it is returned
-    /// too.
-    private static func spans(of session: Int64, in window: TimeRange, _ db: Database) throws -> [ProbeStatusPeriod] {
+    /// Returns the up and down periods of one probe session in `window`. If an outage lasts beyond `window`, also
+    /// returns the period after it.
+    private static func statusPeriods(
+        of session: Int64,
+        in window: TimeRange,
+        _ db: Database
+    ) throws -> [ProbeStatusPeriod] {
         let sql = """
             SELECT started, ended, up, lead FROM probe_spans WHERE session = ?1 AND ended >= ?2 AND started < coalesce(
                 (SELECT ended + 1 FROM probe_spans WHERE session = ?1 AND up = 0 AND started < ?3 AND ended >= ?3), ?3
@@ -87,8 +89,8 @@ extension HealthObservationDatabase: ProbeLog {
         return try Row.fetchOne(db, sql: sql, arguments: [session, instant.milliseconds]).map(ProbeStatusPeriod.init)
     }
 
-    /// Returns the counts of successful, failed and missed attempts of a probe. The counts are stored per time
-    /// interval. Only intervals that begin in the time range `window` are returned.
+    /// Returns a probe's counts of successful, failed and missed attempts, for each stored interval that begins in
+    /// `window`.
     private static func resultCounts(
         of session: Int64,
         in window: TimeRange,
@@ -137,7 +139,7 @@ extension HealthObservationDatabase: ProbeLog {
 
     /// Stores the labels that the pods of each workload have in common. Service level objectives can select workloads
     /// by these labels.
-    package func note(labels: [WorkloadID: Labels]) async throws {
+    package func record(labels: [WorkloadID: Labels]) async throws {
         try await write { db in
             for (workload, labels) in labels {
                 let text = labels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }.joined(separator: ",")

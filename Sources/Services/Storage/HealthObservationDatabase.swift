@@ -1,10 +1,8 @@
 import GRDB
 
-/// The SQLite file that stores health data from a long-running process, such as `evenkeel watch`. The file is in the
-/// same folder as the journal.
+/// The SQLite file with the health data from a long-running process, such as `evenkeel watch`.
 ///
-/// The health data and the journal are separate files, so a write to one file never blocks the other. Either file can
-/// be deleted on its own.
+/// It is separate from the journal, so that writes never block each other. Either file can be deleted on its own.
 package final class HealthObservationDatabase: Sendable {
     package let file: String
     let database: any DatabaseWriter

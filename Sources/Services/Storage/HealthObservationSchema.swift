@@ -15,8 +15,8 @@ enum HealthObservationSchema {
         return migrator
     }
 
-    /// True if the file can be read, which needs only the first schema migration. So a file from an older Evenkeel
-    /// release can be read without migrating it.
+    /// True if the file has the first schema migration. Reading needs no later one, so older files are read without
+    /// migrating.
     static func isReadable(_ db: Database) throws -> Bool { try migrator.appliedIdentifiers(db).contains(first) }
 
     static func check(_ db: Database, file: String) throws {
@@ -29,8 +29,8 @@ enum HealthObservationSchema {
         if try migrator.hasBeenSuperseded(db) { throw HistoryDatabaseError.newerSchema(file: file) }
     }
 
-    /// Creates the tables. Rows refer to observed objects by number instead of by name, so a year of data takes little
-    /// space. Rows are ordered by object and time, so the data of one month is found quickly.
+    /// Creates the tables. Objects are stored by number, not by name, to save space. Rows are ordered by object and
+    /// time, for fast queries.
     private static func createTables(_ db: Database) throws {
         try db.execute(
             sql: """
@@ -59,8 +59,8 @@ enum HealthObservationSchema {
         )
     }
 
-    /// Creates the tables for availability probes. A probe adds one row when it changes between up and down, and one
-    /// row every five minutes. So the size does not depend on how often the probe runs.
+    /// Creates the tables for availability probes. A row is added at each up/down change and every five minutes, so
+    /// frequent probing needs no extra space.
     private static func createProbes(_ db: Database) throws {
         try db.execute(
             sql: """

@@ -12,10 +12,9 @@ extension HistoryImportExport {
         case newer(version: Int)
         case badLine(Int)
         case truncated(after: Int)
-        /// The journal already has entries for this run, and the exported entries cannot be merged with them. Two
-        /// computers executed the run, and a merge must know which computer wrote each entry. Exports from older
-        /// Evenkeel releases do not have this information.
-        case mixed(run: String)
+        /// The journal has different entries for this run. Merging must know which computer wrote each entry, and older
+        /// exports do not say.
+        case cannotMerge(run: String)
 
         package var description: String {
             switch self {
@@ -26,7 +25,7 @@ extension HistoryImportExport {
             case .badLine(let number):
                 "line \(number) cannot be read: export or copy the history again, or use the release that wrote it; "
                     + "nothing was taken in"
-            case .mixed(let run):
+            case .cannotMerge(let run):
                 "\(run) is recorded here as another machine had it: export it there with this release; nothing was imported"
             case .truncated(let number):
                 "the history is truncated after line \(number): export or copy it again; nothing was imported"
@@ -34,11 +33,10 @@ extension HistoryImportExport {
         }
     }
 
-    /// Imports an exported history into the journal and the database of health observations, with one transaction for
-    /// each. Existing data is kept.
+    /// Imports an exported history into the journal and the health database. Existing data is kept.
     ///
-    /// Neither database is opened until all lines have been read.
-    /// - Parameter check: receives the cluster's identity, if the export has one, before anything is written.
+    /// First reads all lines, and passes the cluster's identity to `check`. Then writes each database in one
+    /// transaction.
     package static func `import`(
         _ lines: some Sequence<String>,
         journal: @autoclosure () throws -> SQLiteJournal,
@@ -60,7 +58,7 @@ extension HistoryImportExport {
 
     private static func store(_ history: ExportedHistoryParser, observationsIn db: Database) throws {
         let merger = HealthObservationMerger(
-            existing: try HealthObservationDatabase.spans(db),
+            existing: try HealthObservationDatabase.observedPeriods(db),
             imported: history.spans.map {
                 TimeRange(from: Instant(milliseconds: $0.at ?? 0), to: Instant(milliseconds: $0.ended ?? 0))
             }
@@ -103,7 +101,7 @@ extension HistoryImportExport {
             guard let at = line.at, let healthy = line.healthy, let wanted = line.wanted else { return nil }
             return HealthTimeline.DataPoint(at: Instant(milliseconds: at), healthy: healthy, wanted: wanted)
         }
-        let existing = merger.isEmpty ? [] : try HealthObservationDatabase.steps(of: id, db)
+        let existing = merger.needsNoExtraRows ? [] : try HealthObservationDatabase.healthChanges(of: id, db)
         let more = merger.extraRows(existing: HealthTimeline(existing), imported: HealthTimeline(steps))
         let insertion = try db.cachedStatement(sql: "INSERT OR IGNORE INTO observations VALUES (?, ?, ?, ?)")
         for step in steps + more {
@@ -195,8 +193,8 @@ extension HistoryImportExport {
             }
         }
 
-        /// True if the body of the exported line can be decoded. This is checked before the import, because one
-        /// unreadable entry would make the whole journal unreadable.
+        /// True if the line's body can be decoded. Checked first, because one bad entry would make the whole journal
+        /// unreadable.
         private func canDecode<Value: Decodable>(_ type: Value.Type, _ line: ExportedHistoryLine) -> Bool {
             tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
         }

@@ -1,7 +1,7 @@
 import GRDB
 
-/// Exports and imports availability probes, service level objectives and workload labels. In an export, a probe's line
-/// comes before the lines with its up and down periods and its result counts.
+/// Exports and imports availability probes, SLOs and workload labels. A probe's line comes before the lines with its
+/// results.
 extension HistoryImportExport {
     static func probes(_ db: Database, _ write: (String) throws -> Void) throws {
         let probes = "SELECT id, workload, name, source, interval, started FROM probes ORDER BY started, id"
@@ -58,8 +58,8 @@ extension HistoryImportExport {
             }
             let id = known ?? db.lastInsertedRowID
             for span in probe.spans {
-                // An earlier import may have stored this up or down period while the period was still unfinished. If
-                // the period is already stored, keep the later of the two end times.
+                // If the period is already stored, keep the later end time. An earlier import may have stored it while
+                // it was unfinished.
                 try db.execute(
                     sql: """
                         INSERT INTO probe_spans VALUES (?, ?, ?, ?, ?)

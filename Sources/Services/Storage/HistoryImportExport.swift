@@ -44,19 +44,20 @@ package enum HistoryImportExport {
         for row in try Row.fetchAll(db, sql: terms) {
             let ownership = RunOwnership(row)
             let sql = "SELECT count(*) FROM samples WHERE run = ?"
-            let samples = try Int.fetchOne(db, sql: sql, arguments: [ownership.key]) ?? 0
+            let samples = try Int.fetchOne(db, sql: sql, arguments: [ownership.entriesKey]) ?? 0
             try write(
                 line(
                     "run",
                     [
                         "id": ownership.run, "at": row["started_at"], "by": row["started_by"],
                         "cluster": row["cluster"],
-                        "plan": row["plan"], "samples": samples, "term": ownership.id, "sequence": ownership.adopted,
-                        "ended": ownership.adoptedAt, "from": ownership.adoptedFrom,
+                        "plan": row["plan"], "samples": samples, "term": ownership.id,
+                        "sequence": ownership.lastCopiedSequence,
+                        "ended": ownership.copiedUntil, "from": ownership.previousID,
                     ]
                 )
             )
-            counts.runs += ownership.key == ownership.run ? 1 : 0
+            counts.runs += ownership.entriesKey == ownership.run ? 1 : 0
             counts.samples += samples
             counts.entries += try entries(of: ownership, db, write)
         }
@@ -70,10 +71,11 @@ package enum HistoryImportExport {
         _ db: Database,
         _ write: (String) throws -> Void
     ) throws -> Int {
-        var count = try dump(db, "SELECT sequence, at, effect FROM intents WHERE run = ?", ownership.key) {
+        var count = try dump(db, "SELECT sequence, at, effect FROM intents WHERE run = ?", ownership.entriesKey) {
             try write(line("intent", ["run": ownership.id, "sequence": $0[0], "at": $0[1], "body": $0[2]]))
         }
-        count += try dump(db, "SELECT sequence, at, kind, node, event FROM events WHERE run = ?", ownership.key) {
+        count += try dump(db, "SELECT sequence, at, kind, node, event FROM events WHERE run = ?", ownership.entriesKey)
+        {
             try write(
                 line(
                     "event",
@@ -84,7 +86,7 @@ package enum HistoryImportExport {
         let samples = """
             SELECT at, kind, subject, healthy, wanted, workloads, observed FROM samples WHERE run = ? ORDER BY sequence
             """
-        _ = try dump(db, samples, ownership.key) {
+        _ = try dump(db, samples, ownership.entriesKey) {
             try write(
                 line(
                     "sample",

@@ -16,8 +16,8 @@ enum JournalSchema {
     /// Rejects files of other programs and of newer releases.
     static func check(_ db: Database, file: String) throws {
         let id = try Int32.fetchOne(db, sql: "PRAGMA application_id") ?? 0
-        // Count the tables, to detect a file that is still empty. Leave out the table of migrations. It may be the only
-        // table, if Evenkeel crashed just after creating the file.
+        // Count the tables, to detect an empty file. Ignore the migrations table, which may be the only one after an
+        // early crash.
         let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
         let tables = try Int.fetchOne(db, sql: others) ?? 0
         guard id == applicationID || (id == 0 && tables == 0) else {
@@ -31,9 +31,10 @@ enum JournalSchema {
         try db.execute(sql: "ALTER TABLE events ADD COLUMN seal INTEGER")
     }
 
-    /// Creates the tables that record which computer executed a run, and when. A computer is identified by the ID of
-    /// its journal. Each time a computer starts a run or takes one over, it stores a row and increments a counter. If
-    /// the counter is higher than the number of rows, a run was deleted.
+    /// Creates the tables that record which computer executed a run, and when.
+    ///
+    /// Each start or takeover adds a row and increments a counter. A counter above the number of rows reveals a deleted
+    /// run.
     private static func createOwnerships(_ db: Database) throws {
         try db.execute(
             sql: """
@@ -51,8 +52,8 @@ enum JournalSchema {
         )
     }
 
-    /// Creates the tables. A run records two kinds of entry: actions that it is about to perform, and events. Both
-    /// kinds share one sequence of numbers, starting at 1, so that their order is known.
+    /// Creates the tables. A run's upcoming actions and its events share one sequence of numbers, so that their order
+    /// is known.
     private static func createTables(_ db: Database) throws {
         try db.execute(
             sql: """

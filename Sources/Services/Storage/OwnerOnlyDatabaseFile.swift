@@ -28,12 +28,11 @@ enum OwnerOnlyDatabaseFile {
                 throw .cannotOpen(file: path, reason: "its folder \(folder) cannot be made")
             }
         }
-        try protect(folder, for: path)
-        // Create the database file with mode 0600. SQLite gives its -wal and -shm files the same permissions.
+        try restrictToOwner(folder, for: path)
+        // SQLite gives its -wal and -shm files the same mode, 0600.
         //
-        // `O_EXCL` ensures that an existing file is never opened here. Closing that descriptor would drop all POSIX
-        // locks that this process has on the file. Without the locks, another process could delete the write-ahead log
-        // while this process still uses it.
+        // `O_EXCL` avoids opening an existing file, because closing it would drop this process's POSIX locks on it.
+        // Another process could then delete the write-ahead log while it is in use.
         let descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor >= 0 {
             close(descriptor)
@@ -49,7 +48,7 @@ enum OwnerOnlyDatabaseFile {
 
     /// Restricts the folder to its owner. Otherwise another user could replace the journal, and so control what the
     /// next `evenkeel resume` executes.
-    private static func protect(_ folder: String, for path: String) throws(HistoryDatabaseError) {
+    private static func restrictToOwner(_ folder: String, for path: String) throws(HistoryDatabaseError) {
         var status = stat()
         guard stat(folder, &status) == 0, status.st_mode & 0o077 != 0 else { return }
         let entries = tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []

@@ -5,10 +5,10 @@ import Support
 /// Opens an SQLite file without changing it. The file may be an archive, belong to another user, or be in use by an
 /// older release.
 enum ReadOnlySQLite {
-    /// Opens the file read-only and in place, so that later writes of other processes are visible.
+    /// Opens the file read-only, so that later writes of other processes are visible.
     ///
-    /// To read a database with a write-ahead log (WAL), SQLite must create one more file in the same folder. If SQLite
-    /// cannot create that file, the data is read from a copy in memory.
+    /// In WAL mode, SQLite must create a helper file in the same folder. If it cannot, a copy in memory is read
+    /// instead.
     static func open(_ path: String, _ configuration: Configuration) throws -> DatabaseQueue {
         var reading = configuration
         reading.readonly = true
@@ -18,19 +18,19 @@ enum ReadOnlySQLite {
             return queue
         } catch let error as DatabaseError where [.SQLITE_CANTOPEN, .SQLITE_READONLY].contains(error.resultCode) {
             DebugLog.dropped(error)
-            return try duplicate(of: path, configuration)
+            return try loadViaTemporaryCopy(of: path, configuration)
         }
     }
 
     /// Copies the current content into memory, where it can be migrated.
-    static func copy(_ queue: DatabaseQueue, _ configuration: Configuration) throws -> DatabaseQueue {
+    static func copyToMemory(_ queue: DatabaseQueue, _ configuration: Configuration) throws -> DatabaseQueue {
         let copy = try DatabaseQueue(configuration: configuration)
         try queue.backup(to: copy)
         return copy
     }
 
     /// Copies the file and its WAL to a private temporary folder, and loads them into memory from there.
-    private static func duplicate(of path: String, _ configuration: Configuration) throws -> DatabaseQueue {
+    private static func loadViaTemporaryCopy(of path: String, _ configuration: Configuration) throws -> DatabaseQueue {
         let files = FileManager.default
         let folder = files.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString)").path
         try files.createDirectory(
@@ -47,6 +47,6 @@ enum ReadOnlySQLite {
             try content.write(to: URL(filePath: folder + "/record" + suffix))
         }
         let queue = try DatabaseQueue(path: folder + "/record", configuration: configuration)
-        return try copy(queue, configuration)
+        return try copyToMemory(queue, configuration)
     }
 }

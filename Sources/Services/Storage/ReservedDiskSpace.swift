@@ -3,10 +3,9 @@ import GRDB
 import Support
 import Synchronization
 
-/// A file that reserves disk space next to a journal. So the results of a run's actions can still be recorded when the
-/// disk is full.
+/// A file that reserves disk space, so that the journal can still be written when the disk is full.
 ///
-/// The file is deleted when a write finds the disk full. It is created again as soon as there is enough space.
+/// The file is deleted to free the space, and created again when there is room.
 final class ReservedDiskSpace: Sendable {
     private static let size = 1 << 20
     private static let suffix = ".reserve"
@@ -14,19 +13,17 @@ final class ReservedDiskSpace: Sendable {
     private let file: String
     private let isComplete = Mutex(false)
 
-    /// Determines the path of the file that reserves the disk space. Does not create that file yet.
-    ///
-    /// - Parameter record: the path of the journal file that the space is reserved for.
-    init(for record: String) { file = record + Self.suffix }
+    /// Chooses a path next to the journal. Does not create the file yet.
+    init(for journalPath: String) { file = journalPath + Self.suffix }
 
-    /// True if no disk space is reserved now. The file that reserves the space was deleted, or did not fit on the disk.
-    var isSpent: Bool { isComplete.withLock { !$0 } }
+    /// True if the file that reserves the space was deleted, or did not fit on the disk.
+    var isMissing: Bool { isComplete.withLock { !$0 } }
 
-    /// Creates the file that reserves the disk space, if the file is missing. A full disk is not an error.
-    func fill() {
+    /// Creates the file that reserves the space. A full disk is not an error.
+    func createIfMissing() {
         isComplete.withLock { isComplete in
             if isComplete { return }
-            isComplete = Self.size(of: file) == Self.size || make()
+            isComplete = Self.size(of: file) == Self.size || writeRandomBytes()
         }
     }
 
@@ -38,9 +35,8 @@ final class ReservedDiskSpace: Sendable {
         }
     }
 
-    /// Writes the file that reserves the disk space. The bytes are random, so that a compressing file system cannot
-    /// shrink the file.
-    private func make() -> Bool {
+    /// Fills the file with random bytes, so that a compressing file system cannot shrink it.
+    private func writeRandomBytes() -> Bool {
         do {
             let random = try FileHandle(forReadingFrom: URL(filePath: "/dev/urandom"))
             let bytes = try random.read(upToCount: Self.size) ?? Data()
@@ -63,8 +59,8 @@ final class ReservedDiskSpace: Sendable {
 }
 
 extension DatabaseError {
-    /// True if the error may be caused by a full disk. Includes I/O errors: SQLite reports an exceeded quota, and a
-    /// failure to grow its shared-memory file, as I/O errors.
+    /// True if a full disk may be the cause. Includes I/O errors, which SQLite reports for an exceeded quota or when
+    /// its shared-memory file cannot grow.
     var mayBeDiskFull: Bool {
         switch extendedResultCode {
         case .SQLITE_FULL, .SQLITE_IOERR_WRITE, .SQLITE_IOERR_FSYNC, .SQLITE_IOERR_SHMSIZE: true

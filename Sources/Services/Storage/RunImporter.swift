@@ -31,45 +31,49 @@ struct RunImporter {
     private func store(_ run: HistoryImportExport.ExportedHistoryLine, _ db: Database) throws {
         let id = run.id ?? ""
         let lines = entries[run.term ?? id, default: []].sorted { ($0.sequence ?? 0) < ($1.sequence ?? 0) }
-        var ownership = RunOwnership(id: run.term ?? "\(Self.legacyPrefix) \(id)", run: id, key: id)
-        (ownership.adopted, ownership.adoptedAt, ownership.adoptedFrom) = (run.sequence ?? 0, run.ended, run.from)
+        var ownership = RunOwnership(id: run.term ?? "\(Self.legacyPrefix) \(id)", run: id, entriesKey: id)
+        (ownership.lastCopiedSequence, ownership.copiedUntil, ownership.previousID) = (
+            run.sequence ?? 0, run.ended, run.from
+        )
         let known = try RunOwnership.all(of: id, db)
-        if run.term == nil, let present = known.first(where: { $0.key == id }) {
-            // An export from an older Evenkeel release does not say which computer wrote the run's entries. The journal
-            // already has entries for this run, so accept the export only if its entries are the same.
-            guard try isSame(lines, as: present.key, db) else { throw HistoryImportExport.ImportError.mixed(run: id) }
+        if run.term == nil, let present = known.first(where: { $0.entriesKey == id }) {
+            // An older export does not say which computer wrote the run's entries. So accept it only if they equal the
+            // journal's entries.
+            guard try isSame(lines, as: present.entriesKey, db) else {
+                throw HistoryImportExport.ImportError.cannotMerge(run: id)
+            }
             ownership.id = present.id
         }
         if let present = known.first(where: { $0.id == ownership.id }) {
-            guard try hasMoreEntries(lines, than: present, adopted: ownership.adopted, db) else { return }
-            ownership.key = present.key
+            guard try hasMoreEntries(lines, than: present, adopted: ownership.lastCopiedSequence, db) else { return }
+            ownership.entriesKey = present.entriesKey
             for table in ["intents", "events", "samples"] {
-                try db.execute(sql: "DELETE FROM \(table) WHERE run = ?", arguments: [present.key])
+                try db.execute(sql: "DELETE FROM \(table) WHERE run = ?", arguments: [present.entriesKey])
             }
             try db.execute(sql: "DELETE FROM terms WHERE id = ?", arguments: [present.id])
         } else if !known.isEmpty {
-            ownership.key = RunOwnership.key(for: ownership)
+            ownership.entriesKey = RunOwnership.entriesKey(for: ownership)
         }
         try db.execute(
             sql: "INSERT OR IGNORE INTO runs (id, started_at, started_by, cluster, plan) VALUES (?, ?, ?, ?, ?)",
-            arguments: [ownership.key, run.at, run.by, run.cluster, run.plan]
+            arguments: [ownership.entriesKey, run.at, run.by, run.cluster, run.plan]
         )
         try ownership.insert(db)
-        try insert(lines, under: ownership.key, db)
+        try insert(lines, under: ownership.entriesKey, db)
         for sample in samples[run.term ?? id, default: []] {
             try db.execute(
                 sql: HealthSampleRow.insertion,
                 arguments: [
-                    ownership.key, sample.at, sample.kind, sample.name, sample.healthy, sample.wanted, sample.workloads,
+                    ownership.entriesKey, sample.at, sample.kind, sample.name, sample.healthy, sample.wanted,
+                    sample.workloads,
                     sample.observed,
                 ]
             )
         }
     }
 
-    /// The prefix of the `RunOwnership` IDs that the import generates. A `RunOwnership` is the period in which one
-    /// computer executed a run. Exports from older Evenkeel releases have no such IDs, so the import must generate
-    /// them.
+    /// The prefix of generated `RunOwnership` IDs. Exports from older Evenkeel releases have no IDs, so the import
+    /// generates them.
     private static let legacyPrefix = "earlier"
 
     private func insert(_ lines: [HistoryImportExport.ExportedHistoryLine], under key: String, _ db: Database) throws {
@@ -87,8 +91,8 @@ struct RunImporter {
         }
     }
 
-    /// True if the exported events equal the events that the journal stores under `key`. An event is compared only if
-    /// its sequence number exists both in the export and in the journal.
+    /// True if the exported events equal those stored under `key`. Only sequence numbers that both sides have are
+    /// compared.
     private func isSame(
         _ lines: [HistoryImportExport.ExportedHistoryLine],
         as key: String,
@@ -101,9 +105,8 @@ struct RunImporter {
         }
     }
 
-    /// True if the export has more entries for `ownership` than the local journal. An ownership is the period in which
-    /// one computer executed the run. If that was another computer, the local journal may be incomplete. It may have
-    /// only a short summary of the events, copied from the cluster.
+    /// True if the export has more entries than this journal for one computer's part of the run. For another computer's
+    /// part, this journal may have only a summary.
     private func hasMoreEntries(
         _ lines: [HistoryImportExport.ExportedHistoryLine],
         than ownership: RunOwnership,
@@ -111,14 +114,13 @@ struct RunImporter {
         _ db: Database
     ) throws -> Bool {
         let sql = "SELECT coalesce(max(sequence), 0) FROM events WHERE run = ?"
-        let known = try Int64.fetchOne(db, sql: sql, arguments: [ownership.key]) ?? 0
+        let known = try Int64.fetchOne(db, sql: sql, arguments: [ownership.entriesKey]) ?? 0
         let last = lines.last?.sequence ?? 0
-        return (last > adopted, last) > (known > ownership.adopted, known)
+        return (last > adopted, last) > (known > ownership.lastCopiedSequence, known)
     }
 }
 
-/// Compares two pairs by their first element, where `true` is greater than `false`. If the first elements are equal,
-/// compares the numbers.
+/// Compares the booleans first (`true` is greater), and then the numbers.
 private func > (left: (Bool, Int64), right: (Bool, Int64)) -> Bool {
     left.0 == right.0 ? left.1 > right.1 : left.0
 }

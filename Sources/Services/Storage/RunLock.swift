@@ -1,16 +1,13 @@
 import Foundation
 import Support
 
-/// A file lock that allows only one process to execute runs from a journal. The cluster's Lease is not enough: two
-/// processes that resume the same run would use the same holder name.
+/// A file lock that lets only one process execute runs from a journal. The kernel releases it when the process ends.
 ///
-/// The kernel releases the lock when the process ends in any way.
+/// The cluster's Lease is not enough, because two processes that resume the same run use the same holder name.
 package struct RunLock: ~Copyable {
     private let descriptor: Int32
 
-    /// Acquires the lock for a journal. Throws if another process holds the lock.
-    ///
-    /// - Parameter journal: the path of the journal file. The lock file is next to it.
+    /// Acquires the lock for the journal at this path. Throws if another process holds it.
     package init(journal: String) throws {
         let path = journal + ".lock"
         descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -33,7 +30,7 @@ package struct RunLock: ~Copyable {
     deinit { close(descriptor) }
 
     /// Returns the ID of the process that holds the journal's lock. Nil if the lock is free.
-    package static func process(journal: String) -> Int? {
+    package static func holderProcessID(journal: String) -> Int? {
         let descriptor = open(journal + ".lock", O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { return nil }
         defer { close(descriptor) }
@@ -41,9 +38,8 @@ package struct RunLock: ~Copyable {
         return processID(descriptor)
     }
 
-    /// Acquires the lock with a few retries. Retries are needed because a process that only checks the lock also holds
-    /// it for a moment. The sleeps between retries block the thread for 80 ms in total, which is harmless before the
-    /// run starts.
+    /// Acquires the lock. Retries, because a process that only checks the lock also holds it briefly. Blocks for up to
+    /// 80 ms, which is harmless before a run.
     private static func acquire(_ descriptor: Int32) -> Bool {
         for attempt in 1...5 {
             if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return true }

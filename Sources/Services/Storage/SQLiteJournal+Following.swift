@@ -4,8 +4,8 @@ package import Rollout
 
 /// How far a reader has read the journal of a run. The run may still be adding entries.
 package struct JournalReaderPosition: Hashable, Sendable {
-    /// The value of the `run` column under which the run's new entries are stored. The value may change when another
-    /// computer takes the run over. Nil before the first read.
+    /// The value of the `run` column in the run's new entries. It may change when another computer takes the run over.
+    /// Nil before the first read.
     fileprivate var key: String?
     fileprivate var event: Int64 = 0
     fileprivate var sample: Int64 = 0
@@ -48,8 +48,8 @@ extension SQLiteJournal {
         return tail
     }
 
-    /// Reads only the events after `position`. Each checksum depends on the previous one, so the verification starts
-    /// from the checksum of the entry at `position`.
+    /// Reads the events after `position`. Verification starts from the checksum at `position`, because each checksum
+    /// depends on the previous one.
     private static func events(
         under key: String,
         behind position: Int64,

@@ -11,17 +11,16 @@ extension SQLiteJournal: TransferableRunJournal {
         }
     }
 
-    /// Takes a run over from another computer. First copies the run's events from the cluster into this journal. Then
-    /// begins a new `RunOwnership`, which records that this computer now executes the run.
+    /// Takes a run over from another computer: copies its events, and records that this computer now executes it.
+    /// Existing entries are kept.
     ///
-    /// If this journal already has entries for the run, they are kept under their earlier `RunOwnership`.
     /// - Parameters:
-    ///   - term: the ID of the previous computer's `RunOwnership`. Nil if that computer did not store one.
+    ///   - remoteOwnershipID: the ID of the previous computer's `RunOwnership`, if it stored one.
     ///   - instant: the copied events are complete until this time.
     package func takeOver(
         _ run: RunMetadata,
         events: [RecordedEvent],
-        from term: String?,
+        from remoteOwnershipID: String?,
         until instant: Instant
     ) async throws {
         let texts = try events.map { (entry: $0, text: try Self.text($0.event)) }
@@ -29,29 +28,29 @@ extension SQLiteJournal: TransferableRunJournal {
             try RunOwnership.archiveCurrent(run.id, db)
             try Self.insert(run, db)
             var own = try RunOwnership.next(of: run.id, key: run.id, db)
-            own.adopted = try Self.insert(texts, key: run.id, db)
-            (own.adoptedAt, own.adoptedFrom) = (instant.milliseconds, term)
+            own.lastCopiedSequence = try Self.insert(texts, key: run.id, db)
+            (own.copiedUntil, own.previousID) = (instant.milliseconds, remoteOwnershipID)
             try own.insert(db)
         }
     }
 
-    /// Records in this journal that another computer has taken a run over and has ended it. The events come from the
-    /// copy of the run's state in the cluster.
+    /// Records that another computer has taken a run over and ended it. The events come from the run's state in the
+    /// cluster.
     package func recordRemoteEnd(
         _ run: RunMetadata,
         events: [RecordedEvent],
-        of term: String,
+        of remoteOwnershipID: String,
         until instant: Instant
     ) async throws {
         let texts = try events.map { (entry: $0, text: try Self.text($0.event)) }
         try await write { db in
             let known = try RunOwnership.all(of: run.id, db)
-            if known.contains(where: { $0.id == term }) { return }
-            var other = RunOwnership(id: term, run: run.id, key: "")
-            other.key = RunOwnership.key(for: other)
-            try RunOwnership.copyRun(run.id, to: other.key, db)
-            other.adopted = try Self.insert(texts, key: other.key, db)
-            other.adoptedAt = instant.milliseconds
+            if known.contains(where: { $0.id == remoteOwnershipID }) { return }
+            var other = RunOwnership(id: remoteOwnershipID, run: run.id, entriesKey: "")
+            other.entriesKey = RunOwnership.entriesKey(for: other)
+            try RunOwnership.copyRun(run.id, to: other.entriesKey, db)
+            other.lastCopiedSequence = try Self.insert(texts, key: other.entriesKey, db)
+            other.copiedUntil = instant.milliseconds
             try other.insert(db)
         }
     }
@@ -89,7 +88,7 @@ extension SQLiteJournal: TransferableRunJournal {
     }
 
     /// Returns how many runs were deleted from this journal, or from an imported one.
-    package func missingRuns() async throws -> Int {
+    package func deletedRunCount() async throws -> Int {
         try await read { db in
             let begun = try Int.fetchOne(db, sql: "SELECT sum(terms) FROM records") ?? 0
             let sql = """

@@ -62,10 +62,10 @@ extension SQLiteJournal: RunJournal {
 
     package func runs() async throws -> [RunMetadata] {
         try await read { db in
-            // List each run only once. The table `runs` gets an extra row when a run moves from one computer to
-            // another. Exclude these extra rows.
+            // Exclude the extra rows that `runs` gets when a run moves to another computer, so that each run is listed
+            // once.
             let sql = """
-                SELECT runs.* FROM runs LEFT JOIN (\(Self.ownOwnerships)) AS own ON own.key = runs.id
+                SELECT runs.* FROM runs LEFT JOIN (\(Self.ownRunsSQL)) AS own ON own.key = runs.id
                 WHERE runs.id NOT IN (SELECT key FROM terms WHERE key <> run)
                 ORDER BY own.number IS NULL, own.number DESC, started_at DESC, id DESC
                 """
@@ -76,22 +76,22 @@ extension SQLiteJournal: RunJournal {
     package func lastRun() async throws -> RunMetadata? {
         try await read { db in
             let sql = """
-                SELECT runs.* FROM runs JOIN (\(Self.ownOwnerships)) AS own ON own.key = runs.id
+                SELECT runs.* FROM runs JOIN (\(Self.ownRunsSQL)) AS own ON own.key = runs.id
                 ORDER BY own.number DESC LIMIT 1
                 """
             return try Row.fetchOne(db, sql: sql).map(Self.run)
         }
     }
 
-    /// An SQL query for the runs that this journal has started or taken over. The query also returns the serial number
-    /// of each run. These numbers give the true order of the runs, even if the clock was wrong.
-    private static let ownOwnerships = """
+    /// Selects the runs that this journal has started or taken over. Their serial numbers give the true order, even if
+    /// the clock was wrong.
+    private static let ownRunsSQL = """
         SELECT terms.key, CAST(substr(terms.id, length(records.id) + 2) AS INTEGER) AS number
         FROM terms JOIN records ON terms.id LIKE records.id || '/%' WHERE is_own AND terms.key = terms.run
         """
 
-    /// Returns the events that are needed to resume the run from this journal. If the journal is opened read-only,
-    /// returns the full history from all computers that executed the run.
+    /// Returns the events needed to resume the run. A read-only journal returns the full history from all computers
+    /// instead.
     package func events(of run: String) async throws -> [RecordedEvent] {
         if isReadOnly { return try await fullHistory(of: run) }
         return try await read { [file] db in
@@ -118,7 +118,7 @@ extension SQLiteJournal: RunJournal {
             let sql = "SELECT * FROM samples WHERE run = ? AND at <= ? \(choice) ORDER BY sequence"
             let chain = try RunOwnershipHistory(of: run, db)
             return try (chain.sampleOnlyParts + chain.parts).flatMap { part in
-                let bounds: StatementArguments = [part.key, part.until ?? .max]
+                let bounds: StatementArguments = [part.key, part.takenOverAt ?? .max]
                 return try Row.fetchAll(db, sql: sql, arguments: bounds + StatementArguments(names ?? [])).map { row in
                     guard let sample = HealthSampleRow.sample(row) else {
                         throw HistoryDatabaseError.unreadable(file: file, run: run, sequence: row["sequence"])
@@ -131,8 +131,8 @@ extension SQLiteJournal: RunJournal {
 
     static func eventsOfAllOwnerships(of run: String, _ db: Database, _ file: String) throws -> [RecordedEvent] {
         try RunOwnershipHistory(of: run, db).parts.flatMap { part in
-            let events = try events(under: part.key, after: part.after, db, file)
-            return part.until.map { end in events.filter { $0.at.milliseconds <= end } } ?? events
+            let events = try events(under: part.key, after: part.lastSkippedSequence, db, file)
+            return part.takenOverAt.map { end in events.filter { $0.at.milliseconds <= end } } ?? events
         }
     }
 
@@ -157,8 +157,7 @@ extension SQLiteJournal: RunJournal {
 
 /// An action that a run was about to perform.
 package struct JournaledPendingEffect: Hashable, Sendable {
-    /// The entry's position in the run's journal. Entries for upcoming actions and entries for events are numbered in
-    /// one common sequence.
+    /// The entry's position in the run's journal. Upcoming actions and events share one numbering.
     package var sequence: Int64
     package var at: Instant
     package var effect: RunEffect
@@ -167,8 +166,7 @@ package struct JournaledPendingEffect: Hashable, Sendable {
 // MARK: - Queries that `RunJournal` does not have
 
 extension SQLiteJournal {
-    /// Returns the run's intents, the earliest first. An intent is a journal entry that the run writes just before it
-    /// performs an action. Used for audits.
+    /// Returns the entries that the run wrote just before each action, the earliest first. Used for audits.
     package func intents(of run: String) async throws -> [JournaledPendingEffect] {
         try await read { [file] db in
             let sql = "SELECT sequence, at, effect AS body FROM intents WHERE run = ? ORDER BY sequence"
@@ -202,8 +200,7 @@ extension SQLiteJournal {
         }
     }
 
-    /// Returns the sequence number of the run's last journal entry. That entry is either an event, or an action that
-    /// the run was about to perform. 0 if the run has no entries.
+    /// Returns the sequence number of the run's last journal entry, or 0 if there is none.
     package func lastSequence(of run: String) async throws -> Int64 {
         try await read { db in try Self.lastSequence(of: run, db) }
     }
@@ -257,8 +254,8 @@ extension SQLiteJournal {
         return String(decoding: try encoder.encode(value), as: UTF8.self)
     }
 
-    /// Returns the name of the event's enum case, which is the first key in the event's JSON. The name is also stored
-    /// in its own column, for manual SQL queries.
+    /// Returns the event's case name, which is the first key of its JSON. It gets its own column, for manual SQL
+    /// queries.
     static func kind(in text: String) -> String { String(text.dropFirst(2).prefix { $0 != "\"" }) }
 
     static func value<Value: Decodable>(in row: Row, of run: String, _ file: String) throws -> Value {

@@ -4,12 +4,10 @@ import Support
 
 /// The journal of runs in one SQLite file. Several processes may read it while one writes.
 ///
-/// Runs, events and upcoming actions are synced to disk before a call returns. Health samples are written at once, so
-/// they survive a crash of the process. But samples are only synced with the next event, so a power loss may lose the
-/// last ones.
+/// Each write is synced to disk before the call returns. Health samples are the exception: they survive a crash, but a
+/// power loss may lose the latest ones.
 ///
-/// The journal reserves 1 MiB of disk space. When the disk is full, this space is freed for the remaining writes; see
-/// ``isLowOnSpace``.
+/// 1 MiB is reserved for when the disk is full; see ``isLowOnSpace``.
 package final class SQLiteJournal: Sendable {
     package let file: String
     let database: any DatabaseWriter
@@ -45,12 +43,11 @@ package final class SQLiteJournal: Sendable {
             try db.execute(sql: "PRAGMA synchronous = FULL")
         }
         try JournalSchema.migrator.migrate(pool)
-        // Check the database for damaged pages now, before the first cordon, so that damage does not interrupt a wave.
-        // Use the writing connection. A read-only connection would prevent the final checkpoint of the write-ahead log
-        // (WAL).
+        // Check for damaged pages now, so that they do not interrupt a wave later. Use the writing connection, because
+        // a read-only one would prevent the final WAL checkpoint.
         let verdict = try pool.writeWithoutTransaction { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }
         guard verdict == "ok" else { throw HistoryDatabaseError.damaged(file: path) }
-        reserve.fill()
+        reserve.createIfMissing()
         return SQLiteJournal(file: path, database: pool, reserve: reserve)
     }
 
@@ -69,7 +66,7 @@ package final class SQLiteJournal: Sendable {
                 return false
             }
             if isReady { return SQLiteJournal(file: path, database: queue) }
-            let copy = try ReadOnlySQLite.copy(queue, configuration())
+            let copy = try ReadOnlySQLite.copyToMemory(queue, configuration())
             try JournalSchema.migrator.migrate(copy)
             return SQLiteJournal(file: path, database: copy)
         }
@@ -131,7 +128,7 @@ extension SQLiteJournal {
                     try Self.limitLogGrowth(db)
                     try transaction(db)
                 }
-                if let reserve, reserve.isSpent { reserve.fill() }
+                if let reserve, reserve.isMissing { reserve.createIfMissing() }
             }
         } catch let error as DatabaseError {
             throw HistoryDatabaseError(error, file: file)
@@ -146,9 +143,8 @@ extension SQLiteJournal {
         tryOrLog { try db.execute(sql: "PRAGMA wal_checkpoint(PASSIVE)") }
     }
 
-    /// True if the disk is so full that the journal cannot keep disk space in reserve for emergencies. The next few
-    /// entries still fit, but the entries of a long run would not.
-    package var isLowOnSpace: Bool { reserve?.isSpent ?? false }
+    /// True if the disk is too full to keep space in reserve. A few more entries fit, but a long run would not.
+    package var isLowOnSpace: Bool { reserve?.isMissing ?? false }
 
     func read<Value: Sendable>(_ body: @escaping @Sendable (Database) throws -> Value) async throws -> Value {
         do {

@@ -1,12 +1,10 @@
 package import Foundation
 import Support
 
-/// Identifies the cluster that recorded runs belong to. Has the cluster's name, and a unique ID that distinguishes
-/// clusters with the same name.
+/// A cluster's name, and a unique ID that distinguishes clusters with the same name.
 package struct ClusterIdentity: Sendable {
     package var name: String
-    /// The cluster's unique ID. Nil if the user has no permission to read the ID, or if Evenkeel did not ask the
-    /// cluster for it.
+    /// The cluster's unique ID. Nil if it was not requested, or if reading it is forbidden.
     package var identity: String?
 
     package init(_ name: String, identity: String? = nil) {
@@ -23,18 +21,17 @@ package enum StateFolder {
     /// The name of the file that contains the cluster's identity.
     private static let identityFile = "cluster"
 
-    /// Returns the journal file for manual drains. Manual drains are recorded apart from runs, because a manual drain
-    /// cannot be resumed.
-    package static func drains(state: String?, cluster: ClusterIdentity) throws -> String {
-        drains(beside: try file(state: state, cluster: cluster))
+    /// Manual drains have their own journal, because they cannot be resumed like runs.
+    package static func manualDrainJournalPath(state: String?, cluster: ClusterIdentity) throws -> String {
+        manualDrainJournalPath(beside: try journalPath(state: state, cluster: cluster))
     }
 
-    package static func drains(beside file: String) -> String { folder(of: file) + "/" + drains }
+    package static func manualDrainJournalPath(beside file: String) -> String { folder(of: file) + "/" + drains }
 
     /// Returns the path of the journal file for this cluster.
     ///
     /// - Throws: ``UserError`` if the state folder `state` has the runs of another cluster.
-    package static func file(state: String?, cluster: ClusterIdentity) throws -> String {
+    package static func journalPath(state: String?, cluster: ClusterIdentity) throws -> String {
         if let state {
             try requireIdentity(cluster.identity, of: state)
             return "\(state)/\(journal)"
@@ -47,9 +44,9 @@ package enum StateFolder {
         return "\(folder)-\(own.prefix(8))/\(journal)"
     }
 
-    /// Returns the path of the journal in the state folder `state`. If `state` is nil, returns the journal paths of all
-    /// clusters. The files need not exist.
-    package static func journals(state: String?) -> [String] {
+    /// Returns the journal path in the folder `state`, or those of all clusters if `state` is nil. The files need not
+    /// exist.
+    package static func journalPaths(state: String?) -> [String] {
         if let state { return ["\(state)/\(journal)"] }
         return (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted().map {
             "\(root)/\($0)/\(journal)"
@@ -99,18 +96,18 @@ package enum StateFolder {
         URL(fileURLWithPath: file).deletingLastPathComponent().path
     }
 
-    /// Returns the journal from which a report is made. Uses the state folder `state` if it is set, and otherwise the
-    /// folder of the named `cluster`. If both are nil, uses the only cluster that has a folder.
+    /// Returns the journal for a report: from the folder `state`, or else of the named `cluster`, or else of the only
+    /// cluster.
     ///
-    /// - Throws: ``UserError`` if nothing was ever recorded in that folder.
-    package static func existing(state: String?, cluster: String?) throws -> String {
+    /// - Throws: ``UserError`` if nothing was ever recorded there.
+    package static func existingJournalPath(state: String?, cluster: String?) throws -> String {
         if let state { return try recorded(in: state, "correct --state-dir") }
         let all = (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted()
         let used = all.count > 1 ? all.filter { isUsed("\(root)/\($0)") } : all
         let names = used.isEmpty ? all : used
         let known = names.joined(separator: ", ")
         if let cluster {
-            let path = try file(state: nil, cluster: ClusterIdentity(cluster))
+            let path = try journalPath(state: nil, cluster: ClusterIdentity(cluster))
             return try recorded(
                 in: folder(of: path),
                 "correct --cluster-name (\(known.isEmpty ? "there is none" : known))"
@@ -129,8 +126,8 @@ package enum StateFolder {
         return "\(root)/\(only)/\(journal)"
     }
 
-    /// True if anything is recorded in the folder. It is not enough that the journal file exists, because a run that
-    /// was refused at its start leaves an empty journal.
+    /// True if anything is recorded in the folder. An empty journal does not count, because a refused run leaves one
+    /// behind.
     private static func isUsed(_ folder: String) -> Bool {
         if [drains, observations].contains(where: { FileManager.default.fileExists(atPath: "\(folder)/\($0)") }) {
             return true
@@ -165,9 +162,8 @@ package enum StateFolder {
         }
     }
 
-    /// A hint for error messages, which says that runs are recorded in another home folder. With sudo or in a
-    /// container, `$HOME` can differ from the user account's real home folder. Empty if the real home folder is already
-    /// in use, or has no recorded runs.
+    /// A hint that the runs are in the user's real home folder, or an empty text. With sudo or in a container, `$HOME`
+    /// can point elsewhere.
     private static var otherHomeHint: String {
         let other = "\(NSHomeDirectory())/.local/state/evenkeel"
         let files = FileManager.default
@@ -187,12 +183,11 @@ package enum StateFolder {
         ProcessInfo.processInfo.environment["XDG_STATE_HOME"] ?? HomeFolder.path + "/.local/state"
     }
 
-    /// Returns the folder where the Evenkeel agent stores the Evenkeel executables that it receives. These executables
-    /// arrive together with signed work instructions (orders). The path must be known before the settings or the
-    /// cluster are read.
+    /// Returns the folder for the Evenkeel executables that the agent receives. It must be known before the settings or
+    /// the cluster are read.
     ///
-    /// - Parameter settings: the path of the settings file. It distinguishes several agents on one computer.
-    package static func programs(state: String?, settings: String) -> String {
+    /// - Parameter settings: the path of the settings file, which distinguishes several agents on one computer.
+    package static func receivedExecutablesFolder(state: String?, settings: String) -> String {
         if let state { return "\(state)/agent/programs" }
         let name = URL(fileURLWithPath: settings).standardizedFileURL.path.map { $0 == "/" ? "-" : $0 }
         return "\(base)/evenkeel-programs/\(String(name))"

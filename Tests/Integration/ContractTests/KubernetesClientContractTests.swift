@@ -99,10 +99,10 @@ extension Contract {
                     nodes.contains { $0.name == name && !$0.taints.contains("node.kubernetes.io/not-ready") }
                 }
                 for _ in 0..<2 {
-                    try await client.addSteeringTaint(node: name, owner: "run-1")
+                    try await client.addPreferNoScheduleTaint(node: name, owner: "run-1")
                     #expect(try await keys().count == 2)
                 }
-                try await client.removeSteeringTaint(node: name)
+                try await client.removePreferNoScheduleTaint(node: name)
                 #expect(try await keys() == ["a"])
             }
         }

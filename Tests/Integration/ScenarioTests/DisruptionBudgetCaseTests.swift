@@ -20,18 +20,18 @@ struct DisruptionBudgetCaseTests {
     @Test func `the default budget counts whole groups`() throws {
         let leaders = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm")
         var situation = LeaderWorkerSetCases.both()
-        #expect(try situation.cluster().groups(ledBy: leaders)?.healthy == 2)
+        #expect(try situation.cluster().podGroupCounts(ledBy: leaders)?.healthy == 2)
         for pod in ["llm-0", "llm-0-1", "llm-1-1"] {
             situation = situation.with(pod, "status.conditions", [SpecBuilder.ready("False")])
             let cluster = try situation.cluster()
-            let count = try #require(cluster.groups(ledBy: leaders))
+            let count = try #require(cluster.podGroupCounts(ledBy: leaders))
             #expect(
                 count == DisruptionBudgetPodCounts(desired: 2, healthy: pod == "llm-1-1" ? 0 : 1, nonTerminating: 2)
             )
             let worker = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm-1")
             #expect(WatchedClusterCache(cluster).defaultBudgetReplicas(of: worker) == count)
         }
-        let restarting = try LeaderWorkerSetCases.both().without("llm-1").without("llm-1-1").cluster().groups(
+        let restarting = try LeaderWorkerSetCases.both().without("llm-1").without("llm-1-1").cluster().podGroupCounts(
             ledBy: leaders
         )
         #expect(restarting?.desired == 2 && restarting?.healthy == 1, "a group that starts anew still counts")

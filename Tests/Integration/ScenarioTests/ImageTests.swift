@@ -111,7 +111,12 @@ private enum OperatingSystemCases {
                 .forced(["win-1"], ["shop/iis": "win-2"])
                 .isRefused(
                     !runs,
-                    for: .target(iis, to: "win-2", .images(ContainerImageRequirements(windowsBuild: own)), wave: 1)
+                    for: .target(
+                        iis,
+                        to: "win-2",
+                        .unmetImageRequirements(ContainerImageRequirements(windowsBuild: own)),
+                        wave: 1
+                    )
                 )
         }
         PlanCase("a pod that selects a build of Windows goes there")

@@ -137,7 +137,7 @@ private enum JobFailureCases {
             }
         PlanCase("a plan that ends a Job for good is refused")
             .given(job(["backoffLimit": 3], nodes: 2, pods: 2)).verified(on: doomed)
-            .isRefused(where: { $0.moveFault == .endsJob(limit: 0) && $0.waveNumber == 1 })
+            .isRefused(where: { $0.moveFault == .exceedsBackoffLimit(limit: 0) && $0.waveNumber == 1 })
     }
 }
 

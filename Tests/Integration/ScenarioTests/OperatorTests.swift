@@ -50,7 +50,12 @@ private enum LonghornCases {
                     var drained = outcome.situation
                     drained.objects.removeAll { $0["kind"] == "Pod" && $0["metadata", "name"] == "manager-w-3" }
                     let verifier = try drained.verifier(of: outcome.plan)
-                    let joining = verifier.admissible(among: ["w-2"], beside: ["w-3"], draining: [], at: drained.now)
+                    let joining = verifier.nodesSafeToDrain(
+                        among: ["w-2"],
+                        whileUnavailable: ["w-3"],
+                        draining: [],
+                        at: drained.now
+                    )
                     outcome.expect("joining", joining, maxOut > 1 ? ["w-2"] : [])
                 }
         }
@@ -124,14 +129,16 @@ private enum KubeVirtCases {
         }
         PlanCase("a budget that is left over of a machine that has gone says nothing of the others")
             .given(tied.guarding("crm")).only("w-1").obstacles([.evictionForbidden])
-            .inCluster { $0.restartingMachines.isEmpty }.forced(["w-1"], away).isRefused()
+            .inCluster { $0.vmPodsRestartedOnEviction.isEmpty }.forced(["w-1"], away).isRefused()
         // The proof of a wave ignores the pods on other nodes.
         PlanCase("the budgets of machines on other nodes count where only some nodes are looked at")
             .given(shared.launcher("hr", on: "w-2").guarding("hr"))
-            .inCluster { $0.relevantPart(forDraining: ["w-1"]).restartingMachines.map(\.name) == ["virt-launcher-erp"] }
+            .inCluster {
+                $0.relevantPart(forDraining: ["w-1"]).vmPodsRestartedOnEviction.map(\.name) == ["virt-launcher-erp"]
+            }
         PlanCase("a machine that is migrated is not said to restart where all budgets are left out")
             .given(shared.guarding("erp"))
-            .inCluster { $0.restartingMachines.isEmpty && $0.withoutBudgets.restartingMachines.isEmpty }
+            .inCluster { $0.vmPodsRestartedOnEviction.isEmpty && $0.withoutBudgets.vmPodsRestartedOnEviction.isEmpty }
         PlanCase("a drain waits for the shutdown of a machine that is not migrated")
             .given(tied.launcher("hr", on: "w-2").guarding("hr")).only("w-1").obstacles([.slowShutdown])
 

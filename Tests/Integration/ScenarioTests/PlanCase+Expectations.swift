@@ -208,6 +208,6 @@ extension PlanCase {
 extension PlanViolation {
     var isBudgetViolation: Bool { if case .budget = self { true } else { false } }
     var isCapacityViolation: Bool { if case .capacity = self { true } else { false } }
-    var isUnproven: Bool { if case .move(_, .unproven, _) = self { true } else { false } }
+    var isUnproven: Bool { if case .move(_, .mayNotRestart, _) = self { true } else { false } }
     var moveFault: PodMoveViolation? { if case .move(_, let fault, _) = self { fault } else { nil } }
 }

@@ -232,7 +232,7 @@ private enum UnknownPodFieldCases {
                 .given(web(spec)).takes(inAnyOrder: ["w-2", "w-3"])
                 .reports(.unknownField).withSeverity(.obstacle).on("w-1").saying("…the field \(name) …")
                 .forced(["w-1"], ["shop/web": "w-3"])
-                .isRefused(for: .move(pod, .unproven(.unknownField(name)), wave: 1))
+                .isRefused(for: .move(pod, .mayNotRestart(.unknownField(name)), wave: 1))
         }
         let two = web(["placementHints": ["near": "gpu"]]).pod("shop/more", on: "w-2", spec: ["placementHints": [1]])
         PlanCase("somebody may answer for a field, wherever it is used")

@@ -23,8 +23,8 @@ struct AvailabilityTotalsTests {
 
         #expect(tally.observed == .seconds(count.observed))
         #expect(tally.unobserved == .seconds(count.unobserved))
-        #expect(tally.down == .seconds(count.outages.map(\.down).reduce(0, +)))
-        #expect(tally.plannedDown == .seconds(count.outages.map(\.planned).reduce(0, +)))
+        #expect(tally.downtime == .seconds(count.outages.map(\.down).reduce(0, +)))
+        #expect(tally.plannedDowntime == .seconds(count.outages.map(\.planned).reduce(0, +)))
         #expect(tally.belowBudget == .seconds(count.below))
         #expect(tally.outages == count.outages.count)
         #expect(tally.plannedOutages == count.outages.count { $0.planned == $0.down })
@@ -42,8 +42,8 @@ struct AvailabilityTotalsTests {
         let other = AvailabilityTotals(own: HealthTimeline([step(0, 1, 1)]), window: span(0, 300), maintenance: [])
         let both = one + other
         #expect(both.observed == .seconds(400))
-        #expect(both.down == .seconds(20))
-        #expect(both.plannedDown == .seconds(10))
+        #expect(both.downtime == .seconds(20))
+        #expect(both.plannedDowntime == .seconds(10))
         #expect(both.availability == 0.95)
         #expect(both.availabilityWithoutPlanned == 380.0 / 390)
         #expect(both.meanTimeToRepair == .seconds(10))
@@ -64,8 +64,8 @@ struct AvailabilityTotalsTests {
         }
         let (first, second) = (tally(edges[0], edges[1]), tally(edges[1], edges[2]))
         let whole = tally(edges[0], edges[2])
-        #expect(whole.plannedDown == first.plannedDown + second.plannedDown)
-        #expect(whole.unplannedDown == first.unplannedDown + second.unplannedDown)
+        #expect(whole.plannedDowntime == first.plannedDowntime + second.plannedDowntime)
+        #expect(whole.unplannedDowntime == first.unplannedDowntime + second.unplannedDowntime)
         #expect(whole.belowBudget == first.belowBudget + second.belowBudget)
         #expect(whole.plannedBelowBudget == first.plannedBelowBudget + second.plannedBelowBudget)
     }
@@ -73,8 +73,8 @@ struct AvailabilityTotalsTests {
     @Test func `an outage that began in maintenance is planned until the maintenance ends`() {
         let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(60, 1, 1)])
         let tally = AvailabilityTotals(own: timeline, window: span(0, 100), maintenance: [span(10, 20)])
-        #expect(tally.plannedDown == .seconds(8))
-        #expect(tally.unplannedDown == .seconds(40))
+        #expect(tally.plannedDowntime == .seconds(8))
+        #expect(tally.unplannedDowntime == .seconds(40))
         #expect(tally.plannedOutages == 0 && tally.unplannedOutages == 1)
         let rest = timeline.unplannedOutages(in: span(0, 100), maintenance: [span(10, 20)])
         var unplanned = outage(20, 60, 40)
@@ -90,25 +90,25 @@ struct AvailabilityTotalsTests {
     @Test func `the repair of an outage that crosses a border is planned only if the whole outage is`() {
         let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(60, 1, 1)])
         let early = AvailabilityTotals(own: timeline, window: span(0, 15), maintenance: [span(10, 20)])
-        #expect(early.plannedDown == .seconds(3) && early.plannedOutages == 1 && early.meanTimeToRepair == nil)
+        #expect(early.plannedDowntime == .seconds(3) && early.plannedOutages == 1 && early.meanTimeToRepair == nil)
         let late = AvailabilityTotals(own: timeline, window: span(30, 100), maintenance: [span(10, 20)])
-        #expect(late.plannedDown == .zero && late.unplannedDown == .seconds(30))
+        #expect(late.plannedDowntime == .zero && late.unplannedDowntime == .seconds(30))
         #expect(late.plannedMeanTimeToRepair == nil && late.unplannedMeanTimeToRepair == .seconds(48))
         let excused = AvailabilityTotals(own: timeline, window: span(30, 100), maintenance: [span(10, 70)])
-        #expect(excused.plannedDown == .seconds(30) && excused.unplannedDown == .zero)
+        #expect(excused.plannedDowntime == .seconds(30) && excused.unplannedDowntime == .zero)
         #expect(excused.plannedMeanTimeToRepair == .seconds(48) && excused.unplannedMeanTimeToRepair == nil)
     }
 
     @Test func `an outage that began before maintenance is not planned because of it`() {
         let timeline = HealthTimeline([step(0, 1, 1), step(5, 0, 1), step(60, 1, 1)])
         let tally = AvailabilityTotals(own: timeline, window: span(15, 100), maintenance: [span(10, 70)])
-        #expect(tally.plannedDown == .zero && tally.unplannedDown == .seconds(45))
+        #expect(tally.plannedDowntime == .zero && tally.unplannedDowntime == .seconds(45))
     }
 
     @Test func `an outage without an observed end counts as downtime, but not as a repair`() {
         let open = HealthTimeline([step(0, 1, 1), step(90, 0, 1), step(91, 0, 1, observed: false)])
         let tally = AvailabilityTotals(own: open, window: span(0, 1000), maintenance: [])
-        #expect(tally.down == .seconds(1) && tally.outages == 1)
+        #expect(tally.downtime == .seconds(1) && tally.outages == 1)
         #expect(tally.meanTimeToRepair == nil && tally.unplannedMeanTimeToRepair == nil)
         let repaired = HealthTimeline([step(0, 0, 1), step(40, 1, 1)])
         let both = tally + AvailabilityTotals(own: repaired, window: span(0, 1000), maintenance: [span(0, 40)])

@@ -71,16 +71,16 @@ struct HealthTimelineTests {
 
     @Test(arguments: cases) func `a timeline distinguishes down, degraded and unobserved time`(example: TimelineCase) {
         let timeline = HealthTimeline(example.steps)
-        #expect(timeline.down(in: span(0, 100)) == example.down)
+        #expect(timeline.downPeriods(in: span(0, 100)) == example.down)
         #expect(timeline.belowWanted(in: span(0, 100)) == example.below)
-        #expect(timeline.unobserved(in: span(0, 100)) == example.gaps)
+        #expect(timeline.unobservedPeriods(in: span(0, 100)) == example.gaps)
         #expect(timeline.availability(in: span(0, 100)) == example.availability)
     }
 
     @Test func `an empty window holds nothing`() {
         let timeline = HealthTimeline([step(0, 0, 1)])
-        #expect(timeline.down(in: span(10, 10)).isEmpty)
-        #expect(timeline.unobserved(in: span(10, 5)).isEmpty)
+        #expect(timeline.downPeriods(in: span(10, 10)).isEmpty)
+        #expect(timeline.unobservedPeriods(in: span(10, 5)).isEmpty)
         #expect(timeline.availability(in: span(10, 10)) == nil)
     }
 }
@@ -104,7 +104,7 @@ struct PresenceTests {
         expected: TimeRange
     ) {
         let looks = [span(0, 20), span(30, 90)]
-        #expect(HealthTimeline(steps).presence(in: span(0, 100), observed: looks) == expected, "\(example)")
+        #expect(HealthTimeline(steps).possibleLifetime(in: span(0, 100), observed: looks) == expected, "\(example)")
     }
 }
 

@@ -20,43 +20,46 @@ struct ObservationSourceTests {
         let seen = HealthTimeline(written).restricted(to: spans.map { span($0.lowerBound, $0.upperBound) })
         let observed = (0..<200).filter { second in spans.contains { $0.contains(Int64(second)) } }
         let window = span(0, 200)
-        #expect(seen.observed(in: window).duration == .seconds(observed.count))
-        #expect(seen.down(in: window).duration == .seconds(observed.count { truth[$0] == 0 }))
-        #expect(HealthTimeline.merged([seen, seen]).down(in: window) == seen.down(in: window))
+        #expect(seen.observedPeriods(in: window).duration == .seconds(observed.count))
+        #expect(seen.downPeriods(in: window).duration == .seconds(observed.count { truth[$0] == 0 }))
+        #expect(HealthTimeline.merged([seen, seen]).downPeriods(in: window) == seen.downPeriods(in: window))
     }
 
     @Test func `with two observers the newest value wins, and one fills the gap of the other`() {
         let run = HealthTimeline([step(10, 1, 1), step(20, 0, 1), step(30, 0, 1, observed: false)])
         let watch = HealthTimeline([step(0, 1, 1), step(22, 0, 1), step(40, 1, 1)])
         let both = HealthTimeline.merged([run, watch])
-        #expect(both.down(in: span(0, 100)) == [span(20, 40)])
-        #expect(both.unobserved(in: span(0, 100)).isEmpty)
+        #expect(both.downPeriods(in: span(0, 100)) == [span(20, 40)])
+        #expect(both.unobservedPeriods(in: span(0, 100)).isEmpty)
     }
 
     @Test func `a slightly delayed observer does not duplicate an outage`() {
         let watch = HealthTimeline([step(0, 2, 2), step(100, 0, 2), step(400, 2, 2)])
         let run = HealthTimeline([step(50, 2, 2), step(101, 1, 2), step(102, 0, 2), step(401, 2, 2)])
-        #expect(HealthTimeline.counted(by: [watch, run]).down(in: span(0, 500)) == [span(100, 400)])
+        #expect(
+            HealthTimeline.mergedWithoutFalseRecoveries([watch, run]).downPeriods(in: span(0, 500)) == [span(100, 400)]
+        )
     }
 
     @Test func `a short recovery counts only with a single observer, and a longer one always counts`() {
         let short = HealthTimeline([step(0, 2, 2), step(100, 0, 2), step(101, 1, 2), step(102, 0, 2), step(110, 2, 2)])
         let later = HealthTimeline([step(200, 2, 2)])
-        let once = HealthTimeline.counted(by: [short, later])
-        #expect(once.down(in: span(0, 500)) == [span(100, 101), span(102, 110)])
+        let once = HealthTimeline.mergedWithoutFalseRecoveries([short, later])
+        #expect(once.downPeriods(in: span(0, 500)) == [span(100, 101), span(102, 110)])
         let long = HealthTimeline([step(0, 2, 2), step(100, 0, 2), step(103, 1, 2), step(106, 0, 2), step(110, 2, 2)])
-        let twice = HealthTimeline.counted(by: [long, long])
-        #expect(twice.down(in: span(0, 500)) == [span(100, 103), span(106, 110)])
+        let twice = HealthTimeline.mergedWithoutFalseRecoveries([long, long])
+        #expect(twice.downPeriods(in: span(0, 500)) == [span(100, 103), span(106, 110)])
     }
 
     @Test func `without observations the timeline is empty`() {
-        #expect(HealthTimeline.merged([]).steps.isEmpty)
-        #expect(HealthTimeline([]).restricted(to: [span(0, 10)]).steps.isEmpty)
+        #expect(HealthTimeline.merged([]).dataPoints.isEmpty)
+        #expect(HealthTimeline([]).restricted(to: [span(0, 10)]).dataPoints.isEmpty)
     }
 
     @Test func `a node that returns counts as down while absent, and a removed node does not`() {
-        let replaced = HealthTimeline([step(0, 1, 1), step(10, 0, 0), step(50, 1, 1), step(80, 0, 0)]).countingAbsence
-        #expect(replaced.down(in: span(0, 100)) == [span(10, 50)])
+        let replaced = HealthTimeline([step(0, 1, 1), step(10, 0, 0), step(50, 1, 1), step(80, 0, 0)])
+            .withAbsenceAsDowntime
+        #expect(replaced.downPeriods(in: span(0, 100)) == [span(10, 50)])
     }
 
     @Test func `the detection delay of an outage is the observation gap before it`() {

@@ -23,24 +23,24 @@ struct OutageTests {
     @Test func `the repair time of an outage belongs to the window in which the outage ended`() throws {
         let timeline = HealthTimeline([step(0, 1, 1), step(90, 0, 1), step(130, 1, 1)])
         let first = try #require(timeline.outages(in: span(0, 100)).first)
-        #expect(first.down == .seconds(10) && first.isOver && first.repairTime == nil)
+        #expect(first.downtime == .seconds(10) && first.isOver && first.repairTime == nil)
         let second = try #require(timeline.outages(in: span(100, 200)).first)
-        #expect(second.down == .seconds(30) && second.isOver && second.repairTime == .seconds(40))
+        #expect(second.downtime == .seconds(30) && second.isOver && second.repairTime == .seconds(40))
         #expect(timeline.outages(in: span(80, 130)).first?.repairTime == .seconds(40))
     }
 
     @Test func `the mean time to repair covers all outages except ongoing ones`() {
         let over = [outage(0, 4, 4), outage(10, 20, 10), outage(30, 60, 1)]
-        #expect(ReliabilityMetrics.toRepair(over + [outage(90, 91, 1, isOver: false)]) == .seconds(5))
-        #expect(ReliabilityMetrics.toRepair([outage(90, 91, 1, isOver: false)]) == nil)
-        #expect(ReliabilityMetrics.toRepair([]) == nil)
+        #expect(ReliabilityMetrics.meanTimeToRepair(over + [outage(90, 91, 1, isOver: false)]) == .seconds(5))
+        #expect(ReliabilityMetrics.meanTimeToRepair([outage(90, 91, 1, isOver: false)]) == nil)
+        #expect(ReliabilityMetrics.meanTimeToRepair([]) == nil)
     }
 
     @Test func `the mean time between failures is measured from start to start, per object`() {
         let one = [outage(0, 4, 4), outage(10, 20, 10), outage(40, 60, 20)]
-        #expect(ReliabilityMetrics.betweenFailures([one]) == .seconds(20))
+        #expect(ReliabilityMetrics.meanTimeBetweenFailures([one]) == .seconds(20))
         let others = [[outage(5, 6, 1)], [outage(0, 1, 1), outage(50, 51, 1)]]
-        #expect(ReliabilityMetrics.betweenFailures([one] + others) == .seconds(30))
-        #expect(ReliabilityMetrics.betweenFailures([[outage(0, 4, 4)], []]) == nil)
+        #expect(ReliabilityMetrics.meanTimeBetweenFailures([one] + others) == .seconds(30))
+        #expect(ReliabilityMetrics.meanTimeBetweenFailures([[outage(0, 4, 4)], []]) == nil)
     }
 }

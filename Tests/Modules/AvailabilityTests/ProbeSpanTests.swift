@@ -74,11 +74,11 @@ struct ProbeSpanTests {
         let window = TimeRange(from: Instant(milliseconds: results[0].0), to: Instant(milliseconds: results[199].0))
         let outages = record.timeline.outages(in: window)
         let truth = (results[0].0..<results[199].0).count { !isUp($0) }
-        let measured = outages.reduce(.zero) { $0 + $1.down }
+        let measured = outages.reduce(.zero) { $0 + $1.downtime }
         let slack = Duration.milliseconds(2 * interval) * outages.count
         #expect(measured <= .milliseconds(truth) + slack && measured + slack >= .milliseconds(truth))
         #expect(record.maxPossibleDowntime(outages) >= .milliseconds(truth) - .milliseconds(2 * interval))
-        #expect(record.timeline.unobserved(in: window).isEmpty)
+        #expect(record.timeline.unobservedPeriods(in: window).isEmpty)
         // An independent calculation: each probe result holds until the next probe.
         let counted = zip(results, results.dropFirst()).reduce(Int64(0)) { sum, pair in
             pair.0.1 == .failed ? sum + pair.1.0 - pair.0.0 : sum
@@ -92,10 +92,10 @@ struct ProbeSpanTests {
         let other = [span(4000, 5500, true), span(5500, 7500, false, lead: 1000), span(7500, 12_000, true)]
         let record = ProbeMeasurements(id, sources: [one, other])
         let window = TimeRange(from: moment(0), to: moment(12))
-        #expect(record.timeline.observed(in: window).duration == .seconds(12))
+        #expect(record.timeline.observedPeriods(in: window).duration == .seconds(12))
         let outages = record.timeline.outages(in: window)
         #expect(outages.count == 1)
-        #expect(record.maxPossibleDowntime(outages) == outages[0].down + .seconds(1))
+        #expect(record.maxPossibleDowntime(outages) == outages[0].downtime + .seconds(1))
     }
 }
 

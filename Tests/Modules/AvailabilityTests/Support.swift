@@ -13,7 +13,7 @@ func step(_ second: Int64, _ healthy: Int, _ wanted: Int, observed: Bool = true)
 func span(_ start: Int64, _ end: Int64) -> TimeRange { TimeRange(from: moment(start), to: moment(end)) }
 
 func outage(_ start: Int64, _ end: Int64, _ down: Int64, isOver: Bool = true) -> Outage {
-    Outage(start: moment(start), end: moment(end), down: .seconds(down), isOver: isOver)
+    Outage(start: moment(start), end: moment(end), downtime: .seconds(down), isOver: isOver)
 }
 
 func moment(_ second: Int64) -> Instant { Instant(milliseconds: second * 1000) }

@@ -18,7 +18,7 @@ import Testing
                 environment: [:],
                 timeout: .seconds(60),
                 lock: .init(node: node),
-                ticket: ticket
+                fencingToken: ticket
             )
         }
 

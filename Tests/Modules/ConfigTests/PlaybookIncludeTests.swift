@@ -136,6 +136,6 @@ import Testing
         ] as [(String, OSFamily?)]
     )
     func `the OS family is derived from the OS image that the kubelet reports`(name: String, family: OSFamily?) {
-        #expect(OSFamily(system: name) == family)
+        #expect(OSFamily(prettyName: name) == family)
     }
 }

@@ -97,8 +97,8 @@ import Testing
     }
 
     @Test func `sudo is invoked without a password prompt`() {
-        #expect(RemoteScriptRenderer.invocation(.no) == ("sh -s", ""))
-        #expect(RemoteScriptRenderer.invocation(.sudo) == ("sudo -n sh -s", ""))
+        #expect(RemoteScriptRenderer.shellCommand(.no) == ("sh -s", ""))
+        #expect(RemoteScriptRenderer.shellCommand(.sudo) == ("sudo -n sh -s", ""))
     }
 }
 

@@ -23,7 +23,7 @@ import Testing
             .init(workload: "shop/web", name: "up", target: query, interval: .seconds(30)),
         ]
         #expect(probes == expected)
-        #expect(probes.map(\.isActive) == [true, true, true, false])
+        #expect(probes.map(\.isSentByEvenkeel) == [true, true, true, false])
     }
 
     @Test func `an objective may choose its workloads by the labels of their pods`() throws {

@@ -49,24 +49,24 @@ import Testing
         expected.ssh.knownHosts = "hosts"
         expected.ssh.become = .none
         expected.ssh.connectTimeout = .seconds(5)
-        expected.ssh.agent = false
+        expected.ssh.usesAgent = false
         expected.ssh.acceptNewHostKeys = true
-        expected.ssh.jump = ["bastion", "ops@[::1]:2222"]
+        expected.ssh.jumpHosts = ["bastion", "ops@[::1]:2222"]
         expected.ssh.sudoPasswordFile = "pw"
         expected.ssh.config = "ssh_config"
         expected.ssh.explicitKeys = Set(SettingsSection.ssh.keys)
         expected.policy.maxOut = .percent(10)
         expected.policy.defaultBudget = .none
         expected.policy.oneZoneAtATime = true
-        expected.policy.perZone = .count(2)
+        expected.policy.maxOutPerZone = .count(2)
         expected.policy.pools = [
             .init(selector: try #require(LabelSelector(text: "pool=gpu")), maxOut: .count(1)),
             .init(selector: try #require(LabelSelector(text: "!spot")), maxOut: .percent(50)),
         ]
         expected.policy.canary = .init(nodes: 2, soak: .seconds(600))
         expected.policy.jobs = .wait(upTo: .seconds(1800))
-        expected.policy.skip = ["w-1", "w-2"]
-        expected.policy.steering = false
+        expected.policy.skippedNodes = ["w-1", "w-2"]
+        expected.policy.taintsWaitingNodes = false
         expected.policy.waivers = [
             .init(rule: "bare-pod", subject: "shop/debug", until: "2026-12-24", reason: "old: unused", line: 21)
         ]

@@ -72,16 +72,16 @@ extension Playbook {
         var settings = try Settings.load(file: "e", text: Project.text(of: "docs/evenkeel.example.yaml"))
         #expect(settings.objectives.first == SLOSettings(workload: GlobPattern("shop/web"), availability: 0.9995))
         #expect(settings.objectives.map(\.name) == ["shop/web", "shop/* (tier=gold)"])
-        #expect(settings.probes.map(\.source) == ["http", "tcp", "command", "prometheus"])
+        #expect(settings.probes.map(\.kindName) == ["http", "tcp", "command", "prometheus"])
         #expect(settings.nodes.count == 2 && settings.policy.pools.count == 1)
         #expect(settings.gates.count == 10 && settings.hooks.count == 3)
         #expect(
             settings.policy.canary == PolicySettings.Canary() && settings.policy.waivers.map(\.until) == ["2026-12-24"]
         )
         #expect(settings.maintenance.map(\.name) == ["patches"])
-        #expect(settings.deadMachines?.perDay == 1 && settings.balancer?.via == ["lb-1"])
+        #expect(settings.deadMachines?.maxNodesPerDay == 1 && settings.loadBalancer?.via == ["lb-1"])
         (settings.nodes, settings.probes, settings.objectives, settings.gates, settings.hooks) = ([], [], [], [], [])
-        (settings.maintenance, settings.deadMachines, settings.switchOver, settings.balancer) = ([], nil, nil, nil)
+        (settings.maintenance, settings.deadMachines, settings.switchOver, settings.loadBalancer) = ([], nil, nil, nil)
         (settings.policy.pools, settings.policy.canary, settings.policy.waivers, settings.ssh.explicitKeys) = (
             [], nil, [], []
         )

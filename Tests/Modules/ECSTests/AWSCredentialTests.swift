@@ -108,7 +108,7 @@ struct AWSCredentialTests {
 
     @Test func `credentials come from the container endpoint or the instance metadata service`() async throws {
         let task = ["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI": "/v2/x"]
-        #expect(try await identity(task, ["/v2/x": Self.answer]).credentials().token == "T")
+        #expect(try await identity(task, ["/v2/x": Self.answer]).credentials().sessionToken == "T")
         let machine = ["api/token": "t", "security-credentials/": "role", "security-credentials/role": Self.answer]
         #expect(try await identity([:], machine).credentials().keyID == "A")
     }

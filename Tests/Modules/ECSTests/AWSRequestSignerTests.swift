@@ -20,7 +20,8 @@ struct AWSRequestSignerTests {
     @Test func `the daily signing key matches the published example`() {
         let signer = AWSRequestSigner(credentials: credentials, region: "us-east-1", service: "iam")
         #expect(
-            signer.key(on: "20150830").hexadecimal == "c4afb1cc5771d871763a393e44b703571b55cc28424d1a5e86da6ed3c154a4b9"
+            signer.signingKey(on: "20150830").hexadecimal
+                == "c4afb1cc5771d871763a393e44b703571b55cc28424d1a5e86da6ed3c154a4b9"
         )
     }
 

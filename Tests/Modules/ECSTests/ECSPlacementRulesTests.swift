@@ -60,8 +60,8 @@ struct ECSPlacementRulesTests {
         var host = Self.host
         host.attributes = [ECSAttribute(name: "ecs.instance-type", value: type)]
         if hasTrunk { host.attributes?.append(ECSAttribute(name: "ecs.awsvpc-trunk-id", value: "eni-1")) }
-        let interfaces = ENILimitsPerHost(seen: [:])
-        #expect(interfaces.isUnknown(host) == (limit == nil))
+        let interfaces = ENILimitsPerHost(maxTasksSeen: [:])
+        #expect(interfaces.hasUnknownLimit(host) == (limit == nil))
         #expect(interfaces.limit(of: host) == limit ?? 0)
     }
 }

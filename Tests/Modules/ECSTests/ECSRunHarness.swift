@@ -85,8 +85,8 @@ final class ECSRunHarness: Sendable {
                 process: 1,
                 at: self.stage.now
             )
-            let drain = NodeDrain(node, plan, as: record, timeout: .seconds(600), podLimit: nil)
-            let run = drain.run(
+            let drain = NodeDrain(node, plan, as: record, timeout: .seconds(600), podTimeout: nil)
+            let run = drain.makeExecutor(
                 on: cluster,
                 journal: self.journal,
                 time: self.stage,

@@ -217,7 +217,7 @@ struct BadInputTests {
         if pace.isEmpty { settings.policy.pace = .wave }
         let options = try RunExecutionOptions.parse(pace + ["--drain-ahead", "2"])
         let refusal = #expect(throws: CommandError.self) {
-            try options.rules(over: settings, from: Instant(milliseconds: 0))
+            try options.executionSettings(over: settings, from: Instant(milliseconds: 0))
         }
         #expect(refusal?.code == .usage)
         #expect(refusal?.description.contains("--pace eager") == true)

@@ -28,8 +28,8 @@ struct ErrorBudgetGateTests {
             let budgets = ErrorBudgetChecker(objectives: [objective], file: journal.file, time: ManualClock(at: now))
             let gates = DefaultHealthGateChecker(budgets: budgets)
             let kind = HealthGateSettings.Kind.objective(name: workload, below: limit, over: .seconds(3600))
-            return try await gates.obstacle(
-                at: HealthGateSettings(name: "promise", kind: kind),
+            return try await gates.failureReason(
+                of: HealthGateSettings(name: "promise", kind: kind),
                 variables: [:],
                 in: nil
             )

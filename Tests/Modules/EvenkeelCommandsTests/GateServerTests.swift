@@ -21,8 +21,8 @@ extension EndToEndTests {
         }
 
         private static func obstacle(_ kind: HealthGateSettings.Kind) async throws -> String? {
-            try await DefaultHealthGateChecker().obstacle(
-                at: HealthGateSettings(name: "gate", kind: kind),
+            try await DefaultHealthGateChecker().failureReason(
+                of: HealthGateSettings(name: "gate", kind: kind),
                 variables: [:],
                 in: nil
             )

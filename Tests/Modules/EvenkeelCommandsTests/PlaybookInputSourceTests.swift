@@ -65,7 +65,7 @@ struct PlaybookInputSourceTests {
     @Test func `the secrets file in the settings provides only secrets that are not given otherwise`() async throws {
         try await ScratchFolder.with { scratch in
             let text = "TOKEN=kept\nMIRROR=http://kept\nOTHER=of another playbook\n"
-            let site = Settings(secrets: try scratch.write(text, to: "secrets", mode: 0o600))
+            let site = Settings(secretsFile: try scratch.write(text, to: "secrets", mode: 0o600))
             let work = try PlaybookWithInputs(
                 plan(),
                 PlaybookInputCLIOptions.parse([]).providedInputs(settings: site),
@@ -94,7 +94,7 @@ struct PlaybookInputSourceTests {
         let error = #expect(throws: UserError.self) {
             try PlaybookWithInputs(plan(), options("--input", "TOKEN=hunter2"), ask: nil)
         }
-        #expect(error?.isUsage == true)
+        #expect(error?.isUsageError == true)
         #expect(error?.description.contains("--input-file") == true)
         #expect(error?.description.contains("hunter2") == false)
     }
@@ -145,7 +145,7 @@ struct PlaybookInputSourceTests {
         let changes = first.changes(in: ["a.deb": "2", "b.deb": "1", "c.deb": "1"], abort: "evenkeel abort")
         #expect(changes.count == 1 && changes.first?.hasPrefix("a.deb has changed") == true)
         // The record keeps the checksums of files that were not uploaded again.
-        let record = first.record(of: ["a.deb": "2"])
+        let record = first.digestsToStore(of: ["a.deb": "2"])
         #expect(record == ["a.deb": "2", "b.deb": "1"])
         #expect(
             UploadedFileTracker([hand(["a.deb": "1"]), hand(record), hand(nil)]).changes(in: ["a.deb": "2"], abort: "")

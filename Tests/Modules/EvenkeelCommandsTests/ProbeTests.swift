@@ -144,7 +144,7 @@ extension EndToEndTests {
                 ]
                 for (kind, via, obstacle) in cases {
                     let gate = HealthGateSettings(name: "driver", phases: [.nodes], kind: kind, via: via)
-                    let found = try await gates.obstacle(at: gate, variables: ["NODE": "n-1"], in: nil)
+                    let found = try await gates.failureReason(of: gate, variables: ["NODE": "n-1"], in: nil)
                     #expect(found == obstacle, "\(kind)")
                 }
                 try await gates.shutdown()

@@ -45,8 +45,8 @@ extension EndToEndTests {
                         .first
                 )
                 #expect(record.id.source == "prometheus" && record.counts == nil)
-                #expect(record.timeline.observed(in: Self.window).duration == .seconds(90 + 15))
-                #expect(record.timeline.down(in: Self.window).duration == .seconds(30))
+                #expect(record.timeline.observedPeriods(in: Self.window).duration == .seconds(90 + 15))
+                #expect(record.timeline.downPeriods(in: Self.window).duration == .seconds(30))
             }
         }
 

@@ -62,7 +62,7 @@ struct ReportPeriodBoundaryTests {
         _ scratch: ScratchFolder
     ) async throws -> AvailabilityReport {
         let period = ReportPeriod(TimeRange(from: at(start), to: at(end)), name: "x", zone: .gmt)
-        let source = AvailabilityHistoryLoader(JournalLocation(state: scratch.folder), now: at(length))
+        let source = AvailabilityHistoryLoader(JournalLocation(stateFolder: scratch.folder), now: at(length))
         let (ledger, _) = try await source.loadHistory(run: nil, in: period, zone: .gmt, lookingBack: nil)
         return ledger.report(on: period)
     }

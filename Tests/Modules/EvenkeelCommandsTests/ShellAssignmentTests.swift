@@ -16,7 +16,7 @@ struct ShellAssignmentTests {
 
     @Test(arguments: sameAsShell)
     func `a value is parsed as sh parses it`(line: String, value: String) async throws {
-        let assignment = try #require(try EnvFileAssignment(line: line[...]))
+        let assignment = try #require(try DotEnvLine(line: line[...]))
         #expect(assignment.name == "A" && assignment.value == value, "\(assignment)")
         let script = line + "\nprintf %s \"$A\""
         let shell = try await Subprocess.run(.name("sh"), arguments: ["-c", script], output: .string(limit: 1000))
@@ -25,7 +25,7 @@ struct ShellAssignmentTests {
 
     @Test(arguments: ["two words", "a&b", "it's", #"hunter2 "of" wolves"#, "https://host/?a=1&b=(2)"])
     func `a value that is not a single shell word is taken literally`(value: String) throws {
-        #expect(try EnvFileAssignment(line: "A=\(value)")?.value == value)
+        #expect(try DotEnvLine(line: "A=\(value)")?.value == value)
     }
 
     @Test(arguments: [

@@ -106,12 +106,12 @@ actor FakeControl: ClusterMaintenanceAPI {
 
     func revertDrain(node: String) { writes.append("recall \(node)") }
 
-    func addSteeringTaint(node: String, owner: String) throws {
+    func addPreferNoScheduleTaint(node: String, owner: String) throws {
         writes.append("mark \(node) for \(owner)")
         if unmarkable.contains(node) { throw ClusterAPIError.refused("patch nodes is forbidden") }
     }
 
-    func removeSteeringTaint(node: String) { writes.append("unmark \(node)") }
+    func removePreferNoScheduleTaint(node: String) { writes.append("unmark \(node)") }
 
     func evict(pod: PodID, uid: String) -> EvictionOutcome {
         // Like the API server, ignore an eviction whose UID is outdated. The new pod with the same name is not

@@ -15,7 +15,7 @@ struct GateTests {
 
         init(_ isOpen: @escaping @Sendable (Int) -> Bool) { self.isOpen = isOpen }
 
-        func obstacle(at gate: HealthGateSettings, variables: [String: String], in cluster: Cluster?) -> String? {
+        func failureReason(of gate: HealthGateSettings, variables: [String: String], in cluster: Cluster?) -> String? {
             checkCount.withLock { looks in
                 looks += 1
                 return isOpen(looks) ? nil : "too many errors"
@@ -81,7 +81,7 @@ struct GateTests {
         let until = RunSimulation.start + .seconds(400)
         var time: any WallClock
 
-        func obstacle(toLeaving nodes: [String], in cluster: Cluster) async throws -> String? {
+        func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
             nodes.contains("n001") && time.now < until ? "etcd does not answer on cp-2" : nil
         }
     }

@@ -35,7 +35,7 @@ struct LiveWaveValidatorTests {
             draining: out,
             version: nil,
             remaining: next,
-            settled: []
+            finishedNodes: []
         )
         return proof.earlyStarts(for: request, in: cluster(loads)).map(\.node)
     }
@@ -75,7 +75,7 @@ struct LiveWaveValidatorTests {
             draining: [],
             version: nil,
             remaining: ["n-2"],
-            settled: []
+            finishedNodes: []
         )
         let guests = LiveWaveValidator(policy: policy, planRequest: campaign, run: "r", time: ManualClock())
             .earlyStarts(for: request, in: Cluster(nodes: nodes, pods: pods, workloads: workloads))

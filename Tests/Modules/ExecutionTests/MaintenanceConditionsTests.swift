@@ -29,7 +29,7 @@ struct MaintenanceConditionsTests {
             for event in events {
                 rollout.apply(event, at: now)
                 for (node, all) in signs.apply(event, at: now, in: rollout) {
-                    shown[node] = all.map { "\($0.kind): \($0.text)" }
+                    shown[node] = all.map { "\($0.kind): \($0.message)" }
                 }
             }
             return shown

@@ -50,9 +50,9 @@ struct MaintenanceWindowTests {
         let schedule = MaintenanceWindowSchedule([
             MaintenanceWindow(days: row.days, start: opens, end: closes, zone: zone)
         ])
-        let start = schedule.start(for: .seconds(60 * row.minutes), from: now)
+        let start = schedule.earliestStart(for: .seconds(60 * row.minutes), from: now)
         #expect(try start == row.start.map(instant))
-        if let start { #expect(schedule.closing(after: start).map { $0 > start } == true) }
+        if let start { #expect(schedule.closingTime(after: start).map { $0 > start } == true) }
     }
 
     @Test func `an unknown time zone is rejected`() {
@@ -68,8 +68,8 @@ struct MaintenanceWindowTests {
         ])
         var (now, openings) = (start, 0)
         while now < start + .seconds(720 * 86_400) {
-            let opens = try #require(schedule.start(for: .seconds(60), from: now))
-            now = try #require(schedule.closing(after: opens))
+            let opens = try #require(schedule.earliestStart(for: .seconds(60), from: now))
+            now = try #require(schedule.closingTime(after: opens))
             #expect(now.since(opens) >= .seconds(2.5 * 3600) && now.since(opens) <= .seconds(5 * 3600), "\(opens)")
             openings += 1
         }
@@ -97,7 +97,9 @@ struct MaintenanceWindowTests {
         voyage.stepDuration = .seconds(150)
         let begun = try voyage.finish().moments(of: \.isAdmission)
         #expect(begun.count == 6)
-        for instant in begun { #expect(voyage.outline.windows.start(for: .seconds(5160), from: instant) == instant) }
+        for instant in begun {
+            #expect(voyage.outline.windows.earliestStart(for: .seconds(5160), from: instant) == instant)
+        }
         #expect(Set(begun.map { ($0 + .seconds(9 * 3600)).milliseconds / 86_400_000 }).count == 3, "\(begun)")
         #expect(voyage.holds.count { $0.contains("maintenance window") } == 3, "\(voyage.holds)")
     }
@@ -160,7 +162,9 @@ struct MaintenanceWindowTests {
     @Test func `with the pause policy, nodes in maintenance stop after their step until the next window`() throws {
         let voyage = try overrunning(.pause).finish()
         let boots = boots(voyage)
-        for (node, boot) in boots { #expect(voyage.outline.windows.closing(after: boot) != nil, "\(node) at \(boot)") }
+        for (node, boot) in boots {
+            #expect(voyage.outline.windows.closingTime(after: boot) != nil, "\(node) at \(boot)")
+        }
         #expect(try #require(boots["n001"]) >= RunSimulation.start + .seconds(7200))
         #expect(voyage.holds.contains { $0.contains("the maintenance window has closed") })
     }

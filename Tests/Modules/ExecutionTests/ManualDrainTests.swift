@@ -27,8 +27,9 @@ struct ManualDrainTests {
     }
 
     private func drain(_ control: FakeControl, wasCordoned: Bool) async throws -> RunConclusion {
-        let drain = NodeDrain("a", plan, as: try record(plan), timeout: .seconds(600), podLimit: nil)
-        let run = drain.run(on: control, journal: FakeJournal(), time: ManualClock(), wasCordoned: wasCordoned) { _ in }
+        let drain = NodeDrain("a", plan, as: try record(plan), timeout: .seconds(600), podTimeout: nil)
+        let run = drain.makeExecutor(on: control, journal: FakeJournal(), time: ManualClock(), wasCordoned: wasCordoned)
+        { _ in }
         return try await run.run()
     }
 

@@ -11,7 +11,7 @@ struct RunCheckpointTests {
     private static func kept(_ events: [RecordedEvent], of outline: RunSpec) throws -> SharedRunState {
         var (rollout, digest) = (RunStateMachine(outline), RunCheckpoint())
         for entry in events {
-            digest.add(entry, in: rollout.wave)
+            digest.add(entry, in: rollout.currentWave)
             rollout.apply(entry.event, at: entry.at)
         }
         let state = SharedRunState(run: .first, holder: "a", user: "ops@a", savedAt: RunSimulation.start)
@@ -75,7 +75,10 @@ struct RunCheckpointTests {
         #expect(taken.waveIndex == whole.waveIndex, comment)
         #expect(taken.spec.waves.map(\.nodes) == whole.spec.waves.map(\.nodes), comment)
         #expect(taken.isAdmitted == whole.isAdmitted, comment)
-        #expect(taken.baseline == whole.baseline || !whole.isAdmitted && whole.soakEnd == nil, comment)
+        #expect(
+            taken.healthyPodsAtWaveStart == whole.healthyPodsAtWaveStart || !whole.isAdmitted && whole.soakEnd == nil,
+            comment
+        )
         #expect(taken.soakEnd == whole.soakEnd, comment)
         #expect(taken.taintedNodes == whole.taintedNodes && taken.stopReason == whole.stopReason, comment)
         #expect(taken.conclusion == whole.conclusion && taken.isAborting == whole.isAborting, comment)
@@ -100,7 +103,7 @@ struct RunCheckpointTests {
         let kept = try Self.kept(events.map { RecordedEvent(at: RunSimulation.start, event: $0) }, of: outline)
         let taken = Self.fold(kept.replayEvents, outline)
         #expect(taken.soakEnd == RunSimulation.start + .seconds(60))
-        #expect(taken.baseline == [web: 3])
+        #expect(taken.healthyPodsAtWaveStart == [web: 3])
     }
 
     @Test(arguments: [false, true])
@@ -128,7 +131,7 @@ struct RunCheckpointTests {
         var now = RunSimulation.start
         func add(_ event: RunEvent) {
             now = now + .seconds(3)
-            digest.add(RecordedEvent(at: now, event: event), in: rollout.wave)
+            digest.add(RecordedEvent(at: now, event: event), in: rollout.currentWave)
             rollout.apply(event, at: now)
         }
         let lists = StepNamesForNodes.lists(of: outline.steps)

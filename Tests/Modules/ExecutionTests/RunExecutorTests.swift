@@ -106,7 +106,7 @@ struct RunExecutorTests {
         let shell = FakeShell { pass in
             time.advanceWithoutWaking(.seconds(6))
             await control.loseLease(to: "run-2")
-            try await pass.admit()
+            try await pass.requestPermission()
         }
         var rig = RunExecutorFixture(on: control, shell: shell)
         rig.time = time
@@ -122,7 +122,7 @@ struct RunExecutorTests {
         async let conclusion = run.run()
         var iterator = waits.makeAsyncIterator()
         let limit = RunSimulation.start + RunTimeouts().recover
-        #expect(await iterator.next() == .unproven(wave: 1, reason: "budget web is spent", until: limit))
+        #expect(await iterator.next() == .unsafeWave(wave: 1, reason: "budget web is spent", until: limit))
         run.interrupt()
         _ = try await conclusion
         continuation.finish()

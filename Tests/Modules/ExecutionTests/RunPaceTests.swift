@@ -95,7 +95,7 @@ struct RunPaceTests {
         // Simulated runs start at 08:00 UTC.
         let simulation = try makeSimulation { $0.setWindows(daily: 480..<490, maintenanceSeconds: 240) }.finish()
         for moment in simulation.moments(of: { if case .startedEarly = $0 { true } else { $0.isAdmission } }) {
-            #expect(simulation.outline.windows.start(for: .seconds(300), from: moment) == moment)
+            #expect(simulation.outline.windows.earliestStart(for: .seconds(300), from: moment) == moment)
         }
     }
 }

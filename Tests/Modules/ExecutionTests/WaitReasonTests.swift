@@ -32,7 +32,7 @@ struct WaitReasonTests {
                 logged.insert(wait.key)
                 if wait.text.isEmpty { unexplainedWaits.append("a wait without a word") }
             case .status(let standing): self.standing = standing
-            case .leaving, .notice, .conditions: break
+            case .evicting, .notice, .conditions: break
             }
         }
 

@@ -6,9 +6,9 @@ import Testing
 /// Tests how often a run reports what it is waiting for.
 struct WaitReportThrottleTests {
     private let start = Instant(milliseconds: 0)
-    private let spent = RunWaitReason.unproven(wave: 1, reason: "web is spent", until: nil)
-    private let fewer = RunWaitReason.unproven(wave: 1, reason: "2 of 3 healthy", until: nil)
-    private let blind = RunWaitReason.unreadable(reason: "refused")
+    private let spent = RunWaitReason.unsafeWave(wave: 1, reason: "web is spent", until: nil)
+    private let fewer = RunWaitReason.unsafeWave(wave: 1, reason: "2 of 3 healthy", until: nil)
+    private let blind = RunWaitReason.watchLost(reason: "refused")
 
     @Test func `the same wait is reported at once and then every minute`() {
         var notice = WaitMessageThrottle()
@@ -25,7 +25,7 @@ struct WaitReportThrottleTests {
 
     @Test func `a different wave or a different kind of wait is reported at once`() {
         var notice = WaitMessageThrottle()
-        let waits = [spent, blind, .unproven(wave: 2, reason: "web is spent", until: nil)]
+        let waits = [spent, blind, .unsafeWave(wave: 2, reason: "web is spent", until: nil)]
         let reported = waits.filter { notice.isDue($0, at: start) }
         #expect(reported == waits)
     }

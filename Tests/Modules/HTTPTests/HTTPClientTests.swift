@@ -24,14 +24,14 @@ struct HTTPClientTests {
         _ options: HTTPOptions = HTTPOptions(),
         upTo: Int = 100
     ) async -> HTTPError? {
-        await #expect(throws: HTTPError.self) { try await HTTPClient(options).exchange(request, upTo: upTo) }
+        await #expect(throws: HTTPError.self) { try await HTTPClient(options).send(request, maxResponseBytes: upTo) }
     }
 
     @Test func `an error response arrives complete, with its headers in lower case`() async throws {
         try await serve(.text("gone", status: 410, ["Retry-After": "7"])) { (web) async throws in
             var request = HTTPRequest(.PATCH, web.url + "/a?b=c", body: Array("{}".utf8), timeout: Self.limit)
             request.headers = [("Authorization", "Bearer x")]
-            let answer = try await HTTPClient().exchange(request)
+            let answer = try await HTTPClient().send(request)
             #expect(answer.status == 410 && answer.head.headers["retry-after"] == "7")
             #expect(answer.bytes == Array("gone".utf8))
             let asked = try #require(web.requests.first)
@@ -44,7 +44,7 @@ struct HTTPClientTests {
     func `each method can be sent with and without a body`(method: HTTPRequest.Method, body: String?) async throws {
         try await serve(.text("ok")) { (web) async throws in
             let request = HTTPRequest(method, web.url, body: body.map { Array($0.utf8) }, timeout: Self.limit)
-            #expect(try await HTTPClient().exchange(request).status == 200)
+            #expect(try await HTTPClient().send(request).status == 200)
             #expect(web.requests.map(\.method) == [method.rawValue])
             #expect(web.requests.map(\.body) == [body ?? ""])
         }
@@ -57,7 +57,7 @@ struct HTTPClientTests {
             // The response never ends.
             try await HTTPClient().stream(Self.get(web.url)) { head, body in
                 #expect(head.status == 200)
-                try await body.eachLine { line in
+                try await body.forEachLine { line in
                     lines.append(String(decoding: line, as: UTF8.self))
                     return lines.count < 3
                 }
@@ -80,7 +80,7 @@ struct HTTPClientTests {
             let rest = try await HTTPClient().stream(Self.get(web.url)) { _, body in
                 let first = try await body.next() ?? []
                 #expect(first.count <= 5 << 20, "so much is kept at once")
-                return first + (try await body.rest())
+                return first + (try await body.readToEnd())
             }
             #expect(rest.count == 400 * piece.count)
             #expect(Array(rest[(100 << 16)..<(101 << 16)]) == piece)
@@ -90,12 +90,12 @@ struct HTTPClientTests {
     @Test func `a connection is reused, unless each request is to get a new one`() async throws {
         try await serve(.text("ok")) { (web) async throws in
             for _ in 0..<3 {
-                _ = try await HTTPClient(HTTPOptions(usesFreshConnections: true)).exchange(Self.get(web.url))
+                _ = try await HTTPClient(HTTPOptions(usesFreshConnections: true)).send(Self.get(web.url))
             }
             #expect(Set(web.requests.map(\.connection)).count == 3)
             // Other tests may push an idle connection out of the cache, so try several times.
             for _ in 0..<50 {
-                for _ in 0..<2 { _ = try await HTTPClient().exchange(Self.get(web.url)) }
+                for _ in 0..<2 { _ = try await HTTPClient().send(Self.get(web.url)) }
                 if Set(web.requests.suffix(2).map(\.connection)).count == 1 { return }
             }
             Issue.record("no connection served twice")
@@ -104,7 +104,7 @@ struct HTTPClientTests {
 
     @Test func `a write request is sent only once, even if the connection breaks before the response`() async throws {
         try await TestWebServer.serve({ $0.method == "GET" ? .text("ok") : [.hangUp] }) { (web) async throws in
-            _ = try await HTTPClient().exchange(Self.get(web.url))
+            _ = try await HTTPClient().send(Self.get(web.url))
             let eviction = HTTPRequest(.POST, web.url, body: Array("{}".utf8), timeout: Self.limit)
             if case .connectionLost = await expectError(eviction) {} else { Issue.record("no loss") }
             #expect(web.requests.filter { $0.method == "POST" }.count == 1)
@@ -139,7 +139,7 @@ struct HTTPClientTests {
 
     @Test func `a response that is too long is rejected`() async throws {
         try await serve(.text("0123456789")) { (web) async throws in
-            #expect(try await HTTPClient().exchange(Self.get(web.url), upTo: 10).bytes.count == 10)
+            #expect(try await HTTPClient().send(Self.get(web.url), maxResponseBytes: 10).bytes.count == 10)
             #expect(await expectError(Self.get(web.url), upTo: 9) == .responseTooLarge)
         }
     }
@@ -147,8 +147,8 @@ struct HTTPClientTests {
     @Test func `a redirect is followed only on request`() async throws {
         let moved: [TestWebServer.ResponseStep] = .text("there", status: 302, ["Location": "/new"])
         try await TestWebServer.serve({ $0.path == "/" ? moved : .text("here") }) { (web) async throws in
-            #expect(try await HTTPClient().exchange(Self.get(web.url + "/")).status == 302)
-            let answer = try await HTTPClient(HTTPOptions(followsRedirects: true)).exchange(Self.get(web.url + "/"))
+            #expect(try await HTTPClient().send(Self.get(web.url + "/")).status == 302)
+            let answer = try await HTTPClient(HTTPOptions(followsRedirects: true)).send(Self.get(web.url + "/"))
             #expect(answer.status == 200 && answer.bytes == Array("here".utf8))
         }
     }
@@ -157,7 +157,7 @@ struct HTTPClientTests {
         try await serve(.text("ok")) { (web) async throws in
             var options = HTTPOptions()
             options.connectTo = ("127.0.0.1", web.port)
-            #expect(try await HTTPClient(options).exchange(Self.get("http://api.invalid:6443/x")).status == 200)
+            #expect(try await HTTPClient(options).send(Self.get("http://api.invalid:6443/x")).status == 200)
             #expect(web.requests.first?.headers["host"] == ["api.invalid:6443"])
         }
     }
@@ -167,7 +167,7 @@ struct HTTPClientTests {
         try await TestWebServer.serve(on: path, { _ in [] }) { (web) async throws in
             let client = HTTPClient(HTTPOptions(socket: path, maxConcurrentRequests: 2))
             let paths = (1...5).map { "/\($0)" }
-            let tasks = paths.map { path in Task { try await client.exchange(Self.get("http://docker\(path)")) } }
+            let tasks = paths.map { path in Task { try await client.send(Self.get("http://docker\(path)")) } }
             for turn in 1...5 {
                 while web.requests.count < min(turn + 1, 5) { await Task.yield() }
                 // After another exchange has ended, the curl thread has seen all waiting requests.
@@ -187,8 +187,8 @@ struct HTTPClientTests {
         }
         try await TestWebServer.serve(on: path, script) { (web) async throws in
             let client = HTTPClient(HTTPOptions(socket: path, maxConcurrentRequests: 1))
-            let slow = Task { try await client.exchange(Self.get("http://docker/slow")) }
-            let next = Task { try await client.exchange(Self.get("http://docker/next")).status }
+            let slow = Task { try await client.send(Self.get("http://docker/slow")) }
+            let next = Task { try await client.send(Self.get("http://docker/next")).status }
             while web.requests.isEmpty { await Task.yield() }
             slow.cancel()
             await #expect(throws: CancellationError.self) { try await slow.value }

@@ -71,7 +71,7 @@ struct HealthTests {
             "\(path)/kubelet-config": [.json(#"{"kind":"Status"}"#, status: status)],
         ]
         let evidence = try await StubAPIServer.call(script) { try await $0.configuration() }.value
-        #expect(evidence.unreadParts[.configuration]?.contains(": \(status)") == (status == 404 ? nil : true))
+        #expect(evidence.failedQueries[.configuration]?.contains(": \(status)") == (status == 404 ? nil : true))
         #expect(evidence.isKubeadm)
     }
 

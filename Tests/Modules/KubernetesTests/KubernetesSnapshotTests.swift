@@ -21,19 +21,19 @@ struct KubernetesSnapshotTests {
     @Test(arguments: TestThoroughness.cases(1, among: files))
     func `a snapshot keeps the whole cluster, except for volatile IDs and resource versions`(file: String) throws {
         let whole = try SnapshotReader.read(paths: [file])
-        let taken = try SnapshotReader.take(from: [file])
+        let taken = try SnapshotReader.takeSnapshot(from: [file])
         let path = try folder.write("taken.json.gz", taken.file())
         let again = try SnapshotReader.read(paths: [path])
         #expect(again.nodes.map(\.plain) == whole.nodes.map(\.plain))
         #expect(again.pods.map(\.plain) == whole.pods.map(\.plain))
         #expect(again.withPods([]).rest == whole.withPods([]).rest)
         #expect(try taken.file().count < Data(contentsOf: URL(fileURLWithPath: file)).count / 8)
-        #expect(try SnapshotReader.take(from: [path]).file() == taken.file())
+        #expect(try SnapshotReader.takeSnapshot(from: [path]).file() == taken.file())
     }
 
     @Test(arguments: files)
     func `no name, address, image, UID or value of a label is in an anonymous snapshot`(file: String) throws {
-        let taken = try SnapshotReader.take(from: [file])
+        let taken = try SnapshotReader.takeSnapshot(from: [file])
         let (anonymous, names) = try taken.anonymized()
         // The names of add-ons are not secret, and an upgrade plan looks them up by their well-known names.
         let addOns = taken.cluster.upgradeCheckData.addOns.map(\.name)
@@ -79,7 +79,7 @@ struct KubernetesSnapshotTests {
             object("solo-5d4f-x", kind: "Pod", owner("ReplicaSet", "solo-5d4f"), spec: podSpec),
         ]
         let original = try folder.write("0.json", #"{"kind":"List","items":[\#(items.joined(separator: ","))]}"#)
-        let taken = try SnapshotReader.take(from: [original])
+        let taken = try SnapshotReader.takeSnapshot(from: [original])
         let anonymous = try text(taken.anonymized().snapshot)
         #expect(!anonymous.contains("falcon"))
         for path in try [original, folder.write("1.json", text(taken)), folder.write("2.json", anonymous)] {
@@ -102,12 +102,14 @@ struct KubernetesSnapshotTests {
             "annotations":{"kubectl.kubernetes.io/last-applied-configuration":"\(manifest)"}},"spec":{"minAvailable":1}}
             ]}
             """
-        let written = try self.text(SnapshotReader.take(from: [folder.write("0.json", text)]))
+        let written = try self.text(SnapshotReader.takeSnapshot(from: [folder.write("0.json", text)]))
         #expect(!written.contains("hidden") && !written.contains("last-applied"), "\(written)")
         // The snapshot must still show that an unknown field and an old API version are in use.
         let again = try folder.snapshot(written)
         #expect(again.pods.first?.evictionRisks == [.unknownField("novel")])
-        #expect(again.upgradeCheckData.writtenAPIs[GroupVersionKind("policy/v1beta1", "PodDisruptionBudget")] != nil)
+        #expect(
+            again.upgradeCheckData.objectsByRemovedAPI[GroupVersionKind("policy/v1beta1", "PodDisruptionBudget")] != nil
+        )
     }
 
     @Test(arguments: [
@@ -127,22 +129,22 @@ struct KubernetesSnapshotTests {
     @Test func `a snapshot keeps which kinds could not be listed and which APIs are in use`() throws {
         var collector = KubernetesObjectCollector(keepsObjects: true)
         collector.notes = [.notPermitted(kind: "csinodes"), .notServed(kind: "leases")]
-        collector.evidence.deprecatedAPIs = [
+        collector.preUpgradeFacts.deprecatedAPIs = [
             DeprecatedAPI(name: "policy/v1beta1 poddisruptionbudgets", removedIn: "1.25")
         ]
-        collector.evidence.unreadParts = [.configuration: "https://hidden.example: 503"]
-        collector.evidence.addOns = [RunningAddOn(name: "Cilium", release: nil, shippedBy: "rke2")]
+        collector.preUpgradeFacts.failedQueries = [.configuration: "https://hidden.example: 503"]
+        collector.preUpgradeFacts.addOns = [RunningAddOn(name: "Cilium", release: nil, shippedBy: "rke2")]
         collector.kinds = ["Node", "Pod"]
         let taken = KubernetesSnapshot(collector)
         var again = KubernetesObjectCollector()
         let file = try taken.file(serverVersion: Version(major: 1, minor: 31, patch: 2))
         try file.withUnsafeBytes { try SnapshotReader.read($0, "taken", into: &again) }
         #expect(again.notes == collector.notes)
-        #expect(again.evidence == collector.evidence)
+        #expect(again.preUpgradeFacts == collector.preUpgradeFacts)
         let anonymous = try text(taken.anonymized().snapshot)
         #expect(anonymous.contains("\"unread\":{\"configuration\":") && !anonymous.contains("hidden"))
         #expect(again.kinds == collector.kinds)
-        #expect(again.server?.release == Version(major: 1, minor: 31, patch: 2))
+        #expect(again.reportedServerVersion?.release == Version(major: 1, minor: 31, patch: 2))
     }
 }
 
@@ -205,9 +207,9 @@ extension Cluster {
             notes: notes,
             serverVersion: serverVersion
         )
-        cluster.storageKeys = storageKeys
+        cluster.storageTopologyKeys = storageTopologyKeys
         cluster.storageCapacity = storageCapacity
-        cluster.lastReport = lastReport
+        cluster.lastHeartbeat = lastHeartbeat
         cluster.apiHosts = apiHosts
         cluster.webhooks = webhooks
         cluster.quotas = quotas

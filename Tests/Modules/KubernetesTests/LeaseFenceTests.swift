@@ -72,7 +72,7 @@ struct LeaseFenceTests {
         ("evict", { _ = try await $0.evict(pod: pod, uid: "u") }),
         ("delete", { _ = try await $0.delete(pod: pod, uid: "u") }),
         ("cordon", { _ = try await $0.cordon(node: "n1", owner: "run-1") }),
-        ("mark", { try await $0.addSteeringTaint(node: "n1", owner: "run-1") }),
+        ("mark", { try await $0.addPreferNoScheduleTaint(node: "n1", owner: "run-1") }),
     ]
 
     @Test(arguments: 0..<4)
@@ -115,7 +115,7 @@ struct LeaseFenceTests {
 
     @Test func `after a watch shows another holder, the next write reads the Lease first`() async throws {
         try await Self.holding([Self.lease("run-2", renewed: AutoAdvancingClock().now)]) { client, api, _ in
-            client.lease.fence.recordWatchedHolder("run-2")
+            client.lease.writeGuard.recordWatchedHolder("run-2")
             await #expect(throws: ClusterAPIError.self) { try await client.evict(pod: Self.pod, uid: "u") }
             #expect(api.requests(Self.evict).isEmpty)
         }
@@ -123,7 +123,7 @@ struct LeaseFenceTests {
 
     @Test func `an outdated holder from a watch does not block a write`() async throws {
         try await Self.holding([Self.lease("run-1", renewed: AutoAdvancingClock().now)]) { client, _, _ in
-            client.lease.fence.recordWatchedHolder("run-0")
+            client.lease.writeGuard.recordWatchedHolder("run-0")
             let seen4 = try await client.evict(pod: Self.pod, uid: "u")
             #expect(seen4 == .admitted)
         }

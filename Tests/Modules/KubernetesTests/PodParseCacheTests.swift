@@ -51,7 +51,7 @@ struct PodParseCacheTests {
                     let (pod, make) = try shared.pod(&cursor)
                     last = ParsedPodResult(
                         pod: pod,
-                        footprint: make.containers?.footprint,
+                        footprint: make.containers?.resourceSpec,
                         isAsAdmitted: make.containers?.areAsAdmitted,
                         claims: make.deviceClaims
                     )

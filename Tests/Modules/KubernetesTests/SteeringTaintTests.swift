@@ -62,7 +62,7 @@ struct SteeringTaintTests {
         reads: [StubResponse],
         sent: [String]
     ) async throws {
-        #expect(try await writes(reads) { try await $0.addSteeringTaint(node: "n1", owner: "run-1") } == sent)
+        #expect(try await writes(reads) { try await $0.addPreferNoScheduleTaint(node: "n1", owner: "run-1") } == sent)
     }
 
     private static let unmarks: [(String, [StubResponse], [String])] = [
@@ -78,6 +78,6 @@ struct SteeringTaintTests {
         reads: [StubResponse],
         sent: [String]
     ) async throws {
-        #expect(try await writes(reads) { try await $0.removeSteeringTaint(node: "n1") } == sent)
+        #expect(try await writes(reads) { try await $0.removePreferNoScheduleTaint(node: "n1") } == sent)
     }
 }

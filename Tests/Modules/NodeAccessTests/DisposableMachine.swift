@@ -164,7 +164,7 @@ struct DisposableMachine: Sendable {
             needed: playbook.needed,
             checks: playbook.preflight(for: environment.role),
             steps: playbook.preparations(for: environment.role) + playbook.steps(for: environment.role),
-            variablesPerHop: [try variables(more)],
+            variablesPerVersion: [try variables(more)],
             keepsUploads: false
         )
         return try await shell.preflight(job)

@@ -59,7 +59,7 @@ struct ClusterSubsetRuleTests {
                     defaultBudget: seed.isMultiple(of: 2) ? .count(1) : nil
                 )
                 return verifier(cluster, policy)
-                    .admissible(among: candidates, beside: out, draining: out, at: Self.now)
+                    .nodesSafeToDrain(among: candidates, whileUnavailable: out, draining: out, at: Self.now)
             }
             let near = cluster.relevantPart(forDraining: Set(out + candidates))
             #expect(admissible(in: near) == admissible(in: cluster), "seed \(seed)")

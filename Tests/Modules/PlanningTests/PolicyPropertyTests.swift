@@ -101,7 +101,7 @@ struct PolicyPropertyTests {
                 policy: try MaintenancePolicy(settings, file: "evenkeel.yaml"),
                 request: PlanRequest(
                     purpose: minors == 0 ? .maintenance : .upgrade(to: v(30 + minors, 1)),
-                    skippedNodes: settings.skip
+                    skippedNodes: settings.skippedNodes
                 ),
                 createdAt: Instant(milliseconds: 0),
                 estimates: estimates

@@ -58,7 +58,7 @@ import Testing
         workers: String,
         expected: [String]
     ) throws {
-        #expect(try Self.path(target, controlPlane, workers).hops.map(Self.text) == expected)
+        #expect(try Self.path(target, controlPlane, workers).versionSteps.map(Self.text) == expected)
     }
 
     /// Checks every step of random paths against an independent implementation of the version skew policy.
@@ -78,20 +78,23 @@ import Testing
                 workers.map { "1.\($0)" }.joined(separator: " ")
             )
             let end = try walk(path, members: members, workers: workers)
-            #expect(end.allSatisfy { $0 == target }, "\(members) \(workers) to \(target): \(path.hops.map(Self.text))")
+            #expect(
+                end.allSatisfy { $0 == target },
+                "\(members) \(workers) to \(target): \(path.versionSteps.map(Self.text))"
+            )
         }
     }
 
     private func walk(_ path: UpgradePath, members: [Int], workers: [Int]) throws -> [Int] {
         var servers = Dictionary(uniqueKeysWithValues: zip((1...).lazy.map { "c\($0)" }, members))
         var kubelets = Dictionary(uniqueKeysWithValues: zip((1...).lazy.map { "w\($0)" }, workers))
-        for hop in path.hops {
+        for hop in path.versionSteps {
             for name in hop.controlPlane {
                 servers[name] = hop.version.minor
                 let newest = try #require(servers.values.max())
-                #expect(try newest - #require(servers.values.min()) <= 1, "\(path.hops.map(Self.text))")
+                #expect(try newest - #require(servers.values.min()) <= 1, "\(path.versionSteps.map(Self.text))")
                 let lag = try newest - #require(kubelets.values.min())
-                #expect(lag <= (newest >= 28 ? 3 : 2), "\(path.hops.map(Self.text))")
+                #expect(lag <= (newest >= 28 ? 3 : 2), "\(path.versionSteps.map(Self.text))")
             }
             for name in hop.workers {
                 #expect(try #require(kubelets[name]) < hop.version.minor)
@@ -107,7 +110,7 @@ import Testing
     func `a worker is upgraded as few times as the skew policy allows`(start: Int, distance: Int) throws {
         let target = start + distance
         let path = try Self.path("1.\(target)", "1.\(start)", "1.\(start)")
-        let visits = path.hops.count { $0.workers == ["w1"] }
+        let visits = path.versionSteps.count { $0.workers == ["w1"] }
         var fewest = Int.max
         for choice in 0..<(1 << (distance - 1)) {
             let stops = (0..<distance - 1).filter { choice >> $0 & 1 == 1 }.map { start + 1 + $0 }
@@ -129,7 +132,9 @@ import Testing
             controlPlane: Self.upgradingNodes("1.28 1.29.2", "c"),
             workers: Self.upgradingNodes("1.28", "w")
         )
-        #expect(path.hops.map(Self.text) == ["v1.29.9:c1/", "v1.30:c1,c2/", "v1.31.4:c1,c2/w1", "v1.32.1:c1,c2/w1"])
+        #expect(
+            path.versionSteps.map(Self.text) == ["v1.29.9:c1/", "v1.30:c1,c2/", "v1.31.4:c1,c2/w1", "v1.32.1:c1,c2/w1"]
+        )
     }
 
     @Test func `a patch is unused where no node goes through its minor`() throws {
@@ -152,7 +157,7 @@ import Testing
             skippedNodes: ["w-2"]
         )
         let path = UpgradePath(of: request, in: builder.cluster)
-        #expect(path?.hops.map(\.nodes) == [["cp-1"], ["cp-1", "w-1"]])
+        #expect(path?.versionSteps.map(\.nodes) == [["cp-1"], ["cp-1", "w-1"]])
         #expect(UpgradePath(of: PlanRequest(purpose: .maintenance), in: builder.cluster) == nil)
     }
 }

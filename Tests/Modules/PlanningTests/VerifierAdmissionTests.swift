@@ -13,7 +13,12 @@ struct VerifierAdmissionTests {
         in cluster: Cluster
     ) -> [String] {
         PlanVerifier(cluster: cluster, policy: policy, request: PlanRequest(purpose: .maintenance))
-            .admissible(among: candidates, beside: out, draining: draining, at: Instant(milliseconds: 0))
+            .nodesSafeToDrain(
+                among: candidates,
+                whileUnavailable: out,
+                draining: draining,
+                at: Instant(milliseconds: 0)
+            )
     }
 
     @Test func `nodes are admitted up to maxOut, including those already out`() {

@@ -64,7 +64,7 @@ struct VerifierBudgetTests {
         rule: DisruptionBudget.Rule,
         counted: Bool
     ) {
-        let eviction = disruptionsAllowed(rule, down: 1, unhealthy: policy).eviction(of: 0)
+        let eviction = disruptionsAllowed(rule, down: 1, unhealthy: policy).applicableLimits(for: 0)
         if case .counted = eviction { #expect(counted) } else { #expect(!counted) }
     }
 

@@ -152,7 +152,7 @@ struct VerifierReplacementTests {
             "and used again",
             with: "w-5",
             .node("w-5", .notChosen, wave: 2),
-            refused("web-1", "w-1", .replaced, wave: 2)
+            refused("web-1", "w-1", .removed, wave: 2)
         ) { $0.drain(["w-5"], ["web-1": "w-1"]) },
     ]
 

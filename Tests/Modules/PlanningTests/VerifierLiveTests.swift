@@ -16,7 +16,7 @@ struct VerifierLiveTests {
     @Test func `a wave is checked against the current cluster`() {
         #expect(scenario.verifier.violations(of: scenario.waves[3], settled: members) == [])
         let early = scenario.verifier.violations(of: scenario.waves[4], settled: members)
-        #expect(early.contains(.move(shop("web-1"), .needless, wave: 5)))
+        #expect(early.contains(.move(shop("web-1"), .notEvicted, wave: 5)))
     }
 
     @Test func `a finished node is not repeated, and no control-plane node follows a finished worker`() {
@@ -107,7 +107,7 @@ struct PlanViolationTextTests {
             "wave 3: 2 nodes of the pool pool=gpu,tier in (a, b),!spot out at once, the policy allows 1"
         ),
         (
-            .node("w-2", .leftBehind(at: v(35), wanted: AllRulesPlan.wanted), wave: 9),
+            .node("w-2", .belowTargetVersion(at: v(35), wanted: AllRulesPlan.wanted), wave: 9),
             "wave 9: node w-2 is left at v1.35, the campaign wants v1.36.2"
         ),
         (

@@ -19,7 +19,7 @@ struct VerifierMoveTests {
             case "terminating": $0["web-1"].terminating = true
             default: $0["web-1"].node = nil
             }
-        }.expecting(.move(web, .needless, wave: 1))
+        }.expecting(.move(web, .notEvicted, wave: 1))
     }
 
     static let taint = Taint(key: "gpu", effect: .noExecute)

@@ -38,9 +38,9 @@ extension VerifierMutationTests {
             $0[node: "w-5"].labels["pool"] = "gpu"
         },
         one("an empty wave", .wave(.empty, wave: 9)) { $0.drain([], [:], to: wanted) },
-        one("waves not in order", .wave(.number(after: 8), wave: 7)) { $0.waves.swapAt(5, 7) },
-        one("a number twice", .wave(.number(after: 3), wave: 3)) { $0.waves[3].number = 3 },
-        one("a number of zero", .wave(.number(after: 0), wave: 0)) { $0.waves[0].number = 0 },
+        one("waves not in order", .wave(.numberOutOfOrder(after: 8), wave: 7)) { $0.waves.swapAt(5, 7) },
+        one("a number twice", .wave(.numberOutOfOrder(after: 3), wave: 3)) { $0.waves[3].number = 3 },
+        one("a number of zero", .wave(.numberOutOfOrder(after: 0), wave: 0)) { $0.waves[0].number = 0 },
         one("no canary", .wave(.noCanary, wave: 4)) { $0.waves[3].isCanary = false },
         one("two canaries", .wave(.needlessCanary, wave: 5)) { $0.waves[4].isCanary = true },
         one("a canary too big", .wave(.canaryTooBig(2, limit: 1), wave: 4)) { $0.waves[3].nodes.append("w-2") },
@@ -163,7 +163,9 @@ extension VerifierMutationTests {
         },
         every("a node left on the way", waves) { plan, index in
             plan.waves[index].version = v(35)
-            return exactly(.node(plan.waves[index].nodes[0], .leftBehind(at: v(35), wanted: wanted), wave: index + 1))
+            return exactly(
+                .node(plan.waves[index].nodes[0], .belowTargetVersion(at: v(35), wanted: wanted), wave: index + 1)
+            )
         },
     ]
 

@@ -177,14 +177,14 @@ extension VerifierMutationTests {
                 return nil
             }
             plan.waves[step.wave].moves.append(other)
-            return step.breaks(.needless, of: other.pod)
+            return step.breaks(.notEvicted, of: other.pod)
         },
         every("a DaemonSet's pod", steps) { plan, step in
             guard let agent = plan.builder.pods.first(where: { $0.isDaemon && $0.node == step.move.from }) else {
                 return nil
             }
             plan[step].pod = agent.id
-            return step.breaks(.needless, of: agent.id)
+            return step.breaks(.notEvicted, of: agent.id)
         },
     ]
 
@@ -228,7 +228,7 @@ extension VerifierMutationTests {
             for name in plan.builder.nodes.map(\.name) {
                 plan[node: name].labels["kubernetes.io/os"] = name == step.move.to ? "windows" : "linux"
             }
-            return step.refused(.images(ContainerImageRequirements(system: "linux")))
+            return step.refused(.unmetImageRequirements(ContainerImageRequirements(system: "linux")))
         },
         every("to a full node", departures) { plan, step in
             plan[node: step.move.to].allocatable.pods = 1
@@ -253,11 +253,11 @@ extension VerifierMutationTests {
         },
         every("devices that cannot be counted", departures) { plan, step in
             plan.devices.uncounted = [step.move.pod: "why"]
-            return step.breaks(.unproven(.devices("why")))
+            return step.breaks(.mayNotRestart(.devices("why")))
         },
         every("a field that nobody knows", departures) { plan, step in
             plan[step.name].evictionRisks = [.unknownField("novel")]
-            return step.breaks(.unproven(.unknownField("novel")))
+            return step.breaks(.mayNotRestart(.unknownField("novel")))
         },
     ]
 
@@ -273,11 +273,11 @@ extension VerifierMutationTests {
         },
         every("a template with a scheduling gate", departures) { plan, step in
             plan[step.name].changeReplacement { $0.evictionRisks = [.gate("quota")] }
-            return step.breaks(.unproven(.gate("quota")))
+            return step.breaks(.mayNotRestart(.gate("quota")))
         },
         every("a feature that the node does not declare", departures) { plan, step in
             plan[step.name].changeReplacement { $0.features = ["F"] }
-            return step.refused(.feature("F"))
+            return step.refused(.missingFeature("F"))
         },
     ]
 

@@ -72,11 +72,11 @@ struct VerifierPathTests {
             .expecting(.wave(.notOnUpgradePath(v(34, 5), wanted: wanted), wave: 1)),
         path("past the wanted version") { $0.insert(["cp-1"], v(37), at: 10) }
             .expecting(.wave(.notOnUpgradePath(v(37), wanted: wanted), wave: 11))
-            .expecting(.node("cp-1", .leftBehind(at: v(37), wanted: wanted), wave: 11)),
+            .expecting(.node("cp-1", .belowTargetVersion(at: v(37), wanted: wanted), wave: 11)),
         path("a worker left on the way") {
             $0.waves[9].nodes = ["w-1"]
             $0.insert(["w-2"], v(35), at: 10)
-        }.expecting(.node("w-2", .leftBehind(at: v(35), wanted: wanted), wave: 11)),
+        }.expecting(.node("w-2", .belowTargetVersion(at: v(35), wanted: wanted), wave: 11)),
         path("the leader last in each minor") { $0.leaders = ["cp-3"] },
         path("the leader first in one minor") {
             $0.leaders = ["cp-1"]

@@ -168,7 +168,7 @@ struct VerifierWaivedMoveTests {
         moving("a pod that no run can move", ["web-1": "w-1>w-3"]) {
             $0.policy.waivers = ["shop/web-1", "w-1"].map { Waiver(.evictionForbidden, $0) }
             $0["web-1"].evictionRisks = [caveat]
-        }.expecting(.move(web, .unproven(caveat), wave: 1)),
+        }.expecting(.move(web, .mayNotRestart(caveat), wave: 1)),
         moving("nobody waits for a node that is replaced", ["web-1": "w-1>w-1"]) {
             $0.policy.waivers = [Waiver(.pinnedPod, "shop/web-1")]
             $0.campaign.purpose = .replace(node: "w-1", with: nil)

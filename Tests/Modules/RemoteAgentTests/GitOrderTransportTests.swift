@@ -25,7 +25,12 @@ struct GitOrderTransportTests {
             try #require(made.terminationStatus.isSuccess, "\(made.standardError)")
             try await body(
                 folder,
-                GitWorkOrderTransport(url: "\(folder)/box", branch: "orders", reports: nil, folder: "\(folder)/own")
+                GitWorkOrderTransport(
+                    url: "\(folder)/box",
+                    branch: "orders",
+                    reportsBranch: nil,
+                    folder: "\(folder)/own"
+                )
             )
         }
     }
@@ -85,7 +90,12 @@ struct GitOrderTransportTests {
             ) { socat in
                 for try await line in socat.standardError.strings() where line.contains("listening on") { break }
                 let url = "http://\(written)@127.0.0.1:\(port)/box.git"
-                let transport = GitWorkOrderTransport(url: url, branch: "orders", reports: nil, folder: "\(folder)/own")
+                let transport = GitWorkOrderTransport(
+                    url: url,
+                    branch: "orders",
+                    reportsBranch: nil,
+                    folder: "\(folder)/own"
+                )
                 #expect(try await transport.orders().isEmpty)
                 try socat.send(signal: .terminate)
             }

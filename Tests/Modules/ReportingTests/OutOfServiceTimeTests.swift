@@ -13,7 +13,7 @@ struct OutOfServiceTimeTests {
     /// - Parameter open: When a watcher saw the node as schedulable. Nil if there was no watcher.
     private func node(after journals: [TestJournal], open: HealthTimeline? = nil) -> AvailabilityReport.Node? {
         var watch = RecordedClusterHealth()
-        if let open { (watch.spans, watch.schedulable) = ([.day], ["w-1": open]) }
+        if let open { (watch.observedPeriods, watch.schedulable) = ([.day], ["w-1": open]) }
         return AvailabilityReport(journals, watch: watch, now: 40_000).node()
     }
 

@@ -103,7 +103,7 @@ extension HealthTimeline {
 
     /// A copy that is unobserved from this second on.
     func lost(at second: Double) -> HealthTimeline {
-        HealthTimeline(steps + [DataPoint(at: TestJournal.at(second), healthy: 0, wanted: 0, observed: false)])
+        HealthTimeline(dataPoints + [DataPoint(at: TestJournal.at(second), healthy: 0, wanted: 0, observed: false)])
     }
 }
 
@@ -111,13 +111,13 @@ extension RecordedClusterHealth {
     /// The record of a watcher that ran all day.
     init(_ workloads: [WorkloadID: HealthTimeline], nodes: [String: HealthTimeline] = [:]) {
         self.init()
-        (spans, self.workloads, self.nodes) = ([.day], workloads, nodes)
+        (observedPeriods, self.workloads, self.nodes) = ([.day], workloads, nodes)
     }
 
     /// The record of a watcher that ran only during `spans`.
     func seen(in spans: TimeRange...) -> RecordedClusterHealth {
         var watch = RecordedClusterHealth(workloads.mapValues { $0.restricted(to: spans) })
-        (watch.nodes, watch.spans) = (nodes.mapValues { $0.restricted(to: spans) }, spans)
+        (watch.nodes, watch.observedPeriods) = (nodes.mapValues { $0.restricted(to: spans) }, spans)
         return watch
     }
 }

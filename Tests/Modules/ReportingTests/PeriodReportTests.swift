@@ -98,7 +98,7 @@ struct PeriodReportTests {
             "new": .steps((400, 0, 1), (420, 1, 1)),
             // This node turned NotReady and was then removed.
             "old": .steps((0, 1, 1), (100, 0, 1), (130, 0, 0)),
-            "same": .steps((0, 1, 1), (130, 0, 0), (400, 1, 1)).countingAbsence,
+            "same": .steps((0, 1, 1), (130, 0, 0), (400, 1, 1)).withAbsenceAsDowntime,
         ]
         let time = TimeRange.seconds(0, 1000)
         let report = AvailabilityReport(
@@ -169,7 +169,7 @@ struct PeriodReportTests {
 
     @Test func `a kind without replicas has data as long as its budget was seen`() {
         var watch = RecordedClusterHealth([:])
-        (watch.budgets, watch.selections) = ([.web: .steps((-50_000, 2, 2))], [.web: [.agent]])
+        (watch.budgets, watch.workloadsByPDB) = ([.web: .steps((-50_000, 2, 2))], [.web: [.agent]])
         let text = AvailabilityReport(watch: watch).table
         #expect(text.contains("\n1 workload stayed healthy\n") && !text.contains("no data of"), "\(text)")
     }
@@ -190,7 +190,7 @@ struct ObjectiveReportTests {
     @Test(arguments: [(0.05, nil as Bool?), (0.95, true)])
     func `an objective counts as kept only if most of the time was observed`(seen: Double, kept: Bool?) {
         var watch = RecordedClusterHealth([.web: .steps((0, 3, 3)).lost(at: 86_400 * seen)])
-        watch.spans = [.seconds(0, 86_400 * seen)]
+        watch.observedPeriods = [.seconds(0, 86_400 * seen)]
         let objectives = [PeriodFixture.objective]
         let report = AvailabilityReport(
             watch: watch,

@@ -20,7 +20,7 @@ struct StepNoticeTests {
         #expect(notices == [#"patch: a <b> waits ["w-1", "w-2"]"#, #"snapshot: saved ["w-1"]"#])
         let lines = "notice from w-1, w-2: patch: a <b> waits\nnotice from w-1: snapshot: saved\n"
         #expect(Self.journal.text().contains(lines))
-        let period = RunReportBuilder(Self.journal.entry, now: TestJournal.at(10)).period(in: .gmt)
+        let period = RunReportBuilder(Self.journal.entry, now: TestJournal.at(10)).availabilityReport(in: .gmt)
         let page = HTMLReportPage.render(period, language: .en)
         #expect(page.contains(">a &lt;b&gt; waits</span>") && page.contains(">w-1, w-2</span>"))
     }

@@ -82,7 +82,7 @@ struct TestJournal {
     /// The report as `evenkeel report` prints it.
     func text(now: Double = 1000, width: Int = 100, color: Bool = false) -> String {
         TextReportRenderer.render(
-            RunReportBuilder(entry, now: Self.at(now)).period(in: .gmt),
+            RunReportBuilder(entry, now: Self.at(now)).availabilityReport(in: .gmt),
             width: width,
             color: color
         )

@@ -19,7 +19,7 @@ struct ExternalMaintenanceTests {
 
     @Test func `a hold lasts until its wall-clock end, even after the clock was set back`() {
         let end = StateMachineHarness.start + .seconds(60 - 600)
-        var early = StateMachineHarness { $0 = $0.ahead(by: .seconds(600)) }
+        var early = StateMachineHarness { $0 = $0.convertedToRunClock(aheadBy: .seconds(600)) }
         early.nodes[0].externalMaintenance = ExternalMaintenance(
             by: "Kim",
             marker: MaintenanceHoldAnnotation.annotation,
@@ -36,7 +36,7 @@ struct ExternalMaintenanceTests {
         var machine = machine
         machine.observe()
         #expect(machine.observe(after: .seconds(901)).isEmpty, "its proof is still being made")
-        return switch machine.handle(.unproven(wave: 1, reason: "web is spent")).first {
+        return switch machine.handle(.validationFailed(wave: 1, reason: "web is spent")).first {
         case .record(.replanned(let reason, let waves))?: (waves, reason, false)
         case .record(.halted(let reason, _))?: ([], reason, true)
         default: ([], "", false)

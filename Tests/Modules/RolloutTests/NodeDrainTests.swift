@@ -13,7 +13,7 @@ struct NodeDrainTests {
     ) -> StateMachineHarness {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")) { outline in
             outline.returnsNodes = false
-            outline = outline.ahead(by: lead)
+            outline = outline.convertedToRunClock(aheadBy: lead)
         }.begun([.cordoned(node: "a"), .evicted("p")], change)
         machine.pods[0] = .named("r", on: "c") { $0.readySince = StateMachineHarness.start + (.zero - lead) }
         machine.observe()

@@ -36,7 +36,7 @@ struct NodeReturnTests {
 
     @Test func `a pod limit such as ENI is not a device that must come back`() {
         var machine = StateMachineHarness(pods: .web(on: "b", "c"))
-        (machine.nodes[0].allocatable.extended, machine.nodes[0].limits) = (["ENI": 2], ["ENI"])
+        (machine.nodes[0].allocatable.extended, machine.nodes[0].counterResourceNames) = (["ENI": 2], ["ENI"])
         machine.observe()
         #expect(machine.admit(1) == [.cordon(node: "a")])
     }
@@ -65,7 +65,7 @@ struct NodeReturnTests {
         let reason = "was back in service, and has not been Ready for 1 min"
         let failure = RunEvent.failed(.returned, reason)
         machine.observe()
-        #expect(machine.stateMachine.wait()?.reason == "a was back in service, and is not Ready now")
+        #expect(machine.stateMachine.waveWaitDescription()?.reason == "a was back in service, and is not Ready now")
         #expect(machine.observe(after: .seconds(60)).contains(.record(failure)))
         #expect(!machine.record(failure).contains(.record(failure)))
     }

@@ -54,7 +54,7 @@ struct PodStartCheckTests {
     @Test func `a node whose probe pod does not start fails with the cause, and stays cordoned`() {
         var machine = maintained()
         machine.observe()
-        machine.handle(.probeWaits(node: "a", reason: "no bridge plugin"))
+        machine.handle(.probePodPending(node: "a", reason: "no bridge plugin"))
         let reason = "no pod has started there 10 min after its service: no bridge plugin"
         #expect(machine.observe(after: .seconds(601)) == [.record(.failed(.verifying, reason))])
         #expect(machine.record(.failed(.verifying, reason)).isEmpty)
@@ -67,10 +67,10 @@ struct PodStartCheckTests {
         var machine = maintained { $0.pace = .eager }
         machine.handle(.noEarlyStart)
         #expect(machine.observe(after: .seconds(5)).earlyStartCandidates == [["b"]])
-        machine.handle(.probeWaits(node: "a", reason: "no bridge plugin"))
+        machine.handle(.probePodPending(node: "a", reason: "no bridge plugin"))
         machine.handle(.noEarlyStart)
         #expect(machine.observe(after: .seconds(31)).earlyStartCandidates.isEmpty)
-        #expect(machine.stateMachine.wait()?.reason == "a has to start a pod first")
+        #expect(machine.stateMachine.waveWaitDescription()?.reason == "a has to start a pod first")
     }
 
     @Test func `an abort uncordons a maintained node only after its probe pod has started`() {
@@ -124,7 +124,7 @@ struct PodStartCheckTests {
     @Test func `the next node gets its step only when the first pod has its network`() {
         var machine = withHangingPod()
         #expect(machine.observe().isEmpty)
-        #expect(machine.stateMachine.wait(of: "b")?.reason == "shop/new has to start on a first")
+        #expect(machine.stateMachine.waitDescription(of: "b")?.reason == "shop/new has to start on a first")
         machine.pods[0].isPendingWithAddress = true
         let started = RunEvent.podStarted(node: "a", pod: .shop("new"))
         #expect(machine.observe() == [.record(started)])
@@ -149,7 +149,7 @@ struct PodStartCheckTests {
         machine.nodes[0].taints = []
         machine.pods = [machine.pods[0], Self.hanging]
         #expect(machine.observe(after: .seconds(1)).isEmpty)
-        #expect(machine.stateMachine.wait(of: "b")?.reason == "shop/new has to start on a first")
+        #expect(machine.stateMachine.waitDescription(of: "b")?.reason == "shop/new has to start on a first")
     }
 
     @Test func `the next node does not wait for a replacement that cannot run on the returned node`() {

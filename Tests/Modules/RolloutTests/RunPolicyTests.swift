@@ -76,7 +76,7 @@ struct RunPolicyTests {
             ($0.waves[0].version, $0.waves[1].version) = (Version("1.29"), Version("v1.30.2"))
         }.begun(.maintained())
         #expect(machine.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
-        #expect(machine.stateMachine.waveToProve?.nodes == ["a"])
+        #expect(machine.stateMachine.waveToValidate?.nodes == ["a"])
         #expect(machine.admit(2) == [.cordon(node: "a")])
         #expect(machine.record(.emptied()) == [.step(0)])
     }

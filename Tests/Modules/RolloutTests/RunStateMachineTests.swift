@@ -15,7 +15,7 @@ struct RunStateMachineTests {
     @Test func `a failed proof is retried only after a pause`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         machine.observe()
-        #expect(machine.handle(.unproven(wave: 1)).isEmpty)
+        #expect(machine.handle(.validationFailed(wave: 1)).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(1)).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(2)) == [.validateWave(wave: 1)])
     }
@@ -100,7 +100,7 @@ struct RunStateMachineTests {
         var machine = replayed([["a", "b"]], halfBegun + [.patched(), .verified(node: "a"), .uncordoned(node: "a")])
         machine.replay([.halted(reason: "interrupted"), .resumed])
         #expect(machine.observe() == [.validateWave(wave: 1)])
-        #expect(machine.stateMachine.waveToProve?.nodes == ["b"])
+        #expect(machine.stateMachine.waveToValidate?.nodes == ["b"])
         #expect(machine.admit(1) == [.cordon(node: "b")])
     }
 
@@ -119,7 +119,7 @@ struct RunStateMachineTests {
     @Test func `a replan does not repeat a finished node`() {
         var machine = replayed([["a", "b"], ["c"]], .maintained())
         machine.replay([.recovered(node: "a"), .interrupted, .resumed, newPlan])
-        #expect(machine.stateMachine.waveToProve?.nodes == ["c"])
+        #expect(machine.stateMachine.waveToValidate?.nodes == ["c"])
         #expect(machine.stateMachine.nodes["a"]?.phase == .recovered)
     }
 

@@ -45,7 +45,7 @@ struct RunStopTests {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun()
         #expect(machine.record(.cordoned(node: "a"), .resumed) == [.validateWave(wave: 1)], "no pod leaves before")
         var refuted = machine
-        #expect(refuted.handle(.unproven(wave: 1, reason: "cp-2 is not Ready")) == [.uncordon(node: "a")])
+        #expect(refuted.handle(.validationFailed(wave: 1, reason: "cp-2 is not Ready")) == [.uncordon(node: "a")])
         #expect(machine.admit(1) == [.eviction(of: "p")])
     }
 

@@ -58,7 +58,7 @@ struct UnattendedRunTests {
     @Test(arguments: NextWaveStartPolicy.allCases)
     func `a run that starts no wave only finishes the node that is out`(pace: NextWaveStartPolicy) {
         var machine = machine {
-            ($0.startsNoWave, $0.pace, $0.maxOut, $0.nodesToPrepare) = (true, pace, .count(2), ["b"])
+            ($0.onlyFinishesStartedNodes, $0.pace, $0.maxOut, $0.nodesToPrepare) = (true, pace, .count(2), ["b"])
         }
         machine.replay([.admitted(0)] + .emptied() + [.resumed])
         #expect(machine.observe() == [.step(0)])
@@ -67,7 +67,7 @@ struct UnattendedRunTests {
     }
 
     @Test func `a run that starts no wave uncordons a node on which nothing has begun`() {
-        var machine = machine { $0.startsNoWave = true }
+        var machine = machine { $0.onlyFinishesStartedNodes = true }
         machine.replay([.admitted(0), .resumed])
         #expect(machine.observe() == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == waits("wave 1 does not start now"))

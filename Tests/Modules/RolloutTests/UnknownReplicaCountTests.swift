@@ -78,7 +78,7 @@ struct UnknownReplicaCountTests {
     func `an externally deleted pod counts as missing for a minute, also after a watch gap`(isInWatchGap: Bool) {
         var machine = machine()
         machine.pods.removeLast()
-        machine.handle(isInWatchGap ? .watchLost(since: machine.now) : .changed(.podGone(.shop("r"), uid: "r")))
+        machine.handle(isInWatchGap ? .watchLost(since: machine.now) : .clusterChanged(.podGone(.shop("r"), uid: "r")))
         if isInWatchGap { machine.observe() }
         #expect(machine.record(.cordoned(node: "a")).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(59)).isEmpty)
@@ -91,17 +91,17 @@ struct UnknownReplicaCountTests {
         machine.observe()
         machine.handle(.tick, after: .seconds(60))
         machine.record(.evictionAdmitted(node: "b", pod: .shop("q"), uid: "q-next"))
-        machine.handle(.changed(.podGone(.shop("q"), uid: "q-next")), after: .seconds(1))
+        machine.handle(.clusterChanged(.podGone(.shop("q"), uid: "q-next")), after: .seconds(1))
         #expect(machine.stateMachine.cluster?.expectedPods(of: kafka) == 2)
     }
 
     @Test func `a pod that comes back in time keeps the expected count`() {
         var machine = machine()
-        machine.handle(.changed(.podGone(.shop("r"), uid: "r")))
-        machine.handle(.changed(.pod(pod("r", uid: "next"))), after: .seconds(5))
+        machine.handle(.clusterChanged(.podGone(.shop("r"), uid: "r")))
+        machine.handle(.clusterChanged(.pod(pod("r", uid: "next"))), after: .seconds(5))
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
         machine.record(.evicted("p"))
-        machine.handle(.changed(.podGone(.shop("p"), uid: "p")), after: .seconds(1))
+        machine.handle(.clusterChanged(.podGone(.shop("p"), uid: "p")), after: .seconds(1))
         machine.handle(.tick, after: .seconds(114))
         #expect(machine.stateMachine.cluster?.expectedPods(of: kafka) == 3)
     }

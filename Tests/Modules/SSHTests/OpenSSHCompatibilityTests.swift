@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test func `the version is that of the installed ssh`() {
-        #expect(Self.environment.version()?.hasPrefix("OpenSSH_") == true)
+        #expect(Self.environment.sshVersion()?.hasPrefix("OpenSSH_") == true)
     }
 
     @Test func `random configurations resolve as in ssh`() async throws {

@@ -15,7 +15,7 @@ import Testing
             home: "/home/ops",
             localUser: "ops",
             variable: { variables[$0] },
-            homeOf: { $0 == "kim" ? "/home/kim" : nil },
+            homeDirectoryOf: { $0 == "kim" ? "/home/kim" : nil },
             contents: { files[$0] },
             glob: { pattern in files.keys.filter { WildcardPattern(pattern).matches($0) }.sorted() },
             commandSucceeds: { $0 == "yes" },
@@ -90,11 +90,11 @@ import Testing
     @Test func `an unsupported option is reported only for the hosts that it applies to`() throws {
         let config = try config("ForwardAgent yes\nHost a\n BindInterface eth0\nHost b\n BindInterface none")
         #expect(
-            try config.host("a").unsupportedOptions == [
+            try config.host("a").unsupportedOptionWarnings == [
                 "config:3: bindinterface is not supported and has no effect here"
             ]
         )
-        #expect(try config.host("b").unsupportedOptions.isEmpty)
+        #expect(try config.host("b").unsupportedOptionWarnings.isEmpty)
     }
 
     @Test(arguments: [
@@ -136,7 +136,7 @@ import Testing
     func `the conditions of newer versions hold as in ssh`(condition: String, holds: Bool) throws {
         var surroundings = environment(["config": "Tag office\nMatch \(condition)\n User x"])
         surroundings.isInNetwork = { $0.hasPrefix("10.") }
-        surroundings.version = { "OpenSSH_9.2p1 Debian-2" }
+        surroundings.sshVersion = { "OpenSSH_9.2p1 Debian-2" }
         #expect(try SSHConfig(file: "config", surroundings).host("a").user == (holds ? "x" : "ops"))
     }
 
@@ -190,7 +190,7 @@ import Testing
     private func route(_ text: String, to name: String) throws -> [String] {
         let config = try config(text)
         let way = try config.route(to: config.host(name))
-        return [way.command].compactMap(\.self) + way.jumps.map { "\($0.user)@\($0.host):\($0.port)" }
+        return [way.proxyCommand].compactMap(\.self) + way.jumpHosts.map { "\($0.user)@\($0.host):\($0.port)" }
     }
 
     @Test func `jump hosts have their own routes and users`() throws {

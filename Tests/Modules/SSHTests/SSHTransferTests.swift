@@ -49,7 +49,7 @@ import Testing
                 let file = try await server.file(.sample(700_000, seed: seed))
                 #expect(try await connection.upload(file, to: target, permissions: 0o600) == .uploaded(resumedAt: 0))
                 #expect(server.content("new/remote") == server.content("local"))
-                #expect(try await connection.upload(file, to: target, permissions: 0o755) == .alreadyThere)
+                #expect(try await connection.upload(file, to: target, permissions: 0o755) == .alreadyUploaded)
                 #expect(try [mode(target), mode(server.path("new"))] == [0o755, 0o755])
             }
         }
@@ -66,8 +66,8 @@ import Testing
             #expect(outcome == .uploaded(resumedAt: resumed))
             #expect(server.content("remote") == server.content("local"))
             let steps = seen.withLock { $0 }
-            #expect(steps.first?.done == (left > 3_000_000 ? 0 : UInt64(left)))
-            #expect(steps.last == SSHUploadProgress(done: 3_000_000, total: 3_000_000))
+            #expect(steps.first?.confirmedBytes == (left > 3_000_000 ? 0 : UInt64(left)))
+            #expect(steps.last == SSHUploadProgress(confirmedBytes: 3_000_000, totalBytes: 3_000_000))
         }
     }
 
@@ -80,7 +80,7 @@ import Testing
             }
             // The server reports progress once a second, so the whole upload takes longer than this limit.
             options.stallTimeout = .milliseconds(2_900)
-            options.onProgress = { step in seen.withLock { $0.append(step.done) } }
+            options.onProgress = { step in seen.withLock { $0.append(step.confirmedBytes) } }
             _ = try await connection.upload(server.file(.sample(400_000)), to: server.path("remote"), options: options)
             let steps = seen.withLock { $0 }
             #expect(steps.count >= 5 && steps == steps.sorted())

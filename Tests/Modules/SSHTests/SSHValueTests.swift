@@ -10,7 +10,7 @@ import Testing
     @Test func `an OpenSSH key shows its type and public half`() throws {
         let key = try SSHPrivateKey(path: testData("ed25519_plain"), passphrase: nil)
         #expect(key.type == "ssh-ed25519")
-        #expect(key.publicLine == KnownHostsTests.a)
+        #expect(key.authorizedKeysLine == KnownHostsTests.a)
         #expect(!key.isEncrypted)
     }
 
@@ -34,7 +34,7 @@ import Testing
         let key = try SSHPrivateKey(text: text, path: "id", passphrase: "x")
         #expect(key.isRSA == isRSA)
         #expect(key.isEncrypted == isEncrypted)
-        #expect(key.publicLine == nil)
+        #expect(key.authorizedKeysLine == nil)
     }
 
     @Test(arguments: [

@@ -36,13 +36,13 @@ struct ObservationDatabaseTests {
     @Test func `observations are read back with their gaps`() async throws {
         let file = try await filled()
         let record = try await file.record(in: Self.window)
-        #expect(record.spans.map(\.duration) == [.seconds(100), .seconds(100)])
+        #expect(record.observedPeriods.map(\.duration) == [.seconds(100), .seconds(100)])
         let timeline = try #require(record.workloads[Self.web])
-        #expect(timeline.down(in: Self.window).duration == .seconds(30))
-        #expect(timeline.observed(in: Self.window).duration == .seconds(200))
-        #expect(record.nodes["n-1"]?.down(in: Self.window).duration == .seconds(100))
+        #expect(timeline.downPeriods(in: Self.window).duration == .seconds(30))
+        #expect(timeline.observedPeriods(in: Self.window).duration == .seconds(200))
+        #expect(record.nodes["n-1"]?.downPeriods(in: Self.window).duration == .seconds(100))
         #expect(record.zones == ["n-1": "a"])
-        #expect(record.selections[Self.budget] == [JournalExamples.database, Self.web])
+        #expect(record.workloadsByPDB[Self.budget] == [JournalExamples.database, Self.web])
     }
 
     @Test func `the file lists the spans that end after a given time`() async throws {
@@ -57,12 +57,12 @@ struct ObservationDatabaseTests {
         let file = try await filled()
         let late = between(350, 1000)
         let record = try await file.record(in: late)
-        #expect(record.nodes["n-1"]?.down(in: late).duration == .seconds(50))
-        #expect(record.workloads[Self.web]?.observed(in: late).duration == .seconds(50))
+        #expect(record.nodes["n-1"]?.downPeriods(in: late).duration == .seconds(50))
+        #expect(record.workloads[Self.web]?.observedPeriods(in: late).duration == .seconds(50))
         let fromGap = between(200, 400)
         let web = try #require(try await file.record(in: fromGap).workloads[Self.web])
-        #expect(web.unobservedSinceFirstStep(in: fromGap).duration == .seconds(100))
-        #expect(web.observed(in: fromGap).duration == .seconds(100))
+        #expect(web.observationGaps(in: fromGap).duration == .seconds(100))
+        #expect(web.observedPeriods(in: fromGap).duration == .seconds(100))
     }
 
     @Test func `an outage that extends beyond the period is known in full`() async throws {
@@ -73,10 +73,10 @@ struct ObservationDatabaseTests {
         try await file.extendSpan(second, with: [Self.seen(300, 3)], until: at(400))
         let early = between(0, 250)
         let begun = try #require(try await file.record(in: early).workloads[Self.web]?.outages(in: early).first)
-        #expect(begun.down == .seconds(100) && begun.isOver && begun.repairTime == nil)
+        #expect(begun.downtime == .seconds(100) && begun.isOver && begun.repairTime == nil)
         let late = between(250, 1000)
         let ended = try #require(try await file.record(in: late).workloads[Self.web]?.outages(in: late).first)
-        #expect(ended.down == .seconds(50) && ended.repairTime == .seconds(150))
+        #expect(ended.downtime == .seconds(50) && ended.repairTime == .seconds(150))
     }
 
     @Test func `a node that was deleted before the period counts as down until it returns`() async throws {
@@ -87,7 +87,7 @@ struct ObservationDatabaseTests {
         let span = try await file.beginSpan(seen, at: at(0))
         try await file.extendSpan(span, with: [], until: at(1000))
         let late = between(300, 1000)
-        #expect(try await file.record(in: late).nodes["n-1"]?.down(in: late).duration == .seconds(100))
+        #expect(try await file.record(in: late).nodes["n-1"]?.downPeriods(in: late).duration == .seconds(100))
     }
 
     @Test func `another process continues from the latest observation of each subject`() async throws {
@@ -99,11 +99,11 @@ struct ObservationDatabaseTests {
 
     @Test func `deleting old observations keeps the state that is still current`() async throws {
         let file = try await filled()
-        try await file.forget(before: at(50))
+        try await file.deleteObservations(before: at(50))
         let record = try await file.record(in: Self.window)
-        #expect(record.workloads[Self.web]?.down(in: Self.window).isEmpty == true)
-        #expect(record.workloads[Self.web]?.observed(in: Self.window).duration == .seconds(150))
-        #expect(record.nodes["n-1"]?.down(in: Self.window).duration == .seconds(100))
+        #expect(record.workloads[Self.web]?.downPeriods(in: Self.window).isEmpty == true)
+        #expect(record.workloads[Self.web]?.observedPeriods(in: Self.window).duration == .seconds(150))
+        #expect(record.nodes["n-1"]?.downPeriods(in: Self.window).duration == .seconds(100))
     }
 
     @Test func `a missing file gives nil, and a run journal is rejected as the wrong kind of file`() throws {
@@ -147,7 +147,7 @@ struct ObservationDatabaseTests {
     private func down(after histories: [String]...) async throws -> [TimeRange]? {
         let site = TemporaryStateFolder()
         for lines in histories { try await site.importHistory(lines) }
-        return try await site.observations().record(in: Self.window).workloads[Self.web]?.down(in: Self.window)
+        return try await site.observations().record(in: Self.window).workloads[Self.web]?.downPeriods(in: Self.window)
     }
 
     private static let pairs: [([String], [String], [TimeRange])] = [

@@ -41,7 +41,7 @@ struct ProbeStorageTests {
             resultCounts: resultCounts(300, good: 200),
             until: at(400)
         )
-        try await file.note(labels: [
+        try await file.record(labels: [
             JournalExamples.web: ["app": "web", "tier": "gold"], JournalExamples.database: [:],
         ])
         return file
@@ -51,9 +51,9 @@ struct ProbeStorageTests {
         let file = try await filled()
         let record = try #require(try await file.probes(in: Self.window).first)
         #expect(record.id == Self.id)
-        #expect(record.timeline.observed(in: Self.window).duration == .seconds(115))
+        #expect(record.timeline.observedPeriods(in: Self.window).duration == .seconds(115))
         let outages = record.timeline.outages(in: Self.window)
-        #expect(outages.map(\.down) == [.seconds(3)])
+        #expect(outages.map(\.downtime) == [.seconds(3)])
         #expect(record.maxPossibleDowntime(outages) == .seconds(4))
         #expect(record.counts?.good == 224 && record.counts?.failed == 6)
         #expect(record.counts?.latency.longest == .milliseconds(200))
@@ -68,7 +68,7 @@ struct ProbeStorageTests {
         let file = try await filled()
         let late = between(200, 400)
         let timeline = try #require(try await file.probes(in: late).first?.timeline)
-        #expect(timeline.unobservedSinceFirstStep(in: late).duration == .seconds(100))
+        #expect(timeline.observationGaps(in: late).duration == .seconds(100))
         #expect(try await file.probes(in: between(200, 250)).isEmpty)
     }
 
@@ -79,7 +79,7 @@ struct ProbeStorageTests {
         try await file.extendProbe(probe, with: spans, resultCounts: resultCounts(0, good: 1), until: at(40))
         let early = between(0, 20)
         let outage = try #require(try await file.probes(in: early).first?.timeline.outages(in: early).first)
-        #expect(outage.down == .seconds(8) && outage.isOver)
+        #expect(outage.downtime == .seconds(8) && outage.isOver)
     }
 
     @Test func `an exported history includes the probes, and a second import changes nothing`() async throws {
@@ -93,9 +93,9 @@ struct ProbeStorageTests {
 
     @Test func `deleting old observations also deletes old probe results`() async throws {
         let file = try await filled()
-        try await file.forget(before: at(200))
+        try await file.deleteObservations(before: at(200))
         let record = try #require(try await file.probes(in: Self.window).first)
-        #expect(record.timeline.observed(in: Self.window).duration == .seconds(100))
+        #expect(record.timeline.observedPeriods(in: Self.window).duration == .seconds(100))
         #expect(record.counts?.good == 200)
     }
 

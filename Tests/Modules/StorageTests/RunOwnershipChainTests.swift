@@ -64,11 +64,11 @@ struct RunOwnershipChainTests {
             try await journal.begin(JournalExamples.run(id))
             try await journal.record(.finished, run: id, at: at(1))
         }
-        #expect(try await journal.missingRuns() == 0)
+        #expect(try await journal.deletedRunCount() == 0)
         try journal.close()
         try first.execute("DELETE FROM events WHERE run = 'r-2'; DELETE FROM runs WHERE id = 'r-2';")
         try await second.take(from: first)
-        for site in [first, second] { #expect(try await site.open().missingRuns() == 1) }
+        for site in [first, second] { #expect(try await site.open().deletedRunCount() == 1) }
     }
 
     /// A run moves between three machines, and histories are imported in random order. A fourth folder only imports.

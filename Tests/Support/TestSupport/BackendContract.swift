@@ -70,8 +70,8 @@ extension BackendContract.ClientPair {
     }
 
     fileprivate func missingNode() async throws {
-        try await one.addSteeringTaint(node: "nosuch", owner: "run-1")
-        try await one.removeSteeringTaint(node: "nosuch")
+        try await one.addPreferNoScheduleTaint(node: "nosuch", owner: "run-1")
+        try await one.removePreferNoScheduleTaint(node: "nosuch")
         #expect(try await one.readNode("nosuch") == nil)
         #expect(try await one.cordon(node: "nosuch", owner: "run-1") == .gone)
         #expect(try await one.uncordon(node: "nosuch", owner: "run-1") == .nothingToDo)
@@ -102,7 +102,7 @@ extension BackendContract.ClientPair {
         #expect(try await other.breakLock(ofHolderNamed: "run-1") == nil)
         if !next.isEmpty { #expect(try await blockingHolder(of: next, by: other) == nil) }
         try await pass()
-        await #expect(throws: ClusterAPIError.fenced(by: next)) { try await one.cordon(node: node, owner: "run-1") }
+        await #expect(throws: ClusterAPIError.leaseLost(to: next)) { try await one.cordon(node: node, owner: "run-1") }
         #expect(try await other.readNode(node)?.unschedulable == false)
         if !next.isEmpty { try await other.releaseLease(holder: next) }
         // The old holder is refused even though the lease is free by now.

@@ -1,17 +1,16 @@
 import ClusterModel
 import Synchronization
 
-/// Decides whether the Lease of another holder has expired, by measuring how long the Lease has not been renewed.
+/// Decides whether another holder's Lease has expired.
 ///
-/// The clocks of two computers may differ by more than the Lease duration, so the timestamps in the Lease are not
-/// reliable. Instead, this class counts from the moment when this process saw the last renewal. Kubernetes' leader
-/// election does the same (`client-go/tools/leaderelection`).
+/// The timestamps in the Lease are unreliable because of clock skew. So the time counts from when this process saw the
+/// last renewal. Kubernetes does the same (`client-go/tools/leaderelection`).
 final class LeaseExpiryTracker: Sendable {
     enum LeaseStatus: Hashable, Sendable {
         /// The Lease has no holder, or its holder is gone.
         case free
-        /// According to its timestamps, the Lease has expired. But the timestamps come from the holder's clock, which
-        /// may be wrong. So Evenkeel must watch the Lease a little longer, to see whether the holder still renews it.
+        /// The Lease looks expired, but the holder's clock may be wrong. Evenkeel must watch for renewals a little
+        /// longer.
         case possiblyExpired
         /// The holder still renews the Lease.
         case taken
@@ -21,10 +20,10 @@ final class LeaseExpiryTracker: Sendable {
         var lock: ClusterRunLock
         var since: Instant
         /// True if the holder has renewed the Lease since this process first read the Lease.
-        var isAlive: Bool
-        /// True if the Lease had expired long before this process first read it. The expiry is too old to be an effect
-        /// of clock skew. So this process may take the Lease at once, and need not watch for renewals first.
-        var isLongGone: Bool
+        var wasRenewed: Bool
+        /// True if the Lease expired so long ago that clock skew cannot explain it. The Lease may then be taken at
+        /// once.
+        var isLongExpired: Bool
     }
 
     private let lastRenewal = Mutex<ObservedRenewal?>(nil)
@@ -37,9 +36,7 @@ final class LeaseExpiryTracker: Sendable {
     /// Decides whether `holder` may acquire the Lease.
     ///
     /// - Parameters:
-    ///   - lock: the Lease that was just read, or nil if there is none. Its `isExpired` is based on the parameter
-    ///     `shared`.
-    ///   - shared: the current time on a clock that all clients of the Lease share. Nil if there is no such clock.
+    ///   - shared: the time on the clock that all clients share.
     ///   - now: the time on the local clock.
     func verdict(
         on lock: ClusterRunLock?,
@@ -55,12 +52,12 @@ final class LeaseExpiryTracker: Sendable {
             if let known = lastRenewal, known.lock.isSameRenewal(as: lock) { return known }
             let isAlive = lastRenewal?.lock.holder == lock.holder
             let isLongGone = !isAlive && shared.since(renewed) > duration * 2 + .seconds(60)
-            let seen = ObservedRenewal(lock: lock, since: now, isAlive: isAlive, isLongGone: isLongGone)
+            let seen = ObservedRenewal(lock: lock, since: now, wasRenewed: isAlive, isLongExpired: isLongGone)
             lastRenewal = seen
             return seen
         }
-        if seen.isLongGone || now >= seen.since + duration { return .free }
-        return lock.isExpired && !seen.isAlive ? .possiblyExpired : .taken
+        if seen.isLongExpired || now >= seen.since + duration { return .free }
+        return lock.isExpired && !seen.wasRenewed ? .possiblyExpired : .taken
     }
 }
 

@@ -3,17 +3,15 @@ package import Support
 
 /// Acquires, renews, checks and breaks the Lease for one client. The Lease keeps a second run out of the cluster.
 package final class LeaseManager: Sendable {
-    package let fence: LeaseWriteGuard
+    package let writeGuard: LeaseWriteGuard
     private let time: any WallClock
     private let expiryTracker = LeaseExpiryTracker()
     private let renewal = SharedLeaseRenewal()
 
-    /// Creates the manager of the cluster's Lease for one client.
-    ///
-    /// - Parameter freshness: how long a check that the client holds the Lease stays valid. Within this time, the
-    ///   client writes to the cluster without a new check. If nil, the Lease is read before each write.
-    package init(time: any WallClock, freshness: Duration? = nil) {
-        (self.time, fence) = (time, LeaseWriteGuard(freshness: freshness))
+    /// - Parameter recheckInterval: how long the client may write before it reads the Lease again. If nil, it reads the
+    ///   Lease before each write.
+    package init(time: any WallClock, recheckInterval: Duration? = nil) {
+        (self.time, writeGuard) = (time, LeaseWriteGuard(recheckInterval: recheckInterval))
     }
 
     fileprivate func acquire(
@@ -21,7 +19,7 @@ package final class LeaseManager: Sendable {
         _ duration: Duration,
         in store: some LeaseStore
     ) async throws -> LeaseAcquisitionResult {
-        if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
+        if let newHolder = writeGuard.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         while true {
             if let outcome = try await store.retrying({ try await tryAcquire(for: holder, duration, in: store) }) {
                 return outcome
@@ -43,12 +41,12 @@ package final class LeaseManager: Sendable {
         let (current, stored) = try await store.read()
         let now = store.sharedTime ?? time.now
         let (wasOurs, refusal) = (
-            fence.holder == holder, LeaseAcquisitionResult.heldBy(current?.holder ?? "", renewed: current?.renewed)
+            writeGuard.holder == holder, LeaseAcquisitionResult.heldBy(current?.holder ?? "", renewed: current?.renewed)
         )
         if wasOurs, current?.holder != holder {
             // This run has lost the Lease. Do not acquire the Lease again even if it is free now: another run may have
             // changed the cluster in the meantime.
-            fence.recordLost(to: current?.holder ?? "")
+            writeGuard.recordLost(to: current?.holder ?? "")
             return refusal
         }
         switch expiryTracker.verdict(on: current?.lock(at: now), for: holder, at: now, now: time.now) {
@@ -63,7 +61,7 @@ package final class LeaseManager: Sendable {
                 return .heldBy(other.holder, renewed: other.renewed)
             }
         }
-        fence.recordAcquired(by: holder, for: duration, at: sent)
+        writeGuard.recordAcquired(by: holder, for: duration, at: sent)
         return .held
     }
 
@@ -88,29 +86,28 @@ package final class LeaseManager: Sendable {
     /// checked.
     ///
     /// - Throws: `ClusterAPIError` with the name of the new holder, if the Lease is lost.
-    package func require(in store: some LeaseStore) async throws {
+    package func requireLease(in store: some LeaseStore) async throws {
         let now = time.now
-        switch fence.state(at: now) {
+        switch writeGuard.state(at: now) {
         case .confirmed: return
-        case .lost(let holder): throw ClusterAPIError.fenced(by: holder)
+        case .lost(let holder): throw ClusterAPIError.leaseLost(to: holder)
         case .unconfirmed(let holder):
             let current = try await store.read().terms?.holder ?? ""
-            if current == holder { return fence.recordConfirmed(at: now) }
-            fence.recordLost(to: current)
-            throw ClusterAPIError.fenced(by: current)
+            if current == holder { return writeGuard.recordConfirmed(at: now) }
+            writeGuard.recordLost(to: current)
+            throw ClusterAPIError.leaseLost(to: current)
         case .expired(let holder, let duration):
             let outcome = try await renewal.once {
                 // Skip the renewal if a concurrent task of this process has renewed the Lease in the meantime.
-                if case .confirmed = self.fence.state(at: self.time.now) { return .held }
+                if case .confirmed = self.writeGuard.state(at: self.time.now) { return .held }
                 return try await self.acquire(for: holder, duration, in: store)
             }
-            if case .heldBy(let other, _) = outcome { throw ClusterAPIError.fenced(by: other) }
+            if case .heldBy(let other, _) = outcome { throw ClusterAPIError.leaseLost(to: other) }
         }
     }
 }
 
-/// Prevents concurrent renewals of the Lease, which would conflict with each other. Several writes to the cluster may
-/// find the Lease expired at the same time. They then all wait for the same renewal.
+/// Lets concurrent writes wait for one renewal of the Lease. Several renewals would conflict with each other.
 private actor SharedLeaseRenewal {
     private var running: Task<LeaseAcquisitionResult, any Error>?
 
@@ -138,7 +135,7 @@ extension LeaseCapableBackend {
     }
 
     package func releaseLease(holder: String) async throws {
-        lease.fence.recordReleased(by: holder)
+        lease.writeGuard.recordReleased(by: holder)
         _ = try await breakLock(of: holder)
     }
 
@@ -148,7 +145,6 @@ extension LeaseCapableBackend {
         try await lease.clear(of: holder, in: leaseStore)
     }
 
-    /// Confirms that this run still holds the cluster's Lease. Must be called before every write to the cluster; see
-    /// ``LeaseManager/require(in:)``.
-    package func requireLease() async throws { try await lease.require(in: leaseStore) }
+    /// Confirms that this run still holds the cluster's Lease. Must be called before every write to the cluster.
+    package func requireLease() async throws { try await lease.requireLease(in: leaseStore) }
 }

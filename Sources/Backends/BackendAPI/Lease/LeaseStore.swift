@@ -12,14 +12,13 @@ package struct LeaseRecord: Hashable, Sendable {
         (self.holder, self.acquired, self.renewed, self.duration) = (holder, acquired, renewed, duration)
     }
 
-    /// Creates the Lease record that `holder` writes to replace the previous record, `last`.
+    /// Creates the record that `holder` writes to take or renew the Lease.
     ///
-    /// A new holder always gets a later acquire time than the previous holder, even with clock skew. So the acquire
-    /// times show the order of the holders. Two runs may both believe that they hold the Lease. The run with the
-    /// earlier acquire time has then lost the Lease.
-    init(takenBy holder: String, after last: LeaseRecord?, for duration: Duration, at now: Instant) {
-        let later = last?.acquired.map { max(now, $0 + .milliseconds(1)) } ?? now
-        let acquired = last?.holder == holder ? last?.acquired ?? now : later
+    /// A new holder always gets a later acquire time, even with clock skew. So if two runs both claim the Lease, the
+    /// later time wins.
+    init(takenBy holder: String, after previous: LeaseRecord?, for duration: Duration, at now: Instant) {
+        let later = previous?.acquired.map { max(now, $0 + .milliseconds(1)) } ?? now
+        let acquired = previous?.holder == holder ? previous?.acquired ?? now : later
         self.init(holder: holder, acquired: acquired, renewed: now, duration: max(duration, .seconds(1)))
     }
 
@@ -37,8 +36,8 @@ package protocol LeaseStore: Sendable {
 
     /// The current time on a clock that all clients of the Lease share. Nil if there is no such clock.
     var sharedTime: Instant? { get }
-    /// How long a new holder waits after writing the Lease, before it reads the Lease again. In some stores the last
-    /// write wins, so another client may have overwritten the Lease. Nil if the store rejects conflicting writes.
+    /// How long a new holder waits before it checks that no other client has overwritten the Lease. Nil if the store
+    /// rejects conflicting writes.
     var recheckDelay: Duration? { get }
 
     /// Reads the Lease.

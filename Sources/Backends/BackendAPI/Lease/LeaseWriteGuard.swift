@@ -1,17 +1,14 @@
 package import ClusterModel
 import Synchronization
 
-/// Tracks whether this client still holds the cluster's Lease, and so may write to the cluster.
-///
-/// Once a client has acquired the Lease, it may write only while it is known to hold the Lease. The writes of a client
-/// that never acquired the Lease are not restricted.
+/// Blocks this client's writes to the cluster after it has lost the Lease. A client that never acquired the Lease may
+/// always write.
 package final class LeaseWriteGuard: Sendable {
     package enum State: Hashable {
         /// Writes are allowed. Either this client has just confirmed that it holds the Lease, or it does not use the
         /// Lease at all.
         case confirmed
-        /// Another run may have taken the Lease by now. Before this client writes to the cluster, it must read the
-        /// Lease to confirm that it is still the holder.
+        /// Another run may have taken the Lease by now. The client must read the Lease again before it writes.
         case unconfirmed(holder: String)
         /// The Lease has expired, and must be renewed before any write.
         case expired(holder: String, duration: Duration)
@@ -28,14 +25,12 @@ package final class LeaseWriteGuard: Sendable {
         var newHolder: String?
     }
 
-    private let freshness: Duration?
+    private let recheckInterval: Duration?
     private let heldLease = Mutex<HeldLease?>(nil)
 
-    /// Creates a guard that blocks this client's writes to the cluster after the client has lost the Lease.
-    ///
-    /// - Parameter freshness: how long a check that the client holds the Lease stays valid. If nil, the client must
-    ///   check before each write.
-    package init(freshness: Duration? = nil) { self.freshness = freshness }
+    /// - Parameter recheckInterval: how long the client may write before it reads the Lease again. If nil, it reads the
+    ///   Lease before each write.
+    package init(recheckInterval: Duration? = nil) { self.recheckInterval = recheckInterval }
 
     /// The holder name under which this client holds the Lease. Nil if the client never acquired it, or has lost it.
     package var holder: String? { heldLease.withLock { $0?.newHolder == nil ? $0?.holder : nil } }
@@ -71,9 +66,8 @@ package final class LeaseWriteGuard: Sendable {
         heldLease.withLock { $0?.newHolder = holder }
     }
 
-    /// Records the Lease holder that a watch event shows. The event may be outdated, so a different holder does not
-    /// prove that this client has lost the Lease. A different holder only makes the client read the Lease again before
-    /// its next write.
+    /// Records the Lease holder from a watch event. The event may be outdated, so a different holder only triggers a
+    /// new read of the Lease.
     package func recordWatchedHolder(_ holder: String) {
         heldLease.withLock { hold in
             if let own = hold?.holder, own != holder { hold?.confirmedAt = .distantPast }
@@ -93,7 +87,9 @@ package final class LeaseWriteGuard: Sendable {
             if let duration = hold.duration, hold.renewed + duration <= now {
                 return .expired(holder: hold.holder, duration: duration)
             }
-            guard let freshness, now <= hold.confirmedAt + freshness else { return .unconfirmed(holder: hold.holder) }
+            guard let recheckInterval, now <= hold.confirmedAt + recheckInterval else {
+                return .unconfirmed(holder: hold.holder)
+            }
             return .confirmed
         }
     }
@@ -108,8 +104,8 @@ package final class LeaseWriteGuard: Sendable {
 }
 
 extension ClusterAPIError {
-    /// The error that a run gets when it tries to change the cluster after it has lost its Lease.
-    package static func fenced(by holder: String) -> ClusterAPIError {
+    /// The error for a run that tries to change the cluster after it has lost its Lease.
+    package static func leaseLost(to holder: String) -> ClusterAPIError {
         .refused(LeaseWriteGuard.lossMessage(to: holder))
     }
 }

@@ -5,7 +5,7 @@ import Support
 import Synchronization
 
 extension ComposeCluster: ClusterBackend {
-    package var system: String { "Docker Compose" }
+    package var orchestratorName: String { "Docker Compose" }
     package var clusterName: String { "compose" }
     /// How long a host may still appear Ready after its Docker engine has stopped. Short, because Evenkeel polls each
     /// engine twice a second.
@@ -49,11 +49,13 @@ extension ComposeCluster: ClusterBackend {
 
     /// Polls each host separately, so that a booting host does not delay the others.
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
-        .following { emit in
+        .emitting { emit in
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for link in self.clients { group.addTask { await self.follow(link) } }
                 let polling = ClusterPoller(every: .milliseconds(500), time: self.time)
-                while true { emit(try await polling.next { ComposeSnapshotBuilder(hosts: self.lastStates).cluster() }) }
+                while true {
+                    emit(try await polling.nextEvent { ComposeSnapshotBuilder(hosts: self.lastStates).cluster() })
+                }
             }
         }
     }
@@ -92,15 +94,14 @@ extension ComposeCluster: ClusterBackend {
         ]
         let note = HostMaintenanceMarkers(labels: try await link.createMarker(HostMaintenanceMarkers.name, labels))
         guard note.owner == owner else { return .cordonedByOther(owner: note.owner) }
-        try await link.write(.DELETE, "/volumes/\(HostMaintenanceMarkers.returnName)", allowing: [404])
+        try await link.write(.DELETE, "/volumes/\(HostMaintenanceMarkers.returningVolumeName)", allowing: [404])
         _ = timedOutHosts.withLock { $0.remove(link.name) }
         restartedContainers.withLock { $0.subtract(state.containers.map(\.id)) }
         try await drainInBalancer(link.name, for: owner)
         let wasOurs = state.maintenance?.owner == owner
-        // Disable the host in the load balancer if it has no open connections. Normally the first eviction does this,
-        // but there are two exceptions. First, a host without running containers gets no eviction. Second, a repeated
-        // cordon has just run the user's `balancer.out` command again. That command may have opened the host again to
-        // clients with a sticky session.
+        // Disable the host in the load balancer if it is idle. Normally the first eviction does this, but an empty host
+        // gets no eviction. Also, a repeated cordon reruns the `balancer.out` command, which may let sticky sessions in
+        // again.
         if wasOurs || running.isEmpty { _ = try await balancer?.finishDraining(link.name) }
         await refresh(link)
         return wasOurs ? .alreadyOurs : .cordoned
@@ -175,30 +176,28 @@ extension ComposeCluster: ClusterBackend {
 
     private func uncordonHost(_ link: ComposeHostClient, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let note = try await reachableState(of: link).maintenance else { return .nothingToDo }
-        // Only the run or user that cordoned the host may start to uncordon it. Once the uncordon has begun
-        // (`isReturning`), any run or user may complete it.
+        // Only the run or user that cordoned the host may start the uncordon. Any run or user may complete it.
         if !note.isReturning, note.owner != owner { return .cordonedByOther(owner: note.owner) }
         try await requireLease(on: link)
-        _ = try await link.createMarker(HostMaintenanceMarkers.returnName, [:])
+        _ = try await link.createMarker(HostMaintenanceMarkers.returningVolumeName, [:])
         try await restoreContainers(await refresh(link), by: link)
         return .uncordoned
     }
 
-    /// Restarts a host's containers after its maintenance. Each container starts when its dependencies are ready. The
-    /// host is enabled in the load balancer when all its earlier containers are healthy again.
+    /// Restarts a host's containers in dependency order. When they are healthy again, enables the host in the load
+    /// balancer.
     private func restoreContainers(_ state: ComposeHostState, by link: ComposeHostClient) async throws {
         guard state.isReachable, let note = state.maintenance, note.isReturning else { return }
-        let missing = state.missing()
+        let missing = state.unrecoveredContainers()
         for container in missing.ready {
             try await link.write(.POST, "/containers/\(container.id)/start", isLong: true, allowing: [304])
             restartedContainers.withLock { _ = $0.insert(container.id) }
         }
         guard missing.all.isEmpty else { return }
         try await balancer?.enable(state.name)
-        // Empty Docker volumes (markers) record that the host is in maintenance. Delete them as the last step. If
-        // Evenkeel is killed before this step, the next run finds the markers, and restores the host again.
-        let names = note.stopped.sorted().map { HostMaintenanceMarkers.stoppedPrefix + $0 }
-        for name in names + [HostMaintenanceMarkers.name, HostMaintenanceMarkers.returnName] {
+        // Delete the marker volumes last. If Evenkeel is killed earlier, they tell the next run to restore the host.
+        let names = note.stopped.sorted().map { HostMaintenanceMarkers.stoppedVolumePrefix + $0 }
+        for name in names + [HostMaintenanceMarkers.name, HostMaintenanceMarkers.returningVolumeName] {
             try await link.write(.DELETE, "/volumes/\(name)", allowing: [404])
         }
         await refresh(link)
@@ -228,7 +227,7 @@ extension ComposeCluster: ClusterBackend {
                     DebugLog.retry("return-host", reason: "the engine is unreachable", ["node": state.name])
                 }
             }
-            if time.now > end, let reason = returning.lazy.compactMap(Self.returnProblem).first {
+            if time.now > end, let reason = returning.lazy.compactMap(Self.reasonNotBackInService).first {
                 timedOutHosts.withLock { $0.formUnion(returning.map(\.name)) }
                 throw ClusterAPIError.unexpected(reason)
             }
@@ -236,13 +235,13 @@ extension ComposeCluster: ClusterBackend {
         }
     }
 
-    /// Explains why an uncordoned host is not back in service yet, and what the user can do.
-    private static func returnProblem(of host: ComposeHostState) -> String? {
+    /// The message also says what the user can do.
+    private static func reasonNotBackInService(of host: ComposeHostState) -> String? {
         let advice = "then run `evenkeel uncordon \(host.name)`"
         if !host.isReachable {
             return "\(host.name) serves nobody yet, as its Docker engine does not answer: bring it up, \(advice)"
         }
-        let services = Set(host.missing().all.map(\.service)).sorted().joined(separator: ", ")
+        let services = Set(host.unrecoveredContainers().all.map(\.service)).sorted().joined(separator: ", ")
         if services.isEmpty { return nil }
         return "\(host.name) serves nobody yet, as \(services) did not get healthy: mend that, \(advice)"
     }

@@ -17,9 +17,8 @@ extension ComposeCluster {
         if fence.holder == holder { await detectLeaseLoss(of: holder) }
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [ComposeHostClient] = []
-        // The start time of the cluster lock. Each host stores this time in a Docker volume, and all hosts must store
-        // the same value. So if the first reachable host already has a start time, that time is used instead of the
-        // current time.
+        // All hosts must store the same start time for the lock. So an existing time on the first reachable host
+        // replaces this value.
         var since = "\(time.now)"
         for link in reachableClients {
             guard let found = await tryOrLog({ try await recordHolder(holder, since: since, on: link) }) else {
@@ -39,9 +38,7 @@ extension ComposeCluster {
         return .held
     }
 
-    /// The clients of the reachable hosts. Evenkeel sets its cluster lock (a Docker volume) only on these hosts.
-    /// Skipping an unreachable host is safe. Either that host has the lock already, or no run can change the host while
-    /// it is down.
+    /// Only these hosts get the cluster lock. That is safe, because no run can change a host that is down.
     private var reachableClients: [ComposeHostClient] {
         lastStates.filter(\.isReachable).compactMap { client($0.name) }
     }
@@ -54,17 +51,16 @@ extension ComposeCluster {
         if let holder = fence.holder,
             try await link.read("/volumes/\(Self.name)")["Labels"].labels[Self.holderLabel] != holder
         {
-            // The lock is a Docker volume on each host. A host that was down when this run took the lock has no such
-            // volume. So check on the other hosts whether the run still holds the lock.
+            // A host that was down when this run took the lock has no lock volume. So check the lock on the other
+            // hosts.
             await detectLeaseLoss(of: holder)
         }
-        if case .lost(let other) = fence.state(at: time.now) { throw ClusterAPIError.fenced(by: other) }
+        if case .lost(let other) = fence.state(at: time.now) { throw ClusterAPIError.leaseLost(to: other) }
     }
 
-    /// Sets the cluster lock on this host: creates an empty Docker volume with `holder` in its labels. An existing lock
-    /// volume stays unchanged.
+    /// Creates the Docker volume that locks this host, unless it exists.
     ///
-    /// - Returns: the labels of the host's lock volume, with the actual holder and the lock's start time.
+    /// - Returns: the volume's labels, with the actual holder and the start time.
     private func recordHolder(
         _ holder: String,
         since: String,
@@ -75,8 +71,8 @@ extension ComposeCluster {
         return try await link.createMarker(Self.name, [Self.holderLabel: holder, Self.sinceLabel: since])
     }
 
-    /// Marks the cluster lock as lost if no host names this run as the holder any more. The run must not take the lock
-    /// again, because a user may have removed it on purpose with `evenkeel lock break`.
+    /// Marks the cluster lock as lost if no host names this run any more. The run must not take it again: a user may
+    /// have run `evenkeel lock break`.
     private func detectLeaseLoss(of holder: String) async {
         var others: [String] = []
         for link in reachableClients {

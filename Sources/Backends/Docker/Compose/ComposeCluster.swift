@@ -99,7 +99,7 @@ package final class ComposeCluster: Sendable {
             // Docker engine can report that they have stopped.
             state.isReachable = false
         }
-        state.restarted = restartedContainers.withLock { $0 }
+        state.restartedContainers = restartedContainers.withLock { $0 }
         let new = state
         states.withLock { $0[link.name] = new }
         return state

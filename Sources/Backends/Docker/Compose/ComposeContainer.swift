@@ -17,12 +17,11 @@ struct ComposeContainer: Hashable, Sendable {
     var image: String
     /// The services of the same project that must be running or healthy before this one starts.
     var dependencies: [String]
-    /// The services that only need to be running, not healthy, before this container starts (`depends_on` with
-    /// `condition: service_started`).
+    /// The dependencies that must only be running, not healthy (`condition: service_started`).
     var startedDependencies: Set<String>
     var labels: [String: String]
     /// True if a port is published on an address other than loopback.
-    var isPublished: Bool
+    var hasPublishedPort: Bool
 
     /// Parses a container from the Docker engine's container list. Nil for a container that belongs to no Compose
     /// service. Such a container was created without Compose, by `compose run`, or by a hook.
@@ -35,7 +34,7 @@ struct ComposeContainer: Hashable, Sendable {
         (self.project, self.service, self.labels) = (project, service, labels)
         id = json["Id"].text
         image = json["ImageID"].text
-        isPublished = json["Ports"].elements.contains { port in
+        hasPublishedPort = json["Ports"].elements.contains { port in
             port["PublicPort"].intValue > 0 && !port["IP"].text.hasPrefix("127.") && port["IP"].text != "::1"
         }
         number = labels[prefix + "container-number"] ?? "1"
@@ -44,8 +43,8 @@ struct ComposeContainer: Hashable, Sendable {
         isRunning = isRestarting || json["State"].text == "running"
         exitCode = json["State"].text == "exited" ? Self.exitCode(json["Status"].text) : nil
         health = isRestarting ? .unhealthy : Self.health(json["Status"].text)
-        // The label has comma-separated `service:condition:restart` entries. Entries with
-        // `service_completed_successfully` are skipped, because they name a one-time job and not a running service.
+        // The label's entries have the form `service:condition:restart`. Skip `service_completed_successfully`, because
+        // it names a one-time job.
         let entries: [[String]] = (labels[prefix + "depends_on"] ?? "").split(separator: ",")
             .map { $0.split(separator: ":").map(String.init) }
         dependencies = entries.filter { $0.dropFirst().first != "service_completed_successfully" }.compactMap(\.first)

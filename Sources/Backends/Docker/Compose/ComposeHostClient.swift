@@ -11,8 +11,8 @@ actor ComposeHostClient {
     /// a container has stopped.
     private var quickClient: Task<DockerClient, any Error>?
     private var slowClient: Task<DockerClient, any Error>?
-    /// The Swift tasks that are stopping containers now, by container ID. Several callers may wait for the same task.
-    private var stops: [String: Task<Void, any Error>] = [:]
+    /// The stops in progress, by container ID. Several callers may wait for the same task.
+    private var stopTasks: [String: Task<Void, any Error>] = [:]
 
     /// The timeout for stopping a container. Longer than any sensible `stop_grace_period`.
     private static let stopTimeout: Duration = .seconds(300)
@@ -81,15 +81,15 @@ actor ComposeHostClient {
         return try await read("/volumes/\(name)")["Labels"].labels
     }
 
-    /// Stops a container. First creates an empty Docker volume as a marker. The marker tells Evenkeel to restart the
-    /// container after the maintenance. A container that had already exited gets no marker.
+    /// Stops a container. If it was running, a marker (an empty Docker volume) tells Evenkeel to restart it after the
+    /// maintenance.
     func stop(_ container: String) async throws {
         let task: Task<Void, any Error>
-        if let present = stops[container] {
+        if let present = stopTasks[container] {
             task = present
         } else {
             task = Task { try await self.markAndStop(container) }
-            stops[container] = task
+            stopTasks[container] = task
         }
         try await withTaskCancellationHandler {
             try await task.value
@@ -99,10 +99,10 @@ actor ComposeHostClient {
     }
 
     private func markAndStop(_ container: String) async throws {
-        defer { stops[container] = nil }
-        let marker = HostMaintenanceMarkers.stoppedPrefix + container
-        // Before Evenkeel stops a container, it creates an empty Docker volume as a marker. Check whether that marker
-        // exists already. An earlier call may have stopped the container, but never received the response.
+        defer { stopTasks[container] = nil }
+        let marker = HostMaintenanceMarkers.stoppedVolumePrefix + container
+        // An earlier call may have stopped the container, but lost the response. The container's marker volume then
+        // exists already.
         let wasMarked = try await read("/volumes/\(marker)") != .null
         if !wasMarked { _ = try await createMarker(marker, [:]) }
         let response = try await exchange(.POST, "/containers/\(container)/stop", isLong: true)

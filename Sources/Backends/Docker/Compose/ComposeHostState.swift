@@ -11,10 +11,9 @@ struct ComposeHostState: Hashable, Sendable {
     var unmanagedContainers: [String] = []
     var maintenance: HostMaintenanceMarkers?
     /// The containers that this Evenkeel process has restarted after the host's maintenance.
-    var restarted: Set<String> = []
+    var restartedContainers: Set<String> = []
 
-    /// Checks whether the host list names the same machine twice. Such a machine would wrongly count as two hosts.
-    /// Returns an error message, or nil if there is no duplicate.
+    /// Returns an error message if the host list names one machine twice. The machine would count as two hosts.
     static func duplicateMessage(among hosts: [ComposeHostState]) -> String? {
         var names: Set<String> = []
         var engines: [[String]: String] = [:]
@@ -44,31 +43,30 @@ struct ComposeHostState: Hashable, Sendable {
         containers.filter { $0.exitCode != nil && maintenance?.stopped.contains($0.id) != true }
     }
 
-    /// Returns the containers that are not working again yet after the host's maintenance. `all` has all such
-    /// containers. `ready` has only those that can start now, because their dependencies are up.
-    func missing() -> (all: [ComposeContainer], ready: [ComposeContainer]) {
-        let known = maintenance.map { $0.containers.union($0.stopped) } ?? []
+    /// The containers that do not work yet after the maintenance. Those in `ready` can start now, because their
+    /// dependencies are up.
+    func unrecoveredContainers() -> (all: [ComposeContainer], ready: [ComposeContainer]) {
+        let known = maintenance.map { $0.previouslyRunning.union($0.stopped) } ?? []
         let returning = desiredContainers.filter { known.contains($0.id) }
         let ready = returning.filter { container in
-            !container.isRunning && !isBack(container)
+            !container.isRunning && !hasRecovered(container)
                 && returning.allSatisfy { other in
                     if other.project != container.project || !container.dependencies.contains(other.service) {
                         return true
                     }
-                    return isBack(other) || other.isRunning && container.startedDependencies.contains(other.service)
+                    return hasRecovered(other)
+                        || other.isRunning && container.startedDependencies.contains(other.service)
                 }
         }
-        return (returning.filter { !isBack($0) }, ready)
+        return (returning.filter { !hasRecovered($0) }, ready)
     }
 
-    /// True if the container has recovered from the maintenance, which normally means that it is healthy. A container
-    /// that was already unhealthy before the maintenance only needs to be running. A restarted one-time job only needs
-    /// to have exited successfully.
-    private func isBack(_ container: ComposeContainer) -> Bool {
+    /// True if the container works as well as before the maintenance. A one-time job only needs to exit successfully.
+    private func hasRecovered(_ container: ComposeContainer) -> Bool {
         if container.isHealthy { return true }
-        guard container.isRunning else { return container.hasSucceeded && restarted.contains(container.id) }
-        return maintenance?.unhealthy.contains(container.id) == true
-            || maintenance?.containers.contains(container.id) != true
+        guard container.isRunning else { return container.hasSucceeded && restartedContainers.contains(container.id) }
+        return maintenance?.previouslyUnhealthy.contains(container.id) == true
+            || maintenance?.previouslyRunning.contains(container.id) != true
     }
 
     /// Returns this container and all containers that depend on it, in the order for stopping them. This container
@@ -96,13 +94,10 @@ struct ComposeHostState: Hashable, Sendable {
 /// clients no other place for their data.
 struct HostMaintenanceMarkers: Hashable, Sendable {
     static let name = "evenkeel-maintenance"
-    /// The name of an empty Docker volume that serves as a marker. The marker shows that the host's maintenance is
-    /// over, and that its containers are restarting.
-    static let returnName = "evenkeel-returning"
-    /// The name prefix of the empty Docker volumes that mark stopped containers. Evenkeel creates one such volume
-    /// whenever it stops a container. The container's ID follows the prefix. Only marked containers are restarted after
-    /// the maintenance.
-    static let stoppedPrefix = "evenkeel-stopped-"
+    /// While this volume exists, the host's containers are restarting after the maintenance.
+    static let returningVolumeName = "evenkeel-returning"
+    /// A volume with this prefix and a container ID marks a container that Evenkeel must restart.
+    static let stoppedVolumePrefix = "evenkeel-stopped-"
     static let ownerLabel = "evenkeel.cordoned-by"
     static let containersLabel = "evenkeel.containers"
     static let unhealthyLabel = "evenkeel.unhealthy"
@@ -110,36 +105,34 @@ struct HostMaintenanceMarkers: Hashable, Sendable {
     /// The run that has cordoned the host. Nil if no run is recorded.
     var owner: String?
     /// The containers that were running before the maintenance.
-    var containers: Set<String>
+    var previouslyRunning: Set<String>
     /// The containers that were already unhealthy before the maintenance.
-    var unhealthy: Set<String>
+    var previouslyUnhealthy: Set<String>
     /// The containers that Evenkeel has stopped.
     var stopped: Set<String> = []
     var isReturning: Bool
-    /// True if the host is back in service, but the cleanup is unfinished. Evenkeel marks a maintenance with empty
-    /// Docker volumes, and deletes them at the end. Here the run was stopped before it had deleted the last volume.
-    var isOver = false
+    /// True if the host is back in service, but the run stopped before it had deleted all marker volumes.
+    var hasOnlyCleanupLeft = false
 
-    /// Reads a host's maintenance state from the Docker volumes that Evenkeel uses as markers. Nil if no volume marks a
-    /// maintenance.
-    ///
-    /// - Parameter volumes: the volumes from `GET /volumes`.
+    /// Reads a host's maintenance state from the result of `GET /volumes`. Nil if the host is not in maintenance.
     init?(volumes: [JSONValue]) {
         let names = volumes.map { $0["Name"].text }
         let volume = volumes.first { $0["Name"].text == Self.name }
-        guard volume != nil || names.contains(Self.returnName) else { return nil }
+        guard volume != nil || names.contains(Self.returningVolumeName) else { return nil }
         self.init(labels: volume?["Labels"].labels ?? [:])
-        isReturning = names.contains(Self.returnName)
-        isOver = volume == nil
+        isReturning = names.contains(Self.returningVolumeName)
+        hasOnlyCleanupLeft = volume == nil
         stopped = Set(
-            names.filter { $0.hasPrefix(Self.stoppedPrefix) }.map { String($0.dropFirst(Self.stoppedPrefix.count)) }
+            names.filter { $0.hasPrefix(Self.stoppedVolumePrefix) }.map {
+                String($0.dropFirst(Self.stoppedVolumePrefix.count))
+            }
         )
     }
 
     init(labels: [String: String]) {
         owner = labels[Self.ownerLabel]
-        containers = Self.names(labels[Self.containersLabel])
-        unhealthy = Self.names(labels[Self.unhealthyLabel])
+        previouslyRunning = Self.names(labels[Self.containersLabel])
+        previouslyUnhealthy = Self.names(labels[Self.unhealthyLabel])
         isReturning = false
     }
 

@@ -9,7 +9,7 @@ package protocol ComposeLoadBalancer: Sendable {
     func finishDraining(_ host: String) async throws -> Bool
     /// Sends traffic to the host again. Idempotent.
     func enable(_ host: String) async throws
-    /// True if the load balancer's configuration has at least one of the hosts. Also true if the configuration cannot
-    /// be checked. If false, draining a host in the load balancer would have no effect.
+    /// False if the load balancer's configuration has none of the hosts, so draining would have no effect. True if it
+    /// cannot be checked.
     func knowsAny(of hosts: [String]) async throws -> Bool
 }

@@ -37,12 +37,12 @@ struct ComposeSnapshotBuilder {
                 .union(missingBalancerNotes(of: present.mapValues { $0.map(\.container) })).sorted { "\($0)" < "\($1)" }
         )
         cluster.datastore = "the hosts"
-        cluster.wording = Self.terms
+        cluster.wording = Self.wording
         return cluster
     }
 
     /// The wording of messages for Docker Compose.
-    private static let terms: OrchestratorWording = {
+    private static let wording: OrchestratorWording = {
         var terms = OrchestratorWording()
         terms.pod = "container"
         terms.budget = "limit"
@@ -81,10 +81,8 @@ struct ComposeSnapshotBuilder {
 
     private static let maxContainers: Int64 = 10_000
 
-    /// Returns an eviction risk for each service that is known on only one host. Applies only if some host has never
-    /// answered, so that its containers are unknown. That host may have the only other container of such a service.
-    ///
-    /// - Parameter hostsByService: the known hosts of each service.
+    /// Returns an eviction risk for each service that is known on only one host, if another host has never answered.
+    /// The silent host may have the service's only other container.
     private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
         guard let unreachable = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
         let risk = EvictionRisk.forbidden(
@@ -107,7 +105,7 @@ struct ComposeSnapshotBuilder {
                 labels: [Self.nameLabel: container.service],
                 node: host.name,
                 // A container is not Ready until its host is back in the load balancer.
-                ready: container.isHealthy && host.isReachable && host.maintenance?.isOver != false,
+                ready: container.isHealthy && host.isReachable && host.maintenance?.hasOnlyCleanupLeft != false,
                 owner: OwnerReference(kind: WorkloadID.serviceKind, name: container.service),
                 workload: container.workload,
                 nodeAffinity: [NodeSelectorTerm(matchFields: [only])]
@@ -117,9 +115,8 @@ struct ComposeSnapshotBuilder {
         }
     }
 
-    /// Builds the equivalent of a PDB from the service's label `evenkeel.max-unavailable`. Without the label, the PDB
-    /// allows one whole host to be down. Its limit is then the largest number of containers that the service has on one
-    /// host.
+    /// Builds the equivalent of a PDB from the label `evenkeel.max-unavailable`. Without the label, one whole host may
+    /// be down.
     private func budget(
         _ workload: WorkloadID,
         _ containers: [(host: String, container: ComposeContainer)]
@@ -173,8 +170,8 @@ struct ComposeSnapshotBuilder {
         )
     }
 
-    /// A note about a service without any running container. If all its containers exited with code 0, the service may
-    /// be a finished job, so the note is not a warning.
+    /// A note about a service without a running container. It is no warning if all exit codes are 0, because the
+    /// service may be a finished job.
     private static func remark(onService containers: [(host: String, container: ComposeContainer)]) -> SnapshotWarning?
     {
         let worst = containers.first { $0.container.hasFailed } ?? containers.first { !$0.container.hasSucceeded }
@@ -189,7 +186,7 @@ struct ComposeSnapshotBuilder {
     }
 
     private func missingBalancerNotes(of services: [WorkloadID: [ComposeContainer]]) -> [SnapshotWarning] {
-        let published = services.filter { $0.value.contains(where: \.isPublished) }.keys.sorted()
+        let published = services.filter { $0.value.contains(where: \.hasPublishedPort) }.keys.sorted()
         guard !hasBalancer, let first = published.first else { return [] }
         let others =
             published.count == 1 ? " publishes" : " and \((published.count - 1).counted("other service")) publish"

@@ -57,7 +57,7 @@ package struct DockerClient: Sendable {
     private func send(_ method: HTTPRequest.Method, _ path: String, _ body: Data?) async throws -> HTTPResponse {
         var headers = [("User-Agent", "evenkeel")]
         if body != nil { headers.append(("Content-Type", "application/json")) }
-        return try await http.exchange(
+        return try await http.send(
             HTTPRequest(
                 method,
                 "http://docker" + path,

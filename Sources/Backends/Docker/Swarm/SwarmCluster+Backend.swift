@@ -2,7 +2,7 @@ import BackendAPI
 import HTTP
 
 extension SwarmCluster: ClusterBackend {
-    package var system: String { "Docker Swarm" }
+    package var orchestratorName: String { "Docker Swarm" }
     package var clusterName: String { "swarm" }
     /// How long a dead host can still be shown as ready. A manager marks a host as down after three missed heartbeats
     /// of 5 s (`--dispatcher-heartbeat`).

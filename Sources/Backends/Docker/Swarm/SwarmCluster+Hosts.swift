@@ -5,17 +5,14 @@ import Synchronization
 
 /// Cordons, drains and uncordons the hosts of a swarm.
 extension SwarmCluster {
-    /// The delay before tasks may move to a host that is back from maintenance. The overlay network needs some seconds
-    /// to discover the host by gossip (moby#53142). Until then, the host's containers are unreachable.
+    /// The delay before tasks may move to a host after its maintenance. The overlay network must first discover the
+    /// host by gossip (moby#53142).
     ///
-    /// The delay does not apply to pending tasks that only this host can run. These tasks are down anyway, so they
-    /// start at once.
+    /// Pending tasks that only this host can run start at once, because they are down anyway.
     static let reopenDelay: Duration = .seconds(30)
     /// The timeout for the remaining tasks of a host to stop, after the host was set to `drain`.
     private static let taskStopTimeout: Duration = .seconds(60)
-    /// How long Evenkeel waits for an uncordoned host to be fully back in service. The time counts from the end of
-    /// `reopenDelay`. Within this time, the host must become ready, and the tasks that are tied to the host must
-    /// restart.
+    /// How long an uncordoned host may take to be fully back in service, after `reopenDelay`.
     private static let hostReturnTimeout: Duration = .seconds(300)
 
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
@@ -33,19 +30,18 @@ extension SwarmCluster {
         return exists ? outcome : .gone
     }
 
-    /// Sets the host's availability to `drain`, so that Docker stops all remaining tasks on the host at once. The
-    /// remaining tasks are those of global services, and those that restart on this host after its maintenance.
+    /// Sets the host to `drain`, so that Docker stops its remaining tasks, such as those of global services.
     package func closeForMaintenance(node: String, owner: String) async throws {
         guard let host = try await host(named: node) else { return }
-        try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
+        try await removeTemporaryConstraints(TemporaryServiceChange.excludeLabelPrefix, host.id)
         var isOurs = false
         try await changeHost(host.id) { host in
             isOurs = host.availability != .active && host.labels[SwarmNode.ownerLabel] == owner
             return isOurs && host.availability == .pause ? host.spec(.drain, owner: owner) : nil
         }
         let end = time.now + Self.taskStopTimeout
-        // Wait until the host's remaining tasks have stopped. Do not wait for the tasks of jobs, because a Swarm drain
-        // does not stop them. Any job task that is still on the host belongs to a removed service.
+        // Wait until the host's remaining tasks have stopped. Ignore the tasks of jobs, because a Swarm drain does not
+        // stop them.
         while isOurs, !host.isDown, time.now < end,
             try await tasks(on: host.id).contains(where: { $0.desiredState != .complete })
         {
@@ -53,19 +49,19 @@ extension SwarmCluster {
         }
     }
 
-    /// Uncordons the host. First removes the temporary constraints that exclude the host from services. Otherwise
-    /// Docker would reject the tasks of those services on the host as soon as the host is active.
+    /// Uncordons the host. First removes the constraints that exclude it, or Docker would reject those services' tasks
+    /// there.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let host = try await host(named: node) else { return .nothingToDo }
         if host.availability != .active, !host.isAboutToReopen, host.labels[SwarmNode.ownerLabel] != owner {
-            try await recall(host)
+            try await removeExcludingConstraints(host)
             return .cordonedByOther(owner: host.labels[SwarmNode.ownerLabel])
         }
-        try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
+        try await removeTemporaryConstraints(TemporaryServiceChange.excludeLabelPrefix, host.id)
         let hasUnscheduledTask = try await state().hasUnscheduledTask
         var outcome = UncordonOutcome.nothingToDo
         try await changeHost(host.id) { host in
-            if host.isAboutToReopen || host.isJustReopened && self.lease.fence.holder != nil { return nil }
+            if host.isAboutToReopen || host.isJustReopened && self.lease.writeGuard.holder != nil { return nil }
             let present = host.labels[SwarmNode.ownerLabel]
             if host.availability == .active {
                 return present == nil && !host.isJustReopened ? nil : host.spec(.active, owner: nil)
@@ -75,51 +71,52 @@ extension SwarmCluster {
                 return nil
             }
             outcome = .uncordoned
-            // Normally Evenkeel waits for `reopenDelay`, and only then activates a drained host. That works only during
-            // a run, because other commands exit too early. A run is recognized by holding the cluster lock (Lease).
-            // Without the lock, activate the host at once.
-            guard host.availability == .drain, self.lease.fence.holder != nil else {
+            // Only a run, which holds the Lease, can wait for `reopenDelay`. Other commands exit too early, so they
+            // activate the host at once.
+            guard host.availability == .drain, self.lease.writeGuard.holder != nil else {
                 return host.spec(.active, owner: nil)
             }
             let end = self.time.now + Self.reopenDelay
             return hasUnscheduledTask
                 ? host.spec(.active, owner: nil, opensAt: end) : host.spec(.pause, owner: owner, opensAt: end)
         }
-        if lease.fence.holder == nil { try await revertServices(TemporaryServiceChange.pinLabel, host.id) }
+        if lease.writeGuard.holder == nil {
+            try await removeTemporaryConstraints(TemporaryServiceChange.pinLabelPrefix, host.id)
+        }
         return outcome
     }
 
     package func revertDrain(node: String) async throws {
-        if let host = try await host(named: node) { try await recall(host) }
+        if let host = try await host(named: node) { try await removeExcludingConstraints(host) }
     }
 
-    /// Allows services to use this host again: removes Evenkeel's temporary placement constraints that exclude the
-    /// host. If a run has cordoned the host, the constraints of that run stay, because the run may still be resumed.
-    private func recall(_ host: SwarmNode) async throws {
-        try await revertServices(
-            TemporaryServiceChange.excludeLabel,
+    /// Lets services use this host again. The constraints of a run that has cordoned the host stay, because that run
+    /// may be resumed.
+    private func removeExcludingConstraints(_ host: SwarmNode) async throws {
+        try await removeTemporaryConstraints(
+            TemporaryServiceChange.excludeLabelPrefix,
             host.id,
             exceptOf: host.labels[SwarmNode.ownerLabel]
         )
     }
 
     package func waitForReturningNodes() async throws {
-        while !lease.fence.isLost {
+        while !lease.writeGuard.isLost {
             let state = try await state()
-            try await reconcile(state, isEnd: true)
-            if returning(in: state).isEmpty { return try throwIfHostsAreLate(in: state) }
+            try await reconcile(state, areAllMovesDone: true)
+            if returningHosts(in: state).isEmpty { return try throwIfHostsAreLate(in: state) }
             try await time.sleep(until: time.now + .seconds(1))
         }
     }
 
     package func returningNodes() async throws -> [String] {
         let state = try await state()
-        return returning(in: state).map { state.name(of: $0) }
+        return returningHosts(in: state).map { state.name(of: $0) }
     }
 
-    /// The uncordoned hosts that are not yet fully back in service. Evenkeel stops waiting for a host after
-    /// `hostReturnTimeout`, and omits the host here. The next run will activate such a host.
-    private func returning(in state: SwarmState) -> [SwarmNode] {
+    /// The uncordoned hosts that are not fully back in service. Omits hosts past `hostReturnTimeout`; the next run
+    /// activates them.
+    private func returningHosts(in state: SwarmState) -> [SwarmNode] {
         let hosts = state.nodes.filter { state.isReturning($0) }
         let now = time.now
         let begun = returningSince.withLock { known in
@@ -137,7 +134,7 @@ extension SwarmCluster {
         if late.isEmpty { return }
         throw ClusterAPIError.unexpected(
             "not back in service after \(Self.hostReturnTimeout.components.seconds / 60) min: "
-                + "\(late.map { state.returnProblem(of: $0) }.joined(separator: "; ")), and repeat this"
+                + "\(late.map { state.reasonNotBackInService(of: $0) }.joined(separator: "; ")), and repeat this"
         )
     }
 
@@ -150,12 +147,12 @@ extension SwarmState {
     fileprivate func name(of host: SwarmNode) -> String { hosts.name(of: host.id) ?? host.id }
 
     /// Explains why the uncordoned host is not yet fully back in service, and what the user can do.
-    fileprivate func returnProblem(of host: SwarmNode) -> String {
-        if let moving = services.first(where: { $0.labels[TemporaryServiceChange.excludeLabel + host.id] != nil })?.name
-        {
+    fileprivate func reasonNotBackInService(of host: SwarmNode) -> String {
+        if let moving = services.first(where: { $0.labels[TemporaryServiceChange.excludeLabelPrefix + host.id] != nil }
+        )?.name {
             return "\(name(of: host)): \(moving) still starts a new task: look at `docker service ps \(moving)`"
         }
-        let missing = services.first { $0.labels[TemporaryServiceChange.pinLabel + host.id] != nil }?.name
+        let missing = services.first { $0.labels[TemporaryServiceChange.pinLabelPrefix + host.id] != nil }?.name
         guard host.availability == .active, let missing else {
             return "\(name(of: host)): bring it up, or remove it with `docker node rm --force`"
         }

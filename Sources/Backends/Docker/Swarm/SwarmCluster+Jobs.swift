@@ -5,12 +5,12 @@ import BackendAPI
 extension SwarmCluster {
     /// Stops the task's container on its host. The swarm then reruns the task elsewhere, as after a failure.
     func stopJob(_ task: SwarmTask, of service: SwarmService, on host: SwarmNode) async throws -> EvictionOutcome {
-        guard let engines, !task.container.isEmpty else {
+        guard let containerStopper, !task.containerID.isEmpty else {
             return .denied(message: "the job \(service.name) has just begun on \(host.hostName)")
         }
         try await requireLease()
         do {
-            try await engines.stop(task.container, on: host.hostName, address: host.address)
+            try await containerStopper.stop(task.containerID, on: host.hostName, address: host.address)
             return .admitted
         } catch let error as ClusterAPIError {
             return .denied(message: "the job \(service.name) can only be stopped on its host: \(error)")

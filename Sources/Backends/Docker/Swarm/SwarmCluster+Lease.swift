@@ -6,9 +6,8 @@ import HTTP
 extension SwarmCluster: LeaseCapableBackend {
     package var leaseStore: any LeaseStore { SwarmLeaseStore(cluster: self) }
 
-    /// The ID of the current run, if this client holds the cluster lock (Lease). Otherwise nil. The ID is the first
-    /// word of the lock holder's name, `RUN-ID USER@HOST`.
-    var holdingRun: String? { lease.fence.holder.map { String($0.prefix { $0 != " " }) } }
+    /// The first word of the lock holder's name, `RUN-ID USER@HOST`. Nil unless this client holds the cluster lock.
+    var currentRunID: String? { lease.writeGuard.holder.map { String($0.prefix { $0 != " " }) } }
 }
 
 /// Stores the cluster lock in the labels of a Swarm config that no service uses.
@@ -17,9 +16,8 @@ extension SwarmCluster: LeaseCapableBackend {
 /// fails if the config's version has changed.
 struct SwarmLeaseStore: LeaseStore {
     private static let name = "evenkeel-lease"
-    /// Placeholder data for the Swarm config that stores the cluster lock. Swarm requires a config to have data. The
-    /// data cannot be changed later, so the lock itself is kept in the config's labels.
-    private static let content = "Its labels say which run of evenkeel has the swarm."
+    /// A Swarm config must have data. The data is immutable, so the lock is in the config's labels.
+    private static let placeholderData = "Its labels say which run of evenkeel has the swarm."
 
     let cluster: SwarmCluster
     /// How long to retry while no manager answers.
@@ -48,7 +46,7 @@ struct SwarmLeaseStore: LeaseStore {
         labels["evenkeel.renewed"] = terms.renewed.map { .string("\($0)") }
         let spec = JSONValue.object([
             "Name": .string(Self.name), "Labels": .object(labels),
-            "Data": .string(Data(Self.content.utf8).base64EncodedString()),
+            "Data": .string(Data(Self.placeholderData.utf8).base64EncodedString()),
         ])
         let path = config.map { "/configs/\($0["ID"].text)/update?version=\($0["Version"]["Index"].intValue)" }
         let answer = try await cluster.api.exchange(.POST, path ?? "/configs/create", try spec.data, timeout: timeout)

@@ -47,11 +47,10 @@ extension SwarmCluster: NodeReplacementAPI {
         guard let host = try await host(named: name) else { return true }
         guard host.availability != .active, host.labels[SwarmNode.ownerLabel] == owner else { return false }
         if host.isManager { try await setRole(.worker, of: host, in: name) }
-        // Evenkeel has added temporary placement constraints for this host to services. Remove them before the host is
-        // deleted. Otherwise a task that is tied to the deleted host could never start. The constraints still exist
-        // here if the plan has no playbook steps.
-        try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
-        try await revertServices(TemporaryServiceChange.pinLabel, host.id)
+        // Remove Evenkeel's constraints for this host first, or a task that is tied to it could never start. They still
+        // exist if the plan has no playbook steps.
+        try await removeTemporaryConstraints(TemporaryServiceChange.excludeLabelPrefix, host.id)
+        try await removeTemporaryConstraints(TemporaryServiceChange.pinLabelPrefix, host.id)
         try await requireLease()
         let answer = try await api.exchange(.DELETE, "/nodes/\(host.id)?force=true")
         guard answer.isSuccess || answer.status == 404 else {
@@ -75,7 +74,7 @@ extension SwarmCluster: NodeReplacementAPI {
             // whether the host really is one of the managers.
             let isMember = seen.json["ManagerStatus"] != .null
             if role == .manager ? isMember && seen.isReady : !isMember { return }
-            if time.now > end || isHurried.load(ordering: .relaxed) {
+            if time.now > end || areWaitsCancelled.load(ordering: .relaxed) {
                 let state = role == .manager ? "is not reachable as a manager yet" : "is still one of the managers"
                 throw ClusterAPIError.unexpected("\(name): \(state): look at `docker node ls`, and resume")
             }

@@ -8,7 +8,7 @@ import HTTP
 /// A config's data is immutable. So each write creates a new config, with the next sequence number in its name. Config
 /// names are unique, so only one of two concurrent writers succeeds.
 extension SwarmCluster: RunStateStore {
-    package var store: (any RunStateStore)? { self }
+    package var runStateStore: (any RunStateStore)? { self }
     package var location: String { "config \(Self.runStateName)" }
 
     private static let runStateName = "evenkeel-campaign"
@@ -21,9 +21,8 @@ extension SwarmCluster: RunStateStore {
 
     package func storeRunState(_ text: String, replacing version: String?) async throws -> String? {
         let present = try await loadRunState()
-        // The stored state of the run has an unexpected version. Normally that is a write conflict. But an earlier
-        // attempt of this write may have succeeded, although its response was lost. So if the stored text equals the
-        // new text, report success.
+        // Another version normally means a write conflict. But equal text means that an earlier attempt succeeded, and
+        // only its response was lost.
         if present?.version != version { return present?.text == text ? present?.version : nil }
         let number = (version.flatMap { Int($0) } ?? 0) + 1
         let config = JSONValue.object([

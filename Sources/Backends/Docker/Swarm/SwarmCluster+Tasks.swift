@@ -17,15 +17,14 @@ extension SwarmCluster {
         guard let host = try await hostObject.map({ SwarmNode(json: $0) }),
             let service = try await serviceObject.map({ SwarmService(json: $0) })
         else { return .gone }
-        // Refuse to move tasks unless the host is cordoned (in Swarm: paused). Evenkeel moves tasks by adding a
-        // constraint that excludes the host. On an active host, that constraint would stop all of the service's tasks
-        // on the host at once.
+        // Move tasks only off a cordoned host. On an active host, the new constraint would stop all of the service's
+        // tasks there at once.
         guard host.availability != .active, !host.isAboutToReopen else {
             return .denied(message: "\(host.hostName) is not paused")
         }
-        // Evenkeel moves the task by changing its service temporarily. A service label records who made the change.
-        // Name the current run in that label, even if another run or a user has cordoned the host.
-        let owner = holdingRun ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
+        // A service label records who moves the task. Name the current run, even if another run or a user has cordoned
+        // the host.
+        let owner = currentRunID ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
         if service.mode == .job { return try await stopJob(task, of: service, on: host) }
         if let denial = service.denialDuringUpdate { return denial }
         var strategy = moveStrategy(of: service, uid)
@@ -55,14 +54,14 @@ extension SwarmCluster {
         TaskMoveStrategy(of: service, task: task, in: lastSnapshot.withLock { $0 })
     }
 
-    /// True if Evenkeel is moving the service's tasks off another host, and the replacement tasks are still starting. A
-    /// service update at that time might stop tasks that serve traffic.
+    /// True while tasks from another host's drain are still starting. A service update could then stop tasks that serve
+    /// traffic.
     private func isLeavingAnotherHost(
         _ service: SwarmService,
         than host: String,
         for owner: String
     ) async throws -> Bool {
-        if service.labels[TemporaryServiceChange.excludeLabel + host] == owner { return false }
+        if service.labels[TemporaryServiceChange.excludeLabelPrefix + host] == owner { return false }
         if TaskReplacementProgress.isStarting(try await tasks(of: service.id), besides: host) { return true }
         let now = time.now
         return lastMoves.withLock { sent in
@@ -87,14 +86,13 @@ extension SwarmCluster {
         let count = present.count { $0.node == host }
         let parallelism = strategy == .startFirst ? max(1, (count + 3) / 4) : 1
         let now = time.now
-        let fresh = try await list("/nodes").map { SwarmNode(json: $0) }
+        let justReopenedHosts = try await list("/nodes").map { SwarmNode(json: $0) }
             .filter { $0.isJustReopened && $0.id != host && ($0.opensAt ?? now) > now }.map(\.id)
-        // The hosts in `fresh` have just returned from maintenance, and must not receive the moved tasks yet. So the
-        // service gets constraints that exclude those hosts too. Skip a host if the service already has a task there,
-        // because the constraint would move that task away.
-        let avoided = fresh.filter { id in !present.contains { $0.node == id } }
+        // Also exclude the hosts that have just returned from maintenance. Skip a host where the service has a task,
+        // because the constraint would move that task.
+        let avoided = justReopenedHosts.filter { id in !present.contains { $0.node == id } }
         try await changeService(service.id) { service in
-            if service.labels[TemporaryServiceChange.excludeLabel + host] == owner { return nil }
+            if service.labels[TemporaryServiceChange.excludeLabelPrefix + host] == owner { return nil }
             return try (avoided + [host]).reduce(service.spec) { spec, host in
                 try TemporaryServiceChange.excluding(
                     spec,
@@ -107,12 +105,11 @@ extension SwarmCluster {
         }
     }
 
-    /// Stops a service whose tasks cannot move to another host. To do so, sets the host to `drain`, which stops all
-    /// remaining tasks on the host. The eviction is refused while the host still has movable tasks or unfinished jobs.
+    /// Stops a service that cannot move, by setting its host to `drain`. Refused while the host has movable tasks or
+    /// unfinished jobs.
     private func stop(_ service: SwarmService, with host: SwarmNode, for owner: String) async throws -> EvictionOutcome
     {
-        // While a Swarm job still runs on the host, do not set the host to `drain`. The service that must stop with the
-        // host then stays available until the job has finished.
+        // Wait for the host's jobs first, so that the service stays available in the meantime.
         if let job = try await job(on: host) {
             return .blockedByBudget(
                 message: "\(service.name) stays until the job \(job.name) has ended on \(host.hostName)"
@@ -123,16 +120,15 @@ extension SwarmCluster {
             guard let other = try await read("/services/\(task.service)").map({ SwarmService(json: $0) }),
                 other.isReplicated
             else { continue }
-            // Before the host is set to `drain`, wait for the other services that can move off the host. Do not wait
-            // for services that cannot move: two such services would wait for each other forever.
-            if other.labels[TemporaryServiceChange.excludeLabel + host.id] != nil
+            // Wait only for the services that can move. Two services that cannot move would wait for each other
+            // forever.
+            if other.labels[TemporaryServiceChange.excludeLabelPrefix + host.id] != nil
                 || moveStrategy(of: other, task.id) != .stay
             {
                 return .blockedByBudget(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
             }
-            // Some services must stay on this host because of their data. Evenkeel ties them to the host with a
-            // constraint. That is impossible while an update by a user or another tool is unfinished. In that case,
-            // refuse the drain. Otherwise the service would start on another host with an empty volume.
+            // A service with local data cannot be pinned to its host during an unfinished update. Refuse the drain, or
+            // the service would start elsewhere with an empty volume.
             if TaskMoveStrategy(of: other) == .stay, let denial = other.denialDuringUpdate { return denial }
             staying[other.id] = other
         }
@@ -149,15 +145,13 @@ extension SwarmCluster {
     private func pin(_ service: SwarmService, on host: String, for owner: String) async throws {
         guard case .replicated(1) = service.mode, TaskMoveStrategy(of: service) == .stay else { return }
         try await changeService(service.id) { service in
-            if service.labels[TemporaryServiceChange.pinLabel + host] != nil { return nil }
+            if service.labels[TemporaryServiceChange.pinLabelPrefix + host] != nil { return nil }
             return try TemporaryServiceChange.pinning(service.spec, on: host, for: owner)
         }
     }
 
-    /// Removes Evenkeel's temporary placement constraints for one host from all services.
-    ///
-    /// - Parameter run: the name of a run whose constraints must stay. If nil, the constraints of all runs are removed.
-    func revertServices(_ label: String, _ host: String, exceptOf run: String? = nil) async throws {
+    /// Removes Evenkeel's placement constraints for one host from all services, except those that `run` has added.
+    func removeTemporaryConstraints(_ label: String, _ host: String, exceptOf run: String? = nil) async throws {
         let services = try await list("/services", where: ["label": [label + host]]).map { SwarmService(json: $0) }
         try await withThrowingTaskGroup { group in
             for service in services where run == nil || service.labels[label + host] != run {
@@ -172,8 +166,8 @@ extension SwarmCluster {
         try await restoreService(id, label, host)
     }
 
-    /// Removes one of Evenkeel's temporary placement constraints from a service, if that is safe now. Does nothing
-    /// while new tasks of the service are starting, because a service update could then stop the old tasks.
+    /// Removes one temporary constraint from a service. Does nothing while new tasks are starting, because the update
+    /// could stop the old tasks.
     func revertServiceIfSafe(_ id: String, _ label: String, _ host: String, _ timeout: Duration) async throws {
         if TaskReplacementProgress.isUnsafeToUpdate(try await tasks(of: id, timeout)) { return }
         try await restoreService(id, label, host, timeout)
@@ -203,16 +197,11 @@ extension SwarmCluster {
         try await list("/tasks", where: ["service": [service]], timeout: timeout).map { SwarmTask(json: $0) }
     }
 
-    /// The timeout for waiting for a service's new task, before Evenkeel updates the service again. While the new task
-    /// is starting, an update could stop the old task, which still serves traffic. An update is safe once the new task
-    /// is healthy or has failed.
-    ///
-    /// If the timeout expires, the service is not updated.
+    /// How long to wait for a starting task before the next service update. An earlier update could stop the old task,
+    /// so after this timeout the update is skipped.
     private static let newTaskTimeout: Duration = .seconds(120)
-    /// Before Evenkeel updates a service, it waits for the service's starting tasks. Those tasks may belong to the
-    /// drain of another host, which may have just begun. In that case, this longer timeout is used instead of
-    /// `newTaskTimeout`.
-    private static let otherMoveTimeout: Duration = .seconds(600)
+    /// Replaces `newTaskTimeout` if the starting tasks come from another host's drain, which may have just begun.
+    private static let otherDrainTimeout: Duration = .seconds(600)
 
     private func waitForNewTasks(of service: String, from host: String) async throws {
         let start = time.now
@@ -220,8 +209,8 @@ extension SwarmCluster {
             let tasks = try await tasks(of: service)
             if !TaskReplacementProgress.isUnsafeToUpdate(tasks) { return }
             let isOwn = TaskReplacementProgress(tasks, from: host).isUnsafeToUpdate
-            let timeout = isOwn ? Self.newTaskTimeout : Self.otherMoveTimeout
-            if time.now.since(start) >= timeout || isHurried.load(ordering: .relaxed) { break }
+            let timeout = isOwn ? Self.newTaskTimeout : Self.otherDrainTimeout
+            if time.now.since(start) >= timeout || areWaitsCancelled.load(ordering: .relaxed) { break }
             try await time.sleep(until: time.now + .milliseconds(250))
         }
         let name = try await read("/services/\(service)").map { SwarmService(json: $0).name } ?? service
@@ -231,7 +220,7 @@ extension SwarmCluster {
         )
     }
 
-    package func cancelWaits() { isHurried.store(true, ordering: .relaxed) }
+    package func cancelWaits() { areWaitsCancelled.store(true, ordering: .relaxed) }
 
     package func evictionDelays(on node: String) async throws -> [String] {
         guard let host = try await host(named: node) else { return [] }
@@ -258,10 +247,10 @@ extension SwarmService {
 }
 
 extension TaskMoveStrategy {
-    /// Chooses how one task is moved off its host. A task that fits on no other host gets the strategy `stay`. Such a
-    /// task is down during its host's maintenance, as the plan expects.
+    /// Chooses how one task is moved. A task that fits on no other host gets `stay`, and is down during the
+    /// maintenance.
     ///
-    /// - Parameter cluster: the latest snapshot; nil if there is none yet.
+    /// - Parameter cluster: the latest snapshot, if any.
     init(of service: SwarmService, task: String, in cluster: Cluster?) {
         self.init(of: service)
         guard self != .stay, let cluster, let pod = cluster.pods.first(where: { $0.uid == task }) else { return }

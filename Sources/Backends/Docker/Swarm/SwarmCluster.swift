@@ -12,30 +12,26 @@ import Synchronization
 package final class SwarmCluster: Sendable {
     let api: any SwarmAPI
     let time: any WallClock
-    /// Access to the Docker engine of each host. Nil if only the managers can be reached.
-    let engines: (any HostContainerStopper)?
+    /// Nil if only the managers can be reached, and not each host's Docker engine.
+    let containerStopper: (any HostContainerStopper)?
     package let lease: LeaseManager
     /// The latest snapshot from the watch.
     let lastSnapshot = Mutex<Cluster?>(nil)
-    /// The IDs of the services whose task move seemed stuck at the last poll. Stuck means that Swarm has paused the
-    /// service's update, and no new task is starting. If the next poll shows the same, Evenkeel resumes the move.
+    /// The services whose task move seemed stuck at the last poll. If the next poll agrees, Evenkeel resumes the move.
     let stalledServices = Mutex<Set<String>>([])
-    /// For each uncordoned host that is not fully back in service: the time when Evenkeel began to wait for the host.
-    /// The timeout `hostReturnTimeout` counts from this time.
+    /// When Evenkeel began to wait for each uncordoned host. `hostReturnTimeout` counts from this time.
     let returningSince = Mutex<[String: Instant]>([:])
     /// A cache of whether each image has a health check.
     let imageChecks = Mutex<[String: Bool]>([:])
-    /// True after `cancelWaits()`: all code that waits for tasks or hosts must stop waiting at once.
-    let isHurried = Atomic<Bool>(false)
+    /// If true, all code that waits for tasks or hosts must stop at once.
+    let areWaitsCancelled = Atomic<Bool>(false)
     /// The most recent task move of each service: the host that the tasks had to leave, and the start time.
     let lastMoves = Mutex<[String: (host: String, at: Instant)]>([:])
 
     /// Connects to a Swarm manager over the first route that works.
     ///
-    /// - Parameters:
-    ///   - hosts: supplies a route to the Docker engine of any host. Nil if only the managers can be reached.
-    ///   - onFailover: called with the reason when the client switches from one manager to another.
-    /// - Throws: `ClusterAPIError`, with a one-line message.
+    /// - Parameter hosts: supplies a route to any host's Docker engine. Nil if only the managers can be reached.
+    /// - Throws: `ClusterAPIError`.
     package static func connect(
         by routes: [any DockerConnectionRoute],
         hosts: HostRouteProvider? = nil,
@@ -47,16 +43,20 @@ package final class SwarmCluster: Sendable {
             // Retry only briefly. On the first connection, a wrong manager name is a more likely cause of failure than
             // a leader election.
             _ = try await api.exchange(.GET, "/swarm", timeout: .seconds(5))
-            return SwarmCluster(api, engines: hosts.map(LazilyConnectingContainerStopper.init(route:)), time: time)
+            return SwarmCluster(
+                api,
+                containerStopper: hosts.map(LazilyConnectingContainerStopper.init(route:)),
+                time: time
+            )
         } catch {
             await api.close()
             throw error
         }
     }
 
-    init(_ api: any SwarmAPI, engines: (any HostContainerStopper)? = nil, time: any WallClock) {
+    init(_ api: any SwarmAPI, containerStopper: (any HostContainerStopper)? = nil, time: any WallClock) {
         self.api = api
-        self.engines = engines
+        self.containerStopper = containerStopper
         self.time = time
         lease = LeaseManager(time: time)
     }
@@ -130,11 +130,8 @@ extension SwarmCluster {
 // MARK: - Writing
 
 extension SwarmCluster {
-    /// Reads a host and writes the spec that `change` returns. Retries after a write conflict.
+    /// Reads a host, and writes the spec that `change` returns, if any. Retries after a write conflict.
     ///
-    /// - Parameters:
-    ///   - timeout: how long to retry while no manager answers.
-    ///   - change: returns nil to leave the host unchanged.
     /// - Returns: false if the host does not exist.
     @discardableResult
     func changeHost(
@@ -180,7 +177,7 @@ extension SwarmCluster {
     /// - Returns: false if the host or service is gone.
     /// - Throws: `SwarmUpdateConflictError` or `ClusterAPIError`.
     private func write(_ path: String, _ spec: JSONValue, _ timeout: Duration) async throws -> Bool {
-        try await lease.require(in: SwarmLeaseStore(cluster: self, timeout: timeout))
+        try await lease.requireLease(in: SwarmLeaseStore(cluster: self, timeout: timeout))
         let answer = try await api.exchange(.POST, path, try spec.data, timeout: timeout)
         if answer.isConflict { throw SwarmUpdateConflictError() }
         if answer.status == 404 { return false }

@@ -61,15 +61,15 @@ package actor AWSCredentialProvider {
         guard let id = environment["AWS_ACCESS_KEY_ID"], let secret = environment["AWS_SECRET_ACCESS_KEY"] else {
             return nil
         }
-        return AWSCredentials(keyID: id, secret: secret, token: environment["AWS_SESSION_TOKEN"])
+        return AWSCredentials(keyID: id, secret: secret, sessionToken: environment["AWS_SESSION_TOKEN"])
     }
 
     private func credentials(of profile: AWSProfile) async throws -> AWSCredentials? {
         if let id = profile["aws_access_key_id"], let secret = profile["aws_secret_access_key"], !profile.needsLogin {
-            return AWSCredentials(keyID: id, secret: secret, token: profile["aws_session_token"])
+            return AWSCredentials(keyID: id, secret: secret, sessionToken: profile["aws_session_token"])
         }
-        // Escape the profile's name, because it becomes part of a shell command for the AWS CLI. Evenkeel cannot read
-        // some credential sources itself, such as roles and SSO. It asks the AWS CLI for those credentials.
+        // Escape the profile's name for the shell. Evenkeel runs the AWS CLI for credentials that it cannot read
+        // itself, such as SSO.
         let name = profile.name.replacing("'", with: "'\\''")
         let export = "\(Self.export) --profile '\(name)'"
         guard let command = profile["credential_process"] ?? (profile.needsLogin ? export : nil) else { return nil }

@@ -6,13 +6,13 @@ import Support
 package struct AWSCredentials: Hashable, Sendable {
     package var keyID: String
     package var secret: String
-    /// The session token. Only temporary credentials have one.
-    package var token: String?
+    /// Only temporary credentials have a session token.
+    package var sessionToken: String?
     /// The expiry time. Nil for long-term credentials.
     package var expires: Instant?
 
-    package init(keyID: String, secret: String, token: String? = nil, expires: Instant? = nil) {
-        (self.keyID, self.secret, self.token, self.expires) = (keyID, secret, token, expires)
+    package init(keyID: String, secret: String, sessionToken: String? = nil, expires: Instant? = nil) {
+        (self.keyID, self.secret, self.sessionToken, self.expires) = (keyID, secret, sessionToken, expires)
     }
 
     /// Parses the output of a `credential_process`, the container credentials endpoint or the instance metadata
@@ -31,7 +31,7 @@ package struct AWSCredentials: Hashable, Sendable {
         self.init(
             keyID: answer.AccessKeyId,
             secret: answer.SecretAccessKey,
-            token: answer.SessionToken ?? answer.Token,
+            sessionToken: answer.SessionToken ?? answer.Token,
             expires: answer.Expiration.flatMap { Instant(text: $0.replacing("+00:00", with: "Z")) }
         )
     }

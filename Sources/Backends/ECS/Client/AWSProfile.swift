@@ -15,13 +15,10 @@ package struct AWSProfile: Hashable, Sendable {
         self.init(name, config: config, credentials: keys)
     }
 
-    /// Returns the AWS profile to use: the profile in Evenkeel's settings, or else in the environment, or else
-    /// `default`.
+    /// Returns the AWS profile from the settings, or else from the environment, or else `default`.
     ///
-    /// As in the AWS CLI, it is an error if the user names a profile that does not exist. Falling back to other
-    /// credentials could select a different AWS account.
-    ///
-    /// - Throws: `ClusterAPIError.refused`.
+    /// - Throws: `ClusterAPIError.refused` if a named profile is missing, as in the AWS CLI. Other credentials could
+    ///   select a different account.
     package static func chosen(
         _ name: String?,
         environment: [String: String],
@@ -30,8 +27,8 @@ package struct AWSProfile: Hashable, Sendable {
         let variable = ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].first { environment[$0]?.isEmpty == false }
         let named = name ?? variable.flatMap { environment[$0] }
         if let profile = AWSProfile(named ?? "default", environment: environment, home: home) { return profile }
-        // A missing profile is no error if only an environment variable names the profile, and `AWS_ACCESS_KEY_ID` is
-        // set. In that case the access key takes precedence over the profile.
+        // `AWS_ACCESS_KEY_ID` takes precedence over a profile that only the environment names. So that profile may be
+        // missing.
         guard let named, name != nil || environment["AWS_ACCESS_KEY_ID"] == nil else { return nil }
         throw ClusterAPIError.refused(
             "\(name == nil ? variable ?? "" : "ecs.profile"): there is no profile \(named) in ~/.aws: "
@@ -39,11 +36,8 @@ package struct AWSProfile: Hashable, Sendable {
         )
     }
 
-    /// Parses the named profile from the texts of the two AWS files. Nil if neither file has this profile.
-    ///
-    /// - Parameters:
-    ///   - config: the text of the config file, with `[profile NAME]` and `[default]` sections.
-    ///   - credentials: the text of the credentials file, with `[NAME]` sections. Its values take precedence.
+    /// Parses a profile from the texts of the AWS config and credentials files. Values in `credentials` take
+    /// precedence. Nil if neither has the profile.
     package init?(_ name: String, config: String, credentials: String) {
         let described = Self.section(
             name == "default" ? ["default", "profile default"] : ["profile \(name)"],

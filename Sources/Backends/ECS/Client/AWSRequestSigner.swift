@@ -14,9 +14,9 @@ struct AWSRequestSigner: Sendable {
 
     /// Adds the date and authorization headers. All headers of the request are signed.
     func sign(_ request: inout AWSRequest, at now: Instant) {
-        let time = Self.compact(now)
+        let time = Self.compactTimestamp(now)
         request.headers["X-Amz-Date"] = time
-        request.headers["X-Amz-Security-Token"] = credentials.token
+        request.headers["X-Amz-Security-Token"] = credentials.sessionToken
         var headers = request.headers.reduce(into: [:]) { $0[$1.key.lowercased()] = Self.trimmed($1.value) }
         headers["host"] = Self.host(of: request.url)
         let names = headers.keys.sorted()
@@ -27,14 +27,14 @@ struct AWSRequestSigner: Sendable {
         ].joined(separator: "\n")
         let scope = "\(time.prefix(8))/\(region)/\(service)/aws4_request"
         let text = [Self.algorithm, time, scope, SHA256.digest(of: canonical.utf8).hexadecimal].joined(separator: "\n")
-        let signature = Self.hmac(text, key: key(on: String(time.prefix(8)))).hexadecimal
+        let signature = Self.hmac(text, key: signingKey(on: String(time.prefix(8)))).hexadecimal
         request.headers["Authorization"] =
             "\(Self.algorithm) Credential=\(credentials.keyID)/\(scope), SignedHeaders=\(names.joined(separator: ";")), "
             + "Signature=\(signature)"
     }
 
     /// The signing key for one day, region and service.
-    func key(on day: String) -> [UInt8] {
+    func signingKey(on day: String) -> [UInt8] {
         [day, region, service, "aws4_request"].reduce(Array("AWS4\(credentials.secret)".utf8)) {
             Self.hmac($1, key: $0)
         }
@@ -43,7 +43,7 @@ struct AWSRequestSigner: Sendable {
     private static func hmac(_ text: String, key: [UInt8]) -> [UInt8] { HMAC.sha256(of: Array(text.utf8), key: key) }
 
     /// Formats a time like `20150830T123600Z`.
-    private static func compact(_ now: Instant) -> String {
+    private static func compactTimestamp(_ now: Instant) -> String {
         "\(now)".prefix { $0 != "." }.filter { $0 != "-" && $0 != ":" } + "Z"
     }
 

@@ -47,8 +47,8 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     /// The name of the attribute that stores the host's SSH address. Users set the attribute if SSH cannot reach the
     /// host by its ID.
     static let addressAttribute = "evenkeel.address"
-    /// The name of an attribute that users can set on a host. The value says how many `awsvpc` tasks the host can run,
-    /// and overrides Evenkeel's estimate.
+    /// Users can set this attribute to the number of `awsvpc` tasks that a host can run. It overrides Evenkeel's
+    /// estimate.
     static let interfacesAttribute = "evenkeel.awsvpc-tasks"
 
     var name: String { ec2InstanceId ?? containerInstanceArn.split(separator: "/").last.map(String.init) ?? "" }
@@ -56,17 +56,15 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     /// True if the agent is connected and the host is registered. During or after a failed registration, a host takes
     /// no tasks.
     var isReady: Bool { agentConnected == true && ["ACTIVE", "DRAINING"].contains(status) }
-    /// The rank of this container instance among the instances of the same machine. A machine has several instances if
-    /// it has registered with ECS more than once. Evenkeel uses the instance with the highest rank. Ready instances
-    /// come first, and then instances that Evenkeel has cordoned.
+    /// If a machine has registered with ECS more than once, Evenkeel uses the instance with the highest rank.
     var registrationRank: Int { (isReady ? 2 : 0) + (owner == nil ? 0 : 1) }
     /// True for a machine outside AWS (ECS Anywhere).
-    var isExternal: Bool { has("ecs.capability.external") }
+    var isExternal: Bool { hasAttribute("ecs.capability.external") }
     var owner: String? { attribute(Self.ownerAttribute) }
 
     func attribute(_ name: String) -> String? { attributes?.first { $0.name == name }?.value }
-    /// True if the attribute exists, even without a value.
-    func has(_ name: String) -> Bool { attributes?.contains { $0.name == name } ?? false }
+    /// An attribute without a value counts too.
+    func hasAttribute(_ name: String) -> Bool { attributes?.contains { $0.name == name } ?? false }
     func amount(_ name: String) -> Int64 { registeredResources?.first { $0.name == name }?.integerValue ?? 0 }
     func count(_ name: String) -> Int64 {
         Int64(registeredResources?.first { $0.name == name }?.stringSetValue?.count ?? 0)
@@ -158,9 +156,8 @@ struct ECSService: Decodable, Hashable, Sendable {
         (deployments?.count ?? 0) > 1 || deployments?.contains { $0.rolloutState == "IN_PROGRESS" } ?? false
     }
 
-    /// The limits on the number of tasks while ECS replaces the service's tasks. `least` is the minimum number of
-    /// healthy tasks (`minimumHealthyPercent`, rounded up). `most` is the maximum number of tasks (`maximumPercent`,
-    /// rounded down).
+    /// The allowed number of tasks during a replacement: `minimumHealthyPercent` rounded up, and `maximumPercent`
+    /// rounded down.
     var limits: (least: Int, most: Int) {
         let minTasks = (desiredCount * (deploymentConfiguration?.minimumHealthyPercent ?? 100) + 99) / 100
         return (minTasks, desiredCount * (deploymentConfiguration?.maximumPercent ?? 200) / 100)
@@ -238,7 +235,7 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
     /// The CPU request. 1,024 units are one core.
     var cpuUnits: Int64 { cpu.flatMap { Int64($0) } ?? containers.reduce(0) { $0 + ($1.cpu ?? 0) } }
     /// The memory in MiB that ECS reserves on a host when it places the task.
-    var mebibytes: Int64 {
+    var memoryMiB: Int64 {
         memory.flatMap { Int64($0) } ?? containers.reduce(0) { $0 + ($1.memoryReservation ?? $1.memory ?? 0) }
     }
     var gpus: Int64 {
@@ -249,8 +246,8 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
     /// The stop timeout in seconds. The agent's default applies if no container sets one.
     var stopTimeout: Int { containers.compactMap(\.stopTimeout).max() ?? 30 }
 
-    /// The static host ports of each task. Dynamic ports cannot conflict, and are omitted.
-    var fixedPorts: [(port: Int, protocol: String)] {
+    /// Dynamic ports are omitted, because they cannot conflict.
+    var staticHostPorts: [(port: Int, protocol: String)] {
         if networkMode == "awsvpc" || networkMode == "none" { return [] }
         return containers.flatMap { $0.portMappings ?? [] }.compactMap { mapping in
             let port = networkMode == "host" ? mapping.hostPort ?? mapping.containerPort : mapping.hostPort

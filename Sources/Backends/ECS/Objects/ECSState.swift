@@ -11,9 +11,8 @@ struct ECSState: Hashable, Sendable {
     var managedProviders: Set<String> = []
     /// The capacity providers with managed scaling. They terminate a host when it has no tasks.
     var scalingProviders: Set<String> = []
-    /// For each kind of host: the highest number of `awsvpc` tasks ever seen on one such host. Hosts are of one kind if
-    /// they agree in their instance type and in ENI trunking.
-    var interfacesSeen: [String: Int64] = [:]
+    /// The highest number of `awsvpc` tasks ever seen on one host, by instance type and ENI trunking.
+    var maxAwsvpcTasksSeen: [String: Int64] = [:]
 
     func instance(named name: String) -> ContainerInstance? { instances.first { $0.name == name } }
 

@@ -17,12 +17,12 @@ struct ECSServiceMapper {
         let constraints = (service.placementConstraints ?? []) + (definition?.placementConstraints ?? [])
         let choice = placement.eligibleHosts(
             constraints,
-            providers: service.providers,
+            providers: service.capacityProviders,
             launchType: service.launchType,
             needs: definition?.requiresAttributes ?? []
         )
         affinity = choice.affinity
-        risks = choice.unknown.map { .unknownField("placementConstraints: \($0)") } + Self.obstacles(service)
+        risks = choice.unknown.map { .unknownField("placementConstraints: \($0)") } + Self.evictionRisks(service)
     }
 
     var workload: Workload {
@@ -51,7 +51,7 @@ struct ECSServiceMapper {
 
     /// The reasons why ECS cannot move this service's tasks, for example a failed deployment. The drain of a host with
     /// such a task would never finish.
-    private static func obstacles(_ service: ECSService) -> [EvictionRisk] {
+    private static func evictionRisks(_ service: ECSService) -> [EvictionRisk] {
         if service.isDaemon { return [] }
         return [deploymentRisk(of: service) ?? deadlockRisk(of: service)].compactMap(\.self)
     }
@@ -74,17 +74,16 @@ struct ECSServiceMapper {
         let (minHealthy, maxTasks) = service.limits
         let count = service.desiredCount
         guard count > 0, !service.startsFirst, minHealthy >= count else { return nil }
-        // Compute two alternative settings to suggest to the user. The first is a `maximumPercent` that allows one
-        // extra task. The second is a `minimumHealthyPercent` that allows one task less. Both account for the rounding
-        // by ECS.
-        let enough = ((count + 1) * 100 + count - 1) / count
-        let few = (count - 1) * 100 / count
+        // Suggest percentages that allow one task more or one task less, after the rounding by ECS.
+        let suggestedMaximum = ((count + 1) * 100 + count - 1) / count
+        let suggestedMinimum = (count - 1) * 100 / count
         let consequence = count == 1 ? ", which stops its only task before the new one starts" : " or less"
         return .immovable(
             why:
                 "\(service.serviceName) wants at least \(minHealthy) and at most \(maxTasks) of its \(count) tasks "
                 + "while they are replaced, so none can ever leave a host",
-            fix: "set its maximumPercent to \(enough) or more, or its minimumHealthyPercent to \(few)\(consequence)"
+            fix:
+                "set its maximumPercent to \(suggestedMaximum) or more, or its minimumHealthyPercent to \(suggestedMinimum)\(consequence)"
         )
     }
 
@@ -113,9 +112,8 @@ struct ECSServiceMapper {
 }
 
 extension ECSService {
-    /// The capacity providers that the service uses. Its tasks may run only on the hosts of these providers. If the set
-    /// is empty, all hosts are allowed.
-    fileprivate var providers: Set<String> {
+    /// The service's tasks may run only on the hosts of these providers. An empty set allows all hosts.
+    fileprivate var capacityProviders: Set<String> {
         Set(
             (capacityProviderStrategy ?? []).filter { ($0.weight ?? 0) > 0 || ($0.base ?? 0) > 0 }.map(
                 \.capacityProvider
@@ -141,11 +139,11 @@ extension Pod {
             requests: ResourceAmounts(
                 // Convert ECS CPU units to millicores, rounding up. 1,024 CPU units are one core.
                 cpu: ((definition?.cpuUnits ?? 0) * 1000 + 1023) / 1024,
-                memory: (definition?.mebibytes ?? 0) << 20,
+                memory: (definition?.memoryMiB ?? 0) << 20,
                 pods: 1,
                 extended: extended
             ),
-            hostPorts: (definition?.fixedPorts ?? []).map { HostPort(port: $0.port, protocol: $0.protocol) }
+            hostPorts: (definition?.staticHostPorts ?? []).map { HostPort(port: $0.port, protocol: $0.protocol) }
         )
         gracePeriod = definition?.stopTimeout ?? 30
     }
@@ -159,9 +157,8 @@ struct ECSPlacementRules {
 
     /// Finds the hosts on which a service's tasks may run.
     ///
-    /// - Parameter needs: the attributes that the task definition requires of a host.
-    /// - Returns: two values. The first is a node affinity that names the allowed hosts, empty if all are allowed. The
-    ///   second lists the placement constraints that Evenkeel cannot evaluate.
+    /// - Parameter needs: the attributes that a host must have.
+    /// - Returns: a node affinity (empty if all hosts are allowed), and the constraints that Evenkeel cannot evaluate.
     func eligibleHosts(
         _ constraints: [ECSService.PlacementConstraint],
         providers: Set<String>,
@@ -169,7 +166,7 @@ struct ECSPlacementRules {
         needs: [ECSAttribute] = []
     ) -> (affinity: [NodeSelectorTerm], unknown: [String]) {
         var hosts = instances.filter { host in
-            needs.allSatisfy { host.has($0.name) && ($0.value == nil || $0.value == host.attribute($0.name)) }
+            needs.allSatisfy { host.hasAttribute($0.name) && ($0.value == nil || $0.value == host.attribute($0.name)) }
         }
         // A service with launch type EXTERNAL runs only on machines outside AWS, and other services never do.
         if let launchType { hosts.removeAll { $0.isExternal != (launchType == "EXTERNAL") } }

@@ -25,12 +25,12 @@ struct ECSSnapshotBuilder {
             notes: notes(services)
         )
         cluster.datastore = "AWS"
-        cluster.wording = Self.terms
+        cluster.wording = Self.wording
         return cluster
     }
 
     /// The wording of messages for ECS.
-    private static let terms: OrchestratorWording = {
+    private static let wording: OrchestratorWording = {
         var terms = OrchestratorWording()
         terms.pod = "task"
         terms.budget = "limit"
@@ -68,7 +68,7 @@ struct ECSSnapshotBuilder {
         labels[Self.zoneLabel] = host.attribute("ecs.availability-zone")
         var extended: [String: Int64] = [:]
         if host.count("GPU") > 0 { extended["GPU"] = host.count("GPU") }
-        if !state.interfacesSeen.isEmpty { extended[ENILimitsPerHost.resource] = interfaces.limit(of: host) }
+        if !state.maxAwsvpcTasksSeen.isEmpty { extended[ENILimitsPerHost.resource] = interfaces.limit(of: host) }
         var node = Node(
             name: host.name,
             uid: host.containerInstanceArn,
@@ -85,7 +85,7 @@ struct ECSSnapshotBuilder {
             ),
             address: host.attribute(ContainerInstance.addressAttribute)
         )
-        node.limits = [ENILimitsPerHost.resource]
+        node.counterResourceNames = [ENILimitsPerHost.resource]
         node.containerRuntime =
             host.versionInfo?.dockerVersion.map { $0.replacing("DockerVersion: ", with: "docker://") } ?? ""
         if let provider = host.capacityProviderName, state.managedProviders.contains(provider) {
@@ -97,7 +97,7 @@ struct ECSSnapshotBuilder {
         return node
     }
 
-    private var interfaces: ENILimitsPerHost { ENILimitsPerHost(seen: state.interfacesSeen) }
+    private var interfaces: ENILimitsPerHost { ENILimitsPerHost(maxTasksSeen: state.maxAwsvpcTasksSeen) }
 
     private func isOnFargate(_ service: ECSService) -> Bool {
         if service.launchType == "FARGATE" { return true }
@@ -108,7 +108,7 @@ struct ECSSnapshotBuilder {
     // MARK: Warnings
 
     private func notes(_ services: [String: ECSServiceMapper]) -> [SnapshotWarning] {
-        var notes = interfaceNotes + scalingNotes
+        var notes = unknownTaskLimitWarnings + managedScalingWarnings
         let elsewhere = state.services.filter(isOnFargate).map(\.serviceName).sorted()
         if let first = elsewhere.first {
             notes.append(
@@ -147,11 +147,10 @@ struct ECSSnapshotBuilder {
         return notes
     }
 
-    /// Warnings about instance types with an unknown maximum number of `awsvpc` tasks. For these types, Evenkeel
-    /// estimates the maximum from the running tasks.
-    private var interfaceNotes: [SnapshotWarning] {
-        if state.interfacesSeen.isEmpty { return [] }
-        let unknown = state.instances.filter(interfaces.isUnknown)
+    /// For some instance types, Evenkeel can only estimate the limit of `awsvpc` tasks from the running tasks.
+    private var unknownTaskLimitWarnings: [SnapshotWarning] {
+        if state.maxAwsvpcTasksSeen.isEmpty { return [] }
+        let unknown = state.instances.filter(interfaces.hasUnknownLimit)
         return Dictionary(
             unknown.map { (ENILimitsPerHost.kind(of: $0), $0) },
             uniquingKeysWith: { first, _ in first }
@@ -167,8 +166,8 @@ struct ECSSnapshotBuilder {
         }
     }
 
-    /// Warnings about managed scaling, which may terminate a drained host as unused.
-    private var scalingNotes: [SnapshotWarning] {
+    /// Managed scaling may terminate a drained host as unused.
+    private var managedScalingWarnings: [SnapshotWarning] {
         Set(state.instances.compactMap(\.capacityProviderName)).intersection(state.scalingProviders).map { provider in
             .remark(
                 "the capacity provider \(provider) scales its Auto Scaling group, which may end a host that is empty for 15 min",

@@ -137,8 +137,8 @@ struct PlacementExpression {
             return value.map { value in (value.map(members.contains) ?? false) != isNegated }
         }
 
-        /// Returns the host's value for the left side of a comparison, such as an attribute. The outer nil means that
-        /// Evenkeel does not support this left side. The inner nil means that the host lacks the attribute.
+        /// Returns the host's value for the left side of a comparison. Nil if `subject` is unsupported, and
+        /// `.some(nil)` if the host lacks the attribute.
         private func value(of subject: String) -> String?? {
             if subject.hasPrefix("attribute:") {
                 let name = String(subject.dropFirst("attribute:".count))

@@ -38,7 +38,7 @@ extension APIServerClient {
 
     /// The error to report when a server without TLS answers 401. Evenkeel never sends credentials without TLS, so the
     /// request had none.
-    var credentialsWithheld: RequestFailure {
+    var credentialsWithheldFailure: RequestFailure {
         RequestFailure(
             error: .refused(
                 "\(server): 401, and the kubeconfig's credentials are not sent without TLS: write its server as https://HOST:PORT"
@@ -110,13 +110,13 @@ extension APIServerClient {
             return permanentFailure(
                 "it does not speak TLS: is the port right, or should the kubeconfig's server begin with http:?"
             )
-        case .handshakeAborted: return tunnelFailure ?? brokenHandshake
+        case .handshakeAborted: return tunnelFailure ?? abortedHandshakeFailure
         case .other(let reason): return permanentFailure("TLS failed: \(reason)")
         }
     }
 
-    /// The failure for an aborted TLS handshake. The server may be stopping or starting, or may use another protocol.
-    private var brokenHandshake: RequestFailure {
+    /// The server may be stopping or starting, or may use another protocol than TLS.
+    private var abortedHandshakeFailure: RequestFailure {
         let line = "\(server): it broke off the TLS handshake: is it coming up just now, and is the port right?"
         return RequestFailure(error: .unreachable(line), isRetryable: true, isUnsent: true)
     }

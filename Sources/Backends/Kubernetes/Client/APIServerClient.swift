@@ -35,10 +35,8 @@ final class APIServerClient: Sendable {
 
     func close() async { await connection.close() }
 
-    /// Returns the base URL for requests. Also returns the address for the connection, if that address is not the URL's
-    /// host.
-    ///
-    /// The URL's host is always the name that the server's certificate must match.
+    /// Returns the base URL, and the address to connect to if that differs. The server's certificate must match the
+    /// URL's host.
     private static func connectTarget(
         _ connection: any APIConnection
     ) -> (root: String, place: (host: String, port: Int)?) {
@@ -58,24 +56,24 @@ final class APIServerClient: Sendable {
     /// - Throws: `RequestFailure` if there is no response.
     func exchange(_ request: APITransport.Request) async throws -> APITransport.Response {
         try await authenticated(request, isUnauthorized: { $0.status == 401 }) { client, message in
-            let answer = try await client.exchange(message)
+            let answer = try await client.send(message)
             return APITransport.Response(answer.head, answer.bytes)
         }
     }
 
-    /// Sends a request and passes each line of the response to `take`, until `take` returns false.
+    /// Sends a request, and passes each line of the response to `onLine` until that returns false.
     ///
-    /// - Returns: nil after the last line, or the response if its status is not 200.
+    /// - Returns: the response if its status is not 200, otherwise nil.
     func stream(
         _ request: APITransport.Request,
         opened: () -> Void,
-        _ take: ([UInt8]) async throws -> Bool
+        _ onLine: ([UInt8]) async throws -> Bool
     ) async throws -> APITransport.Response? {
         try await authenticated(request, isUnauthorized: { $0?.status == 401 }) { client, message in
             try await client.stream(message) { head, body in
-                guard head.status == 200 else { return APITransport.Response(head, try await body.rest()) }
+                guard head.status == 200 else { return APITransport.Response(head, try await body.readToEnd()) }
                 opened()
-                try await body.eachLine(take)
+                try await body.forEachLine(onLine)
                 return nil
             }
         }
@@ -91,7 +89,7 @@ final class APIServerClient: Sendable {
         try await mappingErrors {
             let (client, message, credential) = try await prepare(request)
             let answer = try await send(client, message)
-            if isUnauthorized(answer), config.withholdsCredentials { throw credentialsWithheld }
+            if isUnauthorized(answer), config.withholdsCredentials { throw credentialsWithheldFailure }
             guard isUnauthorized(answer), credential != nil || config.tokenFile != nil else { return answer }
             DebugLog.retry("kubernetes", attempt: 1, reason: "the credentials were rejected")
             if let credential { await plugin?.invalidate(credential) }
@@ -146,8 +144,7 @@ final class APIServerClient: Sendable {
     /// True if the server rejects the client certificate, or demands one.
     var isClientCertificateRejected: Bool {
         get async {
-            // Skip the test of whether the server rejects the client certificate, if the kubeconfig has a credential
-            // plugin. The plugin may supply its own certificate. The test would not send that certificate, so its
+            // Skip this test if there is a credential plugin. The test would not send the plugin's certificate, so its
             // result could be wrong.
             guard baseURL.hasPrefix("https"), plugin == nil else { return false }
             return await tryOrLog {

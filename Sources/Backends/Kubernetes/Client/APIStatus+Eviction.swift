@@ -12,9 +12,10 @@ extension APIStatus {
 
     /// Classifies an error response to an eviction.
     ///
-    /// Status 429 has three meanings. Without the cause `DisruptionBudget`, the server is overloaded. With that cause
-    /// and a retry delay, the PDB's status is not up to date yet. With that cause and no retry delay, the PDB allows no
-    /// disruption.
+    /// Status 429 has three meanings:
+    /// - No `DisruptionBudget` cause: the server is overloaded.
+    /// - That cause with a retry delay: the PDB's status is outdated.
+    /// - That cause without a delay: the PDB allows no disruption.
     var evictionErrorKind: EvictionErrorKind {
         if isDenial || isWebhookFailure { return .outcome(.denied(message: message)) }
         switch code {

@@ -82,8 +82,8 @@ extension APIStatus {
     /// True if a required admission webhook does not answer.
     var isWebhookFailure: Bool { message.contains("failed calling webhook") }
 
-    /// Maps requests that need an optional permission to the RBAC manifest with that permission. The main manifest,
-    /// `docs/rbac.yaml`, omits these permissions, because they allow far more than Evenkeel needs.
+    /// The RBAC manifest for each request that needs an optional permission. `docs/rbac.yaml` omits these permissions,
+    /// because they allow far more than Evenkeel needs.
     private static let extraRBACFiles = [
         ("get deployments ", "docs/rbac-start-first.yaml"), ("patch deployments ", "docs/rbac-start-first.yaml"),
         ("create pods ", "docs/rbac-way-back.yaml"),

@@ -17,11 +17,9 @@ final class APITransport: Sendable {
     /// Makes requests wait for an API server that is down. Nil unless the command continues an existing run.
     let serverWait: APIServerWaiter?
 
-    /// Creates a transport that reaches the API servers over these routes (direct connections or SSH tunnels).
-    ///
     /// - Parameters:
-    ///   - routes: the routes in the order in which they are tried; at least one.
-    ///   - onFailover: called with the reason when the transport switches from one route to another.
+    ///   - routes: at least one route, tried in this order.
+    ///   - onFailover: called with the reason for each switch to another route.
     init(
         _ routes: [any APIServerRoute],
         userAgent: String,
@@ -38,7 +36,7 @@ final class APITransport: Sendable {
     }
 
     /// The name of the API server that got the most recent request, for messages.
-    var server: String { failover.server }
+    var serverName: String { failover.server }
 
     func shutdown() async { await failover.close() }
 
@@ -46,8 +44,8 @@ final class APITransport: Sendable {
     /// own clocks are wrong.
     var serverTime: Instant { time.now + clockOffset.withLock(\.self) }
 
-    /// Updates `clockOffset`, the offset of the API server's clock, from the response's `Date` header. Small
-    /// differences are ignored, because the header has only whole seconds and arrives with a delay.
+    /// Updates `clockOffset` from the response's `Date` header. Ignores small differences, because the header has only
+    /// whole seconds and arrives late.
     private func compareClocks(_ response: Response) {
         guard let date = response.headers["date"].flatMap({ KubernetesClient.instant(httpDate: $0) }) else { return }
         let difference = date.since(time.now)
@@ -98,10 +96,10 @@ final class APITransport: Sendable {
             if serverWait?.isActive == true, response.isAllowed == false,
                 !access.hasVerdict(on: response.permission(for: request))
             {
-                response = try await confirm(response, to: request, over: client)
+                response = try await confirmDenial(response, to: request, over: client)
             }
             compareClocks(response)
-            try response.recordAccess(request, in: access, at: server, time.now)
+            try response.recordAccess(request, in: access, at: serverName, time.now)
             // A 5xx status means that a backend of this API server, such as etcd, has failed. Send the next request to
             // another API server, where it may succeed.
             if response.status >= 500, failover.count > 1 { await failover.markFailed(client) }
@@ -109,11 +107,9 @@ final class APITransport: Sendable {
         }
     }
 
-    /// Checks whether a 401 or 403 is permanent. An API server that is still starting may deny requests temporarily. So
-    /// this method asks whether the server is ready, and if so, sends the request again. A second denial counts as
-    /// permanent. A newly started Evenkeel process needs this check, because it has no earlier responses to compare
-    /// with.
-    private func confirm(
+    /// Checks whether a 401 or 403 is permanent: sends the request again if the server is ready. A starting API server
+    /// may deny requests temporarily.
+    private func confirmDenial(
         _ errorResponse: Response,
         to request: Request,
         over client: APIServerClient
@@ -129,13 +125,11 @@ final class APITransport: Sendable {
         return response
     }
 
-    /// Pauses before a retry if the API server is down or starting. Only a command that resumes a run makes such a
-    /// pause.
+    /// Pauses before a retry, but only in a command that resumes a run.
     ///
-    /// - Returns: true after a pause. False if the server is ready: only this request has a problem, and its usual
-    ///   timeout applies.
-    /// - Throws: `ClusterAPIError` when Evenkeel gives up waiting for the server.
-    func pausesForServer(after failure: RequestFailure) async throws -> Bool {
+    /// - Returns: true after a pause.
+    /// - Throws: `ClusterAPIError` when Evenkeel gives up waiting.
+    func pauseIfServerIsDown(after failure: RequestFailure) async throws -> Bool {
         guard let serverWait, serverWait.isActive else { return false }
         if !failure.shouldFailOver, await tryOrLog({ try await withFailover { try await Self.isReady($0) } }) == true {
             return false
@@ -150,13 +144,13 @@ final class APITransport: Sendable {
         return response.isSuccess || response.status == 404
     }
 
-    /// Sends a request and passes each line of the response to `take`, until `take` returns false.
+    /// Sends a request, and passes each line of the response to `onLine` until that returns false.
     ///
-    /// - Returns: nil after the last line, or the response if it has an error status.
+    /// - Returns: the response if it has an error status, otherwise nil.
     func stream(
         _ request: Request,
         opened: () -> Void,
-        _ take: ([UInt8]) async throws -> Bool
+        _ onLine: ([UInt8]) async throws -> Bool
     ) async throws -> Response? {
         try await rateLimiter.waitForToken(isUrgent: request.isUrgent)
         return try await withFailover { client in
@@ -166,9 +160,9 @@ final class APITransport: Sendable {
                     access.recordAllowed(request.purpose)
                     opened()
                 },
-                take
+                onLine
             )
-            try errorResponse?.recordAccess(request, in: access, at: server, time.now)
+            try errorResponse?.recordAccess(request, in: access, at: serverName, time.now)
             return errorResponse
         }
     }

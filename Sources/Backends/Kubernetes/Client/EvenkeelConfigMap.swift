@@ -7,14 +7,14 @@ struct EvenkeelConfigMap {
     private static let collection = "/api/v1/namespaces/kube-system/configmaps"
 
     var name: String
-    /// The `resourceVersion`. Nil if the ConfigMap does not exist yet.
-    var version: String?
+    /// Nil if the ConfigMap does not exist yet.
+    var resourceVersion: String?
     var data: Labels
     var binaryData: [String: Data]
 
-    init(name: String, version: String? = nil, data: Labels = [:], binaryData: [String: Data] = [:]) {
+    init(name: String, resourceVersion: String? = nil, data: Labels = [:], binaryData: [String: Data] = [:]) {
         self.name = name
-        self.version = version
+        self.resourceVersion = resourceVersion
         self.data = data
         self.binaryData = binaryData
     }
@@ -26,7 +26,7 @@ struct EvenkeelConfigMap {
             case "metadata":
                 var head = ObjectMetadata()
                 try head.read(&cursor, annotations: .none)
-                (name, version) = (head.name, head.resourceVersion)
+                (name, resourceVersion) = (head.name, head.resourceVersion)
             case "data": data = try cursor.map()
             case "binaryData": binaryData = try cursor.map().compactMapValues { Data(base64Encoded: $0) }
             default: try cursor.skip()
@@ -40,15 +40,15 @@ struct EvenkeelConfigMap {
 
     /// The request that creates the ConfigMap, or replaces it if it is unchanged since it was read.
     var writeRequest: APITransport.Request {
-        let condition = version.map { ",\"resourceVersion\":\(quoted($0))" } ?? ""
+        let condition = resourceVersion.map { ",\"resourceVersion\":\(quoted($0))" } ?? ""
         func object(_ entries: Labels) -> String {
             let members = entries.sorted { $0.key < $1.key }.map { "\(quoted($0.key)):\(quoted($0.value))" }
             return "{\(members.joined(separator: ","))}"
         }
         return APITransport.Request(
-            method: version == nil ? .POST : .PUT,
-            path: version == nil ? Self.collection : "\(Self.collection)/\(name)",
-            purpose: "\(version == nil ? "create" : "update") configmaps in namespace kube-system",
+            method: resourceVersion == nil ? .POST : .PUT,
+            path: resourceVersion == nil ? Self.collection : "\(Self.collection)/\(name)",
+            purpose: "\(resourceVersion == nil ? "create" : "update") configmaps in namespace kube-system",
             json: """
                 {"apiVersion":"v1","kind":"ConfigMap",\
                 "metadata":{"name":\(quoted(name)),"namespace":"kube-system"\(condition)},\

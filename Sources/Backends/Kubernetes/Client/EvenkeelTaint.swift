@@ -2,10 +2,9 @@ import BackendAPI
 import ClusterModel
 import HTTP
 
-/// A node taint that Evenkeel sets. An annotation on the node records which run or user has set the taint.
+/// A node taint that Evenkeel sets. An annotation records which run or user has set it.
 ///
-/// Other controllers also write to `spec.taints`, and their taints and timestamps must stay unchanged. So Evenkeel uses
-/// a JSON Patch that changes only Evenkeel's taint. The patch fails if the node has changed since it was read.
+/// Evenkeel patches only its own taint, because the taints of other controllers must stay unchanged.
 struct EvenkeelTaint: Sendable {
     var key: String
     var value: String?
@@ -23,8 +22,8 @@ extension Taint {
 }
 
 extension KubernetesClient {
-    /// Reads the state of this taint on a node. Nil if the node is gone.
-    func node(_ name: String, as taint: EvenkeelTaint) async throws -> NodeTaintState? {
+    /// Nil if the node is gone.
+    func taintState(onNode name: String, of taint: EvenkeelTaint) async throws -> NodeTaintState? {
         try await getIfExists(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
             try NodeTaintState(json: &$0, taint)
         }
@@ -32,7 +31,7 @@ extension KubernetesClient {
 
     /// Adds the taint to the node if it is missing. Records in an annotation that `owner` (a run or a user) has set the
     /// taint.
-    func taint(_ node: NodeTaintState, owner: String) async throws {
+    func addTaint(_ node: NodeTaintState, owner: String) async throws {
         let addition = node.taintIndex == nil ? [node.addition] : []
         try await applyJSONPatch(node.name, at: node.resourceVersion, [node.annotationChange(owner)] + addition)
     }

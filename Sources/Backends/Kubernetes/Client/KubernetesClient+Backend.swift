@@ -3,8 +3,8 @@ import Support
 
 /// Kubernetes supports all optional features of a backend.
 extension KubernetesClient: ClusterBackend {
-    package var system: String { "Kubernetes" }
-    package var clusterName: String { context }
+    package var orchestratorName: String { "Kubernetes" }
+    package var clusterName: String { contextName }
 
     package func evictionDelays(on node: String) async throws -> [String] { try await delays(on: node, at: time.now) }
 
@@ -13,10 +13,10 @@ extension KubernetesClient: ClusterBackend {
     package var notReadyDelay: Duration { .seconds(60) }
 
     package var probePods: (any ProbePodAPI)? { self }
-    package var store: (any RunStateStore)? { self }
+    package var runStateStore: (any RunStateStore)? { self }
     package var nodeReplacement: (any NodeReplacementAPI)? { self }
     package var poweredOffNodes: (any PoweredOffNodeAPI)? { self }
-    package var images: (any WorkloadImageLookup)? { self }
+    package var imageLookup: (any WorkloadImageLookup)? { self }
     package var health: (any ClusterHealthSource)? { self }
-    package var snapshots: (any SnapshotSource)? { self }
+    package var snapshotSource: (any SnapshotSource)? { self }
 }

@@ -21,7 +21,7 @@ extension KubernetesClient {
         try await retryPolicy.run {
             guard let seen = try await self.conditions(of: node) else { return }
             let changes = MaintenanceNodeCondition.Kind.allCases.compactMap { kind in
-                seen.change(of: kind, to: signs.first { $0.kind == kind }?.text, at: self.time.now)
+                seen.change(of: kind, to: signs.first { $0.kind == kind }?.message, at: self.time.now)
             }
             if changes.isEmpty { return }
             try await self.requireLease()
@@ -85,10 +85,8 @@ struct ParsedNodeConditions {
         }
     }
 
-    /// Returns the element of a strategic merge patch that sets or removes one maintenance condition. Nil if no change
-    /// is needed, or if another tool has set the condition.
-    ///
-    /// - Parameter text: the condition's message; nil to remove the condition.
+    /// Returns the patch entry that sets one condition, or removes it if `text` is nil. Nil if nothing changes, or if
+    /// another tool has set the condition.
     func change(of kind: MaintenanceNodeCondition.Kind, to text: String?, at now: Instant) -> String? {
         let present = entries[kind.type]
         let isOurs = present?.reason.hasPrefix(Self.reasonPrefix) == true

@@ -19,8 +19,7 @@ extension KubernetesClient {
         try await discover(kind.type.apiVersion, list: "resources", field: "name").contains(kind.plural)
     }
 
-    /// Reads the discovery document at `/apis/<api>`, and returns one field of each entry in an array. The parameter
-    /// `list` names the array, and the parameter `field` names the field. Empty if the server has no such document.
+    /// Reads `/apis/<api>`, and returns `field` of each entry in the array `list`. Empty if the server lacks this API.
     private func discover(_ api: String, list: String, field: String) async throws -> [String] {
         let request = APITransport.Request(path: "/apis/\(api)", purpose: "get /apis/\(api)")
         return try await retryPolicy.run { () -> [String] in
@@ -28,8 +27,8 @@ extension KubernetesClient {
             // Check only the status code: a server without the API group answers with a body that is not a Status
             // object.
             if [403, 404].contains(answer.status) { return [] }
-            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.server) }
-            return try answer.read(for: request, at: self.transport.server) { cursor in
+            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.serverName) }
+            return try answer.read(for: request, at: self.transport.serverName) { cursor in
                 var found: [String] = []
                 try cursor.object { cursor, key in
                     guard key.is(list) else { return try cursor.skip() }

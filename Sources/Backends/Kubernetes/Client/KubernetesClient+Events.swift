@@ -8,7 +8,7 @@ extension KubernetesClient: EventRecorder {
     package var eventRecorder: (any EventRecorder)? { self }
 
     package func recordEvent(_ notice: NodeMaintenanceEvent) async throws {
-        guard let object = try await subject(of: notice) else { return }
+        guard let object = try await involvedObject(of: notice) else { return }
         let (namespace, time) = (quoted(object.namespace), quoted("\(notice.at)"))
         try await write(
             APITransport.Request(
@@ -26,9 +26,8 @@ extension KubernetesClient: EventRecorder {
         )
     }
 
-    /// The object that the Event is about. Nil if the workload is gone, or if Evenkeel records no Events for this kind
-    /// of workload.
-    private func subject(of notice: NodeMaintenanceEvent) async throws -> EventInvolvedObject? {
+    /// Nil if the workload is gone, or if Evenkeel records no Events for its kind.
+    private func involvedObject(of notice: NodeMaintenanceEvent) async throws -> EventInvolvedObject? {
         guard let workload = notice.workload else {
             // Like the kubelet, write node Events to the `default` namespace, and use the node's name as its UID.
             return EventInvolvedObject(

@@ -3,9 +3,8 @@ import ClusterModel
 import HTTP
 
 extension KubernetesClient: LeaseCapableBackend {
-    /// How long Evenkeel may write to the cluster after a renewal of its Lease. This time plus the timeout of a request
-    /// is less than the Lease duration. So every write request ends before the Lease can expire and another run can
-    /// take it.
+    /// How long Evenkeel may write after a renewal of its Lease. Short enough that every write ends before the Lease
+    /// can expire.
     static let leaseFreshness: Duration = .seconds(5)
 
     package var leaseStore: any LeaseStore { KubernetesLeaseStore(client: self) }

@@ -9,15 +9,15 @@ import Synchronization
 struct AllKindsListResult: Sendable {
     var cluster: Cluster
     var eventMapper: WatchEventMapper
-    /// For each kind that can be watched: the `resourceVersion` of its list, from which the watch starts.
-    var versions: [WatchedResourceKind: String]
+    /// Each kind's watch starts from this `resourceVersion`.
+    var resourceVersions: [WatchedResourceKind: String]
 }
 
 /// All objects of one kind, from all pages of its list.
 struct SingleKindListResult: Sendable {
     var collector = KubernetesObjectCollector()
-    /// The list's `resourceVersion`. Nil if the kind cannot be listed.
-    var version: String?
+    /// Nil if the kind cannot be listed.
+    var resourceVersion: String?
 }
 
 extension KubernetesClient {
@@ -27,10 +27,10 @@ extension KubernetesClient {
 
     func listEverything() async throws -> AllKindsListResult {
         let (all, versions) = try await collectAllKinds()
-        let eventMapper = WatchEventMapper(all, fence: lease.fence)
+        let eventMapper = WatchEventMapper(all, writeGuard: lease.writeGuard)
         let cluster = all.cluster()
         startFirstDeployments.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
-        return AllKindsListResult(cluster: cluster, eventMapper: eventMapper, versions: versions)
+        return AllKindsListResult(cluster: cluster, eventMapper: eventMapper, resourceVersions: versions)
     }
 
     /// Lists all kinds concurrently, so that one page is parsed while others are in transit.
@@ -44,11 +44,11 @@ extension KubernetesClient {
             }
             var all = KubernetesObjectCollector(keepsObjects: keepsObjects)
             all.owners.startsFirst = startsFirst
-            all.server = try await Self.serverVersion(requester)
+            all.reportedServerVersion = try await Self.serverVersion(requester)
             var versions: [WatchedResourceKind: String] = [:]
             for try await (kind, listed) in group {
                 all.merge(listed.collector)
-                versions[kind] = kind.isListOnly ? nil : listed.version
+                versions[kind] = kind.isListOnly ? nil : listed.resourceVersion
             }
             if !all.devices.hasClaims {
                 all.notes.subtract(kinds.filter(\.isDeviceKind).map { .notPermitted(kind: $0.plural) })
@@ -67,7 +67,7 @@ extension KubernetesClient {
             if let listing = try await listOnce(kind, retryPolicy, keepsObjects) { return listing }
             DebugLog.retry("list", attempt: attempt, reason: "the continue token expired", ["kind": kind.plural])
         }
-        let server = transport.server
+        let server = transport.serverName
         throw ClusterAPIError.unreachable(
             "\(server): its list of \(kind.plural) was out of date before it was read, three times"
         )
@@ -90,7 +90,7 @@ extension KubernetesClient {
                 return empty
             case .page(let collector, let version, let next):
                 listed.collector.merge(collector)
-                listed.version = version
+                listed.resourceVersion = version
                 token = next
             }
         }
@@ -98,9 +98,8 @@ extension KubernetesClient {
         return listed
     }
 
-    /// True if the user should be warned that this kind could not be listed. No warning is needed if the server does
-    /// not serve the kind at all. A 403 is ambiguous, because the server may also answer 403 for such a kind. So after
-    /// a 403, API discovery shows whether the kind is served.
+    /// True if the user needs a warning that this kind could not be listed. A 403 can also mean that the kind does not
+    /// exist, so API discovery decides.
     private func isWorthReporting(_ note: SnapshotWarning, about kind: WatchedResourceKind) async throws -> Bool {
         guard case .notPermitted = note else { return !kind.isListOnly }
         return kind.mayBeAbsent ? try await serves(kind) : true
@@ -132,8 +131,8 @@ extension KubernetesClient {
             case 404 where kind.isOptional: return .unavailable(.notServed(kind: kind.plural))
             default: break
             }
-            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.server) }
-            return try answer.read(for: request, at: self.transport.server) {
+            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.serverName) }
+            return try answer.read(for: request, at: self.transport.serverName) {
                 try Self.page(of: kind.type, &$0, KubernetesObjectCollector(keepsObjects: keepsObjects))
             }
         }

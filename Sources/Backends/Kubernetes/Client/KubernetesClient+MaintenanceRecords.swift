@@ -5,8 +5,7 @@ import Support
 /// `kube-system/evenkeel-maintenance`.
 extension KubernetesClient: MaintainCommandStateStore {
     private static let recordsName = "evenkeel-maintenance"
-    /// The maximum number of attempts after write conflicts. One ConfigMap holds both the record of maintenance windows
-    /// and the record of dead nodes. So concurrent writes of the two records can conflict.
+    /// The maximum number of attempts after write conflicts. Conflicts happen because two records share one ConfigMap.
     private static let maxConflicts = 5
 
     package var maintenanceRecords: (any MaintainCommandStateStore)? { self }
@@ -23,7 +22,7 @@ extension KubernetesClient: MaintainCommandStateStore {
                 let answer = try await self.transport.exchange(map.writeRequest)
                 let status = APIStatus(answer)
                 if answer.isSuccess || status.code == 409 { return answer.isSuccess }
-                throw status.failure(map.writeRequest, at: self.transport.server)
+                throw status.failure(map.writeRequest, at: self.transport.serverName)
             }
             if isStored { return }
             DebugLog.retry("store-maintenance-record", attempt: attempt, reason: "write conflict")

@@ -30,9 +30,8 @@ extension KubernetesClient: ClusterMaintenanceAPI {
                 try await self.patch(current, annotation: "null", unschedulable: "null")
                 return .uncordoned
             }
-            // Evenkeel cordoned this node, and recorded that in an annotation. Another tool or user has since
-            // uncordoned the node, and left the annotation. Remove the annotation. Otherwise a later cordon by another
-            // tool would seem to be Evenkeel's.
+            // Another tool or user has uncordoned the node. Remove Evenkeel's annotation, or a later cordon would seem
+            // to be Evenkeel's.
             if let owner, current.cordonOwner == owner {
                 try await self.patch(current, annotation: "null", unschedulable: nil)
             }
@@ -41,7 +40,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
     }
 
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
-        if let outcome = try await replaceFirst(pod, uid) { return outcome }
+        if let outcome = try await moveByRolloutRestart(pod, uid) { return outcome }
         let request = APITransport.Request(
             method: .POST,
             path: "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction",
@@ -80,20 +79,19 @@ extension KubernetesClient: ClusterMaintenanceAPI {
             let status = APIStatus(answer)
             switch status.evictionErrorKind {
             case .outcome(.impossible) where try await self.hasAtMostOneBudget(pod):
-                throw status.failure(request, at: self.transport.server)
+                throw status.failure(request, at: self.transport.serverName)
             case .outcome(let outcome): return outcome
-            case .other: throw status.failure(request, at: self.transport.server)
+            case .other: throw status.failure(request, at: self.transport.serverName)
             case .podChanged:
                 if try await self.uid(of: pod) != uid { return .gone }
-                throw WriteConflictError(error: status.failure(request, at: self.transport.server).error)
+                throw WriteConflictError(error: status.failure(request, at: self.transport.serverName).error)
             }
         }
     }
 
     /// True if at most one PDB selects the pod. False if the PDBs cannot be read.
     ///
-    /// An eviction can fail with status 500 and an empty `reason`. Then either several PDBs select the pod, or the
-    /// server has an internal error. The number of PDBs shows which cause applies.
+    /// This explains a 500 from an eviction, which means either several PDBs or a server error.
     private func hasAtMostOneBudget(_ pod: PodID) async throws -> Bool {
         let namespacePath = "/namespaces/\(pod.namespace)"
         let podRequest = APITransport.Request(path: "/api/v1\(namespacePath)/pods/\(pod.name)", purpose: "get pods")
@@ -155,10 +153,10 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         _ body: (inout JSONCursor) throws -> Value
     ) async throws -> Value? {
         let answer = try await transport.exchange(request)
-        if answer.isSuccess { return try answer.read(for: request, at: transport.server, body) }
+        if answer.isSuccess { return try answer.read(for: request, at: transport.serverName, body) }
         let status = APIStatus(answer)
         if status.code == 404, status.isStatus { return nil }
-        throw status.failure(request, at: transport.server)
+        throw status.failure(request, at: transport.serverName)
     }
 
     /// Patches `spec.unschedulable` and the annotation that records who cordoned the node. Fails if the node has
@@ -193,7 +191,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         if answer.isSuccess { return }
         let status = APIStatus(answer)
         if status.code == 404, ignoringNotFound { return }
-        let failure = status.failure(request, at: transport.server)
+        let failure = status.failure(request, at: transport.serverName)
         if status.code == 409 { throw WriteConflictError(error: failure.error) }
         throw failure
     }

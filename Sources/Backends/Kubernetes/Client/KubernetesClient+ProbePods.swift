@@ -52,12 +52,12 @@ extension KubernetesClient: ProbePodAPI {
         let answer = try await transport.exchange(request)
         if answer.isSuccess { return .created(pod) }
         let status = APIStatus(answer)
-        let failure = status.failure(request, at: transport.server)
+        let failure = status.failure(request, at: transport.serverName)
         switch status.code {
         case 404: return nil
         case 409:
-            // A probe pod of this name already exists. It may have started before the node's maintenance ended, so it
-            // does not show that the node can start pods now. Delete it, and try again.
+            // An old probe pod exists. It may have started before the maintenance ended, so it proves nothing. Delete
+            // it, and try again.
             try await deleteOnce(pod)
             throw WriteConflictError(error: failure.error)
         case 403 where status.isForbidden:

@@ -8,8 +8,8 @@ import Synchronization
 /// A rollout restart starts the new pod before the old pod ends. The old node is cordoned, so the new pod starts on
 /// another node.
 extension KubernetesClient {
-    /// When Evenkeel moves a pod by a rollout restart, it stores the pod's UID in this pod template annotation. The
-    /// annotation prevents a second restart for the same pod.
+    /// This pod template annotation holds the UID of the moved pod. It prevents a second rollout restart for the same
+    /// pod.
     private static let movedPodAnnotation = "evenkeel.io/moved-pod"
 
     /// The fields of a Deployment that show the state of its rollout.
@@ -23,11 +23,10 @@ extension KubernetesClient {
         var isDone = false
     }
 
-    /// Moves a Deployment's only pod by a rollout restart instead of an eviction. So the new pod starts before the old
-    /// pod stops.
+    /// Moves a Deployment's only pod so that the new pod starts before the old pod stops.
     ///
     /// - Returns: nil if the pod must be evicted as usual.
-    func replaceFirst(_ pod: PodID, _ uid: String) async throws -> EvictionOutcome? {
+    func moveByRolloutRestart(_ pod: PodID, _ uid: String) async throws -> EvictionOutcome? {
         let candidates = startFirstDeployments.withLock { $0 }.filter {
             $0.namespace == pod.namespace && pod.name.hasPrefix("\($0.name)-")
         }

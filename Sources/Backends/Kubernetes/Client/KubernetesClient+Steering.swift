@@ -8,17 +8,19 @@ extension KubernetesClient {
         annotation: PendingMaintenanceTaint.ownerAnnotation
     )
 
-    package func addSteeringTaint(node: String, owner: String) async throws {
+    package func addPreferNoScheduleTaint(node: String, owner: String) async throws {
         try await writeRetryPolicy.run {
-            guard let seen = try await self.node(node, as: Self.steeringTaint) else { return }
+            guard let seen = try await self.taintState(onNode: node, of: Self.steeringTaint) else { return }
             if seen.taintIndex != nil, seen.owner == nil || seen.owner == owner { return }
-            try await self.taint(seen, owner: owner)
+            try await self.addTaint(seen, owner: owner)
         }
     }
 
-    package func removeSteeringTaint(node: String) async throws {
+    package func removePreferNoScheduleTaint(node: String) async throws {
         try await writeRetryPolicy.run {
-            guard let seen = try await self.node(node, as: Self.steeringTaint), seen.owner != nil else { return }
+            guard let seen = try await self.taintState(onNode: node, of: Self.steeringTaint), seen.owner != nil else {
+                return
+            }
             try await self.untaint(seen)
         }
     }

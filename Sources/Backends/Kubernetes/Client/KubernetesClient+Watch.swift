@@ -5,12 +5,12 @@ import Support
 /// Watches the cluster: lists everything once, then runs one watch for each kind.
 extension KubernetesClient {
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
-        .following { try await self.follow($0) }
+        .emitting { try await self.follow($0) }
     }
 
     private func follow(_ emit: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws {
         var listing = try await listEverything()
-        transport.serverWait?.end()
+        transport.serverWait?.stopWaiting()
         while true {
             emit(.snapshot(listing.cluster))
             let end = try await watchAll(listing, emit)
@@ -18,11 +18,10 @@ extension KubernetesClient {
         }
     }
 
-    /// Lists all objects again after a watch has ended, and retries until the server answers. If the watch was lost or
-    /// a list request fails, calls `interrupted`, but only once.
+    /// Lists all objects again after a watch has ended, and retries until the server answers. Calls `interrupted` at
+    /// most once.
     ///
-    /// A 401 or 403 is retried too, because a restarted server may deny all requests for some seconds. If the denial
-    /// persists, the error is thrown.
+    /// A 401 or 403 is retried for a while, because a restarted server may deny all requests for some seconds.
     private func listAgain(after end: WatchEndReason, interrupted: (String) -> Void) async throws -> AllKindsListResult
     {
         var isReported = false
@@ -66,7 +65,7 @@ extension KubernetesClient {
         let eventMapper = listing.eventMapper
         let due = time.now + Self.relistInterval * (0.8 + retryPolicy.jitter() / 5)
         return try await withThrowingTaskGroup(of: WatchEndReason.self) { group in
-            for (kind, version) in listing.versions {
+            for (kind, version) in listing.resourceVersions {
                 group.addTask { try await self.watch(kind, from: version, until: due, eventMapper, emit) }
             }
             let quotas = listing.cluster.quotas
@@ -76,8 +75,8 @@ extension KubernetesClient {
         }
     }
 
-    /// Polls the ResourceQuotas every minute. A run waits for the replacements of evicted pods, and a quota may block
-    /// those replacements. If a user raises that quota, the run must notice the change.
+    /// Polls the ResourceQuotas every minute. The run must notice when a user raises a quota that blocks replacement
+    /// pods.
     private func pollQuotas(
         since start: [PodResourceQuota],
         until due: Instant,
@@ -88,7 +87,8 @@ extension KubernetesClient {
             try await time.sleep(until: time.now + .seconds(60))
             // Ignore a failed list of the ResourceQuotas. If the API server is down, the watches of the other kinds
             // report that.
-            guard let listed = await tryOrLog({ try await list(.quotas, noRetryPolicy) }), listed.version != nil else {
+            guard let listed = await tryOrLog({ try await list(.quotas, noRetryPolicy) }), listed.resourceVersion != nil
+            else {
                 continue
             }
             let quotas = listed.collector.sortedQuotas
@@ -115,7 +115,7 @@ extension KubernetesClient {
                 if failures > 2 { return .lost(reason: gap) }
                 do {
                     let listed = try await list(kind, noRetryPolicy)
-                    guard let newest = listed.version else { return .lost(reason: gap) }
+                    guard let newest = listed.resourceVersion else { return .lost(reason: gap) }
                     eventMapper.serialized {
                         emit(.relisted(eventMapper.changes(relisting: kind.type, listed.collector)))
                     }
@@ -145,28 +145,27 @@ extension KubernetesClient {
         do {
             let status = try await stream(kind, &version, opened: { failures = 0 }, eventMapper, emit)
             guard let status else { return nil }
-            if status.code == 410 { return "\(transport.server): does not remember all changes of \(kind.plural)" }
-            throw status.failure(request(kind, version), at: transport.server)
+            if status.code == 410 { return "\(transport.serverName): does not remember all changes of \(kind.plural)" }
+            throw status.failure(request(kind, version), at: transport.serverName)
         } catch let failure as RequestFailure {
             failures += 1
             return failure.isRetryable && failures < 2 ? nil : "\(failure.error)"
         } catch let error as JSONError {
             failures += 1
-            return "\(transport.server): the watch of \(kind.plural) sent \(error)"
+            return "\(transport.serverName): the watch of \(kind.plural) sent \(error)"
         }
     }
 
     /// A policy without retries, so that a lost watch is reported quickly.
     private var noRetryPolicy: RetryPolicy {
         var policy = retryPolicy
-        policy.limit = .zero
+        policy.timeLimit = .zero
         return policy
     }
 
-    /// Opens one watch stream for a kind, and emits its events. Stores the latest `resourceVersion` in `version`.
+    /// Opens one watch stream, emits its events, and keeps `version` up to date.
     ///
-    /// - Returns: nil if the stream ended normally. If the server ended the watch with an error, the Status object of
-    ///   that error.
+    /// - Returns: the server's error, or nil if the stream ended normally.
     private func stream(
         _ kind: WatchedResourceKind,
         _ version: inout String,
@@ -193,8 +192,8 @@ extension KubernetesClient {
         return errorResponse.map { APIStatus($0) } ?? ended
     }
 
-    /// Builds a watch request that the server ends after about a minute. If that end does not arrive, the connection is
-    /// dead. So a dead connection is noticed soon.
+    /// Builds a watch request that the server ends after about a minute. If the end does not arrive, the connection is
+    /// dead.
     private func request(_ kind: WatchedResourceKind, _ version: String) -> APITransport.Request {
         let seconds = Int64(50 + retryPolicy.jitter() * 20)
         let query = "watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion=\(version)"

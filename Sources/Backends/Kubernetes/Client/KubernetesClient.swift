@@ -13,13 +13,11 @@ package final class KubernetesClient: Sendable {
     /// (kubernetes.io, API-initiated eviction).
     let evictionVersion: String
     /// The name of the kubeconfig's context.
-    package let context: String
-    /// True if Evenkeel moves the only pod of a Deployment by a rollout restart instead of an eviction, where that is
-    /// safe. The new pod then starts before the old pod stops.
+    package let contextName: String
+    /// True to move a Deployment's only pod by a rollout restart, where that is safe. The new pod then starts first.
     let startsFirst: Bool
     package let lease: LeaseManager
-    /// The single-pod Deployments that Evenkeel moves by a rollout restart instead of an eviction. Their new pod is
-    /// Ready before the old pod stops. The set is updated whenever all objects of the cluster are listed.
+    /// The single-pod Deployments that Evenkeel moves by a rollout restart. Updated whenever all objects are listed.
     let startFirstDeployments = Mutex<Set<WorkloadID>>([])
     /// A cache of the UIDs of workloads for which Events were recorded.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])
@@ -40,17 +38,13 @@ package final class KubernetesClient: Sendable {
         try await connect(by: config.routes(), userAgent: userAgent, time: time, rate: rate, jitter: jitter)
     }
 
-    /// Connects over the first route that works, and discovers the API versions. Fails over to the next route if a
-    /// server stops answering.
+    /// Connects over the first route that works, and discovers the API versions.
     ///
     /// - Parameters:
-    ///   - rate: the request rate limit, shared by all servers.
-    ///   - jitter: returns numbers from 0 to 1, which vary the delays between retries.
-    ///   - startsFirst: if true, a Deployment with a single pod starts the replacement pod before the old pod stops,
-    ///     where that is safe. If false, only workloads that opt in do so.
-    ///   - serverWait: makes all requests wait for a server that is down, until the watch has started.
-    ///   - onFailover: called with the reason when the client switches from one route to another.
-    /// - Throws: `ClusterAPIError`, with a one-line message.
+    ///   - rate: the limit for all servers together.
+    ///   - jitter: returns numbers from 0 to 1, which vary the retry delays.
+    ///   - startsFirst: true to move a Deployment's only pod by a rollout restart, where that is safe.
+    /// - Throws: `ClusterAPIError`.
     package static func connect(
         by routes: [any APIServerRoute],
         userAgent: String,
@@ -75,7 +69,7 @@ package final class KubernetesClient: Sendable {
             let briefRetries = RetryPolicy(
                 time: time,
                 jitter: jitter,
-                limit: .seconds(10),
+                timeLimit: .seconds(10),
                 waitsForServer: false,
                 transport: transport
             )
@@ -88,7 +82,7 @@ package final class KubernetesClient: Sendable {
                 retryPolicy: RetryPolicy(time: time, jitter: jitter, transport: transport),
                 policyVersion: policyVersion,
                 evictionVersion: takesStableEvictions ? policyVersion : "policy/v1beta1",
-                context: try await transport.currentClient().config.context,
+                contextName: try await transport.currentClient().config.context,
                 startsFirst: startsFirst
             )
         } catch {
@@ -102,16 +96,16 @@ package final class KubernetesClient: Sendable {
         retryPolicy: RetryPolicy,
         policyVersion: String,
         evictionVersion: String,
-        context: String,
+        contextName: String,
         startsFirst: Bool
     ) {
         self.transport = transport
         self.retryPolicy = retryPolicy
         self.policyVersion = policyVersion
         self.evictionVersion = evictionVersion
-        self.context = context
+        self.contextName = contextName
         self.startsFirst = startsFirst
-        lease = LeaseManager(time: retryPolicy.time, freshness: Self.leaseFreshness)
+        lease = LeaseManager(time: retryPolicy.time, recheckInterval: Self.leaseFreshness)
     }
 
     /// Closes all connections. The client cannot be used afterwards.
@@ -120,7 +114,7 @@ package final class KubernetesClient: Sendable {
     /// The retry policy for writes. Retries continue long enough for a single-node control plane to restart.
     var writeRetryPolicy: RetryPolicy {
         var persistence = retryPolicy
-        persistence.limit = .seconds(180)
+        persistence.timeLimit = .seconds(180)
         return persistence
     }
 
@@ -140,7 +134,7 @@ package final class KubernetesClient: Sendable {
             return versions
         }
         for version in ["policy/v1", "policy/v1beta1"] where served.contains(version) { return version }
-        let server = requester.transport.server
+        let server = requester.transport.serverName
         throw ClusterAPIError.unexpected(
             "\(server): it serves no policy API that knows evictions: is it a Kubernetes API?"
         )

@@ -32,7 +32,7 @@ struct Lease: Hashable {
     var json: String {
         let condition = resourceVersion.isEmpty ? "" : ",\"resourceVersion\":\(quoted(resourceVersion))"
         let times = [("acquireTime", terms.acquired), ("renewTime", terms.renewed)].compactMap { name, instant in
-            instant.map { ",\"\(name)\":\"\(Self.micro($0))\"" }
+            instant.map { ",\"\(name)\":\"\(Self.microTime($0))\"" }
         }
         return """
             {"apiVersion":"coordination.k8s.io/v1","kind":"Lease",\
@@ -43,5 +43,5 @@ struct Lease: Hashable {
     }
 
     /// Formats a time as a `MicroTime`. The API requires exactly six digits for the fraction of a second.
-    private static func micro(_ instant: Instant) -> String { "\(instant)".replacing("Z", with: "000Z") }
+    private static func microTime(_ instant: Instant) -> String { "\(instant)".replacing("Z", with: "000Z") }
 }

@@ -6,12 +6,12 @@ struct RetryPolicy: Sendable {
     let time: any WallClock
     /// Returns a random number from 0 to 1, so that callers do not all retry at the same moment.
     let jitter: @Sendable () -> Double
-    /// The time limit for retries, counted from the first attempt.
-    var limit: Duration = .seconds(30)
+    /// Counted from the first attempt.
+    var timeLimit: Duration = .seconds(30)
     /// True if requests are retried while the server is unreachable. The server may only be restarting.
     var waitsForServer = true
-    /// The transport that can pause the retries while the API server is down. Such pauses happen only in a command that
-    /// resumes a run. They do not count toward `limit`, the time limit for retries.
+    /// Pauses the retries while the API server is down, if the command resumes a run. The pauses do not count toward
+    /// `timeLimit`.
     var transport: APITransport?
 
     private static let maxConflicts = 8
@@ -20,7 +20,7 @@ struct RetryPolicy: Sendable {
     ///
     /// - Throws: the `ClusterAPIError` of the last attempt.
     func run<Value>(_ body: () async throws -> Value) async throws -> Value {
-        var end = time.now + limit
+        var end = time.now + timeLimit
         var pause = Duration.milliseconds(250)
         var conflicts = 0
         var attempt = 0
@@ -33,15 +33,17 @@ struct RetryPolicy: Sendable {
                 guard conflicts < Self.maxConflicts else { throw conflict.error }
                 DebugLog.retry("kubernetes", attempt: attempt, error: conflict)
             } catch let failure as RequestFailure {
-                if failure.isRetryable, limit > .zero, try await transport?.pausesForServer(after: failure) == true {
-                    end = time.now + limit
+                if failure.isRetryable, timeLimit > .zero,
+                    try await transport?.pauseIfServerIsDown(after: failure) == true
+                {
+                    end = time.now + timeLimit
                     continue
                 }
                 guard failure.isRetryable, waitsForServer || !failure.isUnreachable else { throw failure.error }
                 let wait = max(pause * (0.5 + jitter() / 2), failure.retryAfter ?? .zero)
                 // A temporary 401 or 403 is retried even after the time limit. `APITransport` decides when such a
                 // denial counts as permanent.
-                let shouldRetry = time.now + wait < end || failure.isTemporaryDenial && limit > .zero
+                let shouldRetry = time.now + wait < end || failure.isTemporaryDenial && timeLimit > .zero
                 guard shouldRetry else { throw failure.error }
                 DebugLog.retry("kubernetes", attempt: attempt, delay: wait, error: failure.error)
                 try await time.sleep(until: time.now + wait)

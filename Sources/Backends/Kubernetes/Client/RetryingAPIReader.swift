@@ -24,8 +24,8 @@ extension APITransport {
     /// - Throws: `RequestFailure`.
     func read<Value>(_ request: Request, _ body: (inout JSONCursor) throws -> Value) async throws -> Value {
         let answer = try await exchange(request)
-        guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: server) }
-        return try answer.read(for: request, at: server, body)
+        guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: serverName) }
+        return try answer.read(for: request, at: serverName, body)
     }
 }
 

@@ -8,9 +8,9 @@ import Synchronization
 /// moment.
 final class TransientAuthErrorDetector: Sendable {
     private struct State {
-        /// For each kind of request, such as "list pods": whether the API server allowed the most recent such request.
-        /// The entry with the empty key says whether the server accepted the user's credentials.
-        var verdicts: [String: Bool] = [:]
+        /// The last result for each kind of request, such as "list pods". The empty key stands for the user's
+        /// credentials.
+        var wasAllowed: [String: Bool] = [:]
         /// For each kind of request, such as "list pods": the time of the first 401 or 403 that may still be temporary.
         var deniedSince: [String: Instant] = [:]
         /// The last time when the server was unavailable.
@@ -29,36 +29,35 @@ final class TransientAuthErrorDetector: Sendable {
     func recordAllowed(_ purpose: String) {
         state.withLock { record in
             for key in [purpose, ""] {
-                record.verdicts[key] = true
+                record.wasAllowed[key] = true
                 record.deniedSince[key] = nil
             }
         }
     }
 
-    func hasVerdict(on purpose: String?) -> Bool { state.withLock { $0.verdicts[purpose ?? ""] != nil } }
+    func hasVerdict(on purpose: String?) -> Bool { state.withLock { $0.wasAllowed[purpose ?? ""] != nil } }
 
     /// Records that the API server has denied this kind of request although the server was ready. So the denial is
     /// permanent.
-    func recordDenied(_ purpose: String?) { state.withLock { $0.verdicts[purpose ?? ""] = false } }
+    func recordDenied(_ purpose: String?) { state.withLock { $0.wasAllowed[purpose ?? ""] = false } }
 
-    /// Returns true if a request that got a 401 or 403 may succeed on a retry.
+    /// True if a request that got a 401 or 403 may succeed on a retry.
     ///
-    /// - Parameter purpose: the kind of request, such as "list pods". Nil for a 401: the server has rejected the user's
-    ///   credentials, which affects all kinds of request.
+    /// - Parameter purpose: the kind of request, such as "list pods". Nil for a 401, which affects all requests.
     func isDenialTemporary(_ purpose: String?, at now: Instant) -> Bool {
         state.withLock { record in
             let isRecent = record.lastUnavailable.map { now < $0 + Self.startupTime } ?? false
             let key = purpose ?? ""
             let began = record.deniedSince[key] ?? now
-            if record.verdicts[key] ?? isRecent, now < began + Self.denialGracePeriod {
+            if record.wasAllowed[key] ?? isRecent, now < began + Self.denialGracePeriod {
                 record.deniedSince[key] = began
-                // This kind of request was allowed earlier and is denied now, so assume that an API server has
-                // restarted. Behind a load balancer, such a denial can be the only sign of the restart.
-                if record.verdicts[key] == true { record.lastUnavailable = now }
+                // The server allowed this request earlier, so assume that it has restarted. Behind a load balancer, the
+                // denial may be the only sign.
+                if record.wasAllowed[key] == true { record.lastUnavailable = now }
                 return true
             }
             record.deniedSince[key] = nil
-            record.verdicts[key] = false
+            record.wasAllowed[key] = false
             return false
         }
     }

@@ -4,7 +4,7 @@ extension WatchEventMapper.WatchedObjectCache {
     mutating func changes(relisting type: KubernetesObjectType, _ listed: KubernetesObjectCollector) -> [ClusterChange]
     {
         switch type.kind {
-        case "Lease": return changes(of: listed.leaders)
+        case "Lease": return changes(of: listed.leaderNodes)
         case "CSINode": return changes(of: listed.volumeLimits)
         case "ResourceClaim", "ResourceClaimTemplate", "ResourceSlice", "DeviceClass", "DeviceTaintRule":
             devices.replace(type.kind, by: listed.devices)
@@ -84,8 +84,9 @@ extension KubernetesObjectCollector {
         let claims = storage.claims.values.map { ParsedKubernetesObject.claim($0) }
         let volumes = storage.volumes.values.map { ParsedKubernetesObject.volume($0) }
         let classes = storage.classes.values.map { ParsedKubernetesObject.storageClass($0) }
-        let machines = nodes.map { ParsedKubernetesObject.node($0, images: images[$0.name]) }
-        return machines + zip(pods, podOrigins).map { .pod($0, $1) } + budgets.map { .budget($0) } + workloads + claims
+        let machines = nodes.map { ParsedKubernetesObject.node($0, images: imagesByNode[$0.name]) }
+        return machines + zip(pods, podSpecsAtCreation).map { .pod($0, $1) } + budgets.map { .budget($0) } + workloads
+            + claims
             + volumes + classes + namespaces.map { .namespace($0.key, labels: $0.value, uid: "") }
     }
 }

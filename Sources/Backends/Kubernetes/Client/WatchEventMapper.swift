@@ -10,9 +10,9 @@ final class WatchEventMapper: Sendable {
 
     struct WatchedObjectCache {
         var owners: WorkloadControllerIndex
-        /// The ReplicaSets of each Argo Rollout or similar custom controller. Evenkeel does not read the custom object
-        /// itself. It computes the workload's state from these ReplicaSets.
-        var partsOfRollouts: [WorkloadID: [WorkloadID: Workload]]
+        /// Evenkeel does not read Argo Rollouts and similar custom objects. It computes their state from these
+        /// ReplicaSets.
+        var replicaSetsByRollout: [WorkloadID: [WorkloadID: Workload]]
         var storage: PersistentVolumeIndex
         var devices: DRAObjectIndex
         let images: ImagesWithPullPolicyNever
@@ -25,49 +25,43 @@ final class WatchEventMapper: Sendable {
         var nodes: Set<String>
         var budgets: Set<BudgetID>
         var namespaces: Set<String>
-        /// The effective version of each API server, by node name. This is the version in `--emulated-version` if that
-        /// flag is set, and otherwise the server's own version. A server has no entry if its pod spec does not show the
+        /// The version of each API server, by node name. `--emulated-version` takes precedence over the server's own
         /// version.
-        var servers: [String: Version]
+        var apiServerVersions: [String: Version]
     }
 
     private let known: Mutex<WatchedObjectCache>
     private let emitLock = Mutex(())
-    private let fence: LeaseWriteGuard?
+    private let writeGuard: LeaseWriteGuard?
 
-    /// Creates a mapper that starts from the listed objects in `collector`.
-    ///
-    /// - Parameter fence: blocks Evenkeel's writes after the loss of its Lease. The mapper tells `fence` when the Lease
-    ///   holder changes.
-    init(_ collector: KubernetesObjectCollector, fence: LeaseWriteGuard? = nil) {
-        self.fence = fence
+    /// Starts from the listed objects in `collector`. The mapper tells `writeGuard` when the Lease holder changes.
+    init(_ collector: KubernetesObjectCollector, writeGuard: LeaseWriteGuard? = nil) {
+        self.writeGuard = writeGuard
         let owners = collector.ownersWithNodeFeatures
         known = Mutex(
             WatchedObjectCache(
                 owners: owners,
-                partsOfRollouts: owners.replicaSetsByRollout,
+                replicaSetsByRollout: owners.replicaSetsByRollout,
                 storage: collector.storage,
                 devices: collector.devices,
                 images: collector.unpulledImages,
                 deviceCounts: DRADeviceAccounting.devices(collector.devices),
                 nodesWithVolumeLimits: Set(collector.volumeLimits.keys),
-                leaders: collector.leaders,
-                pods: zip(collector.pods, collector.podOrigins).reduce(into: [:]) { pods, read in
+                leaders: collector.leaderNodes,
+                pods: zip(collector.pods, collector.podSpecsAtCreation).reduce(into: [:]) { pods, read in
                     pods[read.0.id.namespace, default: [:]][read.0.id.name] = read
                 },
                 nodes: Set(collector.nodes.map(\.name)),
                 budgets: Set(collector.budgets.map(\.id)),
                 namespaces: Set(collector.namespaces.keys),
-                servers: collector.serverPods.compactMapValues { $0.effectiveVersion(nil) }
+                apiServerVersions: collector.serverPods.compactMapValues { $0.effectiveVersion(nil) }
             )
         )
     }
 
-    /// Runs `body` under a lock, so that only one watch at a time computes and emits changes.
+    /// Runs `body` under a lock, so that only one watch at a time emits changes.
     ///
-    /// Two watches can emit the same pod. The pod watch emits the current pod. The watch of a controller, such as a
-    /// Deployment, emits cached copies of the controller's pods. Without the lock, an outdated copy could be emitted
-    /// after the current pod.
+    /// A controller's watch emits cached pods. Without the lock, such an outdated pod could follow the current one.
     func serialized<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value {
         try emitLock.withLock { _ in try body() }
     }
@@ -84,18 +78,19 @@ final class WatchEventMapper: Sendable {
         let start = cursor
         let object = try ParsedKubernetesObject(type, &cursor, JSONParseCache())
         if case .pod(let pod, _) = object, pod.isProbePod { return [] }
-        let servers = gone ? [:] : object.servers(from: start)
-        if case .lease(let lease) = object, lease.isOurs { fence?.recordWatchedHolder(gone ? "" : lease.holder) }
+        let servers = gone ? [:] : object.apiServerPodsByNode(from: start)
+        if case .lease(let lease) = object, lease.isEvenkeelLock {
+            writeGuard?.recordWatchedHolder(gone ? "" : lease.holder)
+        }
         return known.withLock { $0.changes(by: object, gone: gone) + $0.changes(by: servers) }
     }
 }
 
 extension ParsedKubernetesObject {
-    /// If this object is the pod of an API server, returns a dictionary with one entry: the pod's node, and the
-    /// server's details. Otherwise the dictionary is empty.
+    /// Has one entry if this object is the pod of an API server, and is empty otherwise.
     ///
     /// - Parameter start: a cursor at the start of the object's JSON.
-    fileprivate func servers(from start: JSONCursor) -> [String: APIServerPod] {
+    fileprivate func apiServerPodsByNode(from start: JSONCursor) -> [String: APIServerPod] {
         guard case .pod(let pod, _) = self, let node = pod.node, let server = APIServerPod(pod, json: start) else {
             return [:]
         }
@@ -112,7 +107,7 @@ extension WatchEventMapper.WatchedObjectCache {
             return [gone ? .nodeGone(node.name) : .node(node)]
         case .pod(let pod, let make):
             pods[pod.id.namespace, default: [:]][pod.id.name] = gone ? nil : (pod, make)
-            let claimed = devices.putUser(pod, make.deviceClaims, gone: gone) ? recountDevices() : []
+            let claimed = devices.recordClaims(pod, make.deviceClaims, gone: gone) ? recountDevices() : []
             return [gone ? .podGone(pod.id, uid: pod.uid) : .pod(withOwnerInfo((pod, make)))] + claimed
         case .budget(let budget):
             budgets.setMembership(budget.id, !gone)
@@ -129,7 +124,7 @@ extension WatchEventMapper.WatchedObjectCache {
             return []
         case .volumeLimits(let limits):
             nodesWithVolumeLimits.setMembership(limits.node, !gone)
-            return [.volumeLimits(node: limits.node, gone ? [:] : limits.counts)]
+            return [.volumeLimits(node: limits.node, gone ? [:] : limits.limitsByDriver)]
         case .device(let object):
             devices.put(object, gone: gone)
             return recountDevices()
@@ -141,7 +136,7 @@ extension WatchEventMapper.WatchedObjectCache {
             return storage.claims(on: volume.name).map { .volume(storage.volume($0)) }
         case .storageClass(let storageClass):
             storage.classes[storageClass.name] = gone ? nil : storageClass
-            return storage.pending.map { .volume(storage.volume($0)) }
+            return storage.unboundClaims.map { .volume(storage.volume($0)) }
         case .lease(let lease): return changes(by: lease, gone: gone)
         case .apiHosts, .webhooks, .service, .quota, .storageDriver, .storagePool, .recommendation, .autoscaler:
             return []
@@ -151,13 +146,12 @@ extension WatchEventMapper.WatchedObjectCache {
     private func withOwnerInfo(_ read: WatchEventMapper.ParsedPod) -> Pod {
         var pod = read.pod
         owners.resolveWorkload(&pod, read.make)
-        owners.predictReplacement(&pod, made: read.make.containers)
+        owners.predictReplacement(&pod, containersAtCreation: read.make.containers)
         return pod
     }
 
-    /// Returns the changes after a workload controller, such as a Deployment, has changed. Evenkeel derives two things
-    /// from the controller: each pod's workload, and the spec of each pod's replacement. So the controller's pods are
-    /// reported as changed too.
+    /// Returns the changes after a controller, such as a Deployment, has changed. Includes its pods, because their
+    /// workload and replacement depend on the controller.
     private mutating func changes(by controller: WorkloadController, gone: Bool) -> [ClusterChange] {
         let (id, workload) = (controller.workload.id, controller.workload(startingFirst: owners.startsFirst))
         let (earlier, present) = (owners.controllers[id], gone ? nil : controller)
@@ -178,19 +172,17 @@ extension WatchEventMapper.WatchedObjectCache {
         pods[id.namespace, default: [:]].values.filter { read in
             guard let owner = read.pod.owner else { return false }
             let ownerID = WorkloadID(kind: owner.kind, namespace: id.namespace, name: owner.name)
-            // The pod's ReplicaSet may not be known yet. In that case, assume that the ReplicaSet belongs to this
-            // Deployment if its name starts with the Deployment's name.
+            // If the pod's ReplicaSet is still unknown, decide by name: `web-5d8f` belongs to the Deployment `web`.
             return ownerID == id || owners.controllers[ownerID].map { $0.parent == id } ?? owner.name.hasPrefix(id.name)
         }.sorted { $0.pod.id.name < $1.pod.id.name }
     }
 
-    /// Recomputes the workload of an Argo Rollout or a similar custom controller after one of its ReplicaSets has
-    /// changed. A Deployment needs no such computation, because Evenkeel reads its replica count directly.
+    /// Recomputes an Argo Rollout, or a similar custom workload, after one of its ReplicaSets has changed.
     private mutating func changes(of whole: WorkloadID, by part: Workload, gone: Bool) -> [ClusterChange] {
-        guard whole.rollsOut else { return [] }
-        var parts = partsOfRollouts[whole, default: [:]]
+        guard whole.usesReplicaSets else { return [] }
+        var parts = replicaSetsByRollout[whole, default: [:]]
         parts[part.id] = gone ? nil : part
-        partsOfRollouts[whole] = parts.isEmpty ? nil : parts
+        replicaSetsByRollout[whole] = parts.isEmpty ? nil : parts
         return [parts.isEmpty ? .workloadGone(whole) : .workload(Workload(id: whole, parts: parts.values))]
     }
 
@@ -205,13 +197,15 @@ extension WatchEventMapper.WatchedObjectCache {
     /// Returns a change for each API server whose version has changed. During an upgrade, the versions change one
     /// server at a time.
     mutating func changes(by pods: [String: APIServerPod]) -> [ClusterChange] {
-        let reported = pods.compactMapValues { $0.effectiveVersion(nil) }.filter { servers[$0.key] != $0.value }
-        servers.merge(reported) { $1 }
+        let reported = pods.compactMapValues { $0.effectiveVersion(nil) }.filter {
+            apiServerVersions[$0.key] != $0.value
+        }
+        apiServerVersions.merge(reported) { $1 }
         return reported.sorted { $0.key < $1.key }.map { .effectiveServerVersion(node: $0.key, $0.value) }
     }
 
-    /// Handles a watch event for a leader election Lease. Most events are just renewals, which happen every few
-    /// seconds. So a change is returned only if the leaders now run on a different set of nodes.
+    /// Returns a change only if the leaders now run on different nodes. Most events of a leader election Lease are just
+    /// renewals.
     private mutating func changes(by lease: LeaderLease, gone: Bool) -> [ClusterChange] {
         guard lease.isElection else { return [] }
         var after = leaders

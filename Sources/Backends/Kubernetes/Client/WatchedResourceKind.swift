@@ -7,8 +7,7 @@ struct WatchedResourceKind: Sendable, Hashable {
     /// True if planning works without this kind. The kind is skipped if RBAC forbids it or the server does not serve
     /// it.
     var isOptional = false
-    /// True if the kind is listed but not watched. Evenkeel needs such kinds only for storage capacity and for some
-    /// findings, for example about a Service with a single pod.
+    /// True if the kind is listed but not watched. Such kinds serve only storage capacity and some findings.
     var isListOnly = false
     /// True if only some clusters serve this API.
     var mayBeAbsent = false
@@ -43,8 +42,8 @@ struct WatchedResourceKind: Sendable, Hashable {
             ("Service", "v1", "services"),
             ("ValidatingWebhookConfiguration", "admissionregistration.k8s.io/v1", "validatingwebhookconfigurations"),
             ("MutatingWebhookConfiguration", "admissionregistration.k8s.io/v1", "mutatingwebhookconfigurations"),
-            // The following kinds, which describe storage capacity, are listed but not watched. CSI drivers update
-            // their free capacity often, but a node's total storage capacity stays the same while pods move.
+            // The storage capacity kinds are not watched. Free capacity changes often, but a node's total stays the
+            // same while pods move.
             ("CSIDriver", "storage.k8s.io/v1", "csidrivers"),
             ("CSIStorageCapacity", "storage.k8s.io/v1", "csistoragecapacities"),
             ("HorizontalPodAutoscaler", "autoscaling/v2", "horizontalpodautoscalers"),

@@ -21,14 +21,17 @@ extension KubernetesClient: PoweredOffNodeAPI {
 
     package func markOutOfService(_ node: String, owner: String) async throws {
         try await writeRetryPolicy.run {
-            guard let seen = try await self.node(node, as: Self.outOfService), seen.taintIndex == nil else { return }
-            try await self.taint(seen, owner: owner)
+            guard let seen = try await self.taintState(onNode: node, of: Self.outOfService), seen.taintIndex == nil
+            else { return }
+            try await self.addTaint(seen, owner: owner)
         }
     }
 
     package func unmarkOutOfService(_ node: String, owner: String) async throws {
         try await writeRetryPolicy.run {
-            guard let seen = try await self.node(node, as: Self.outOfService), seen.owner == owner else { return }
+            guard let seen = try await self.taintState(onNode: node, of: Self.outOfService), seen.owner == owner else {
+                return
+            }
             try await self.untaint(seen)
         }
     }

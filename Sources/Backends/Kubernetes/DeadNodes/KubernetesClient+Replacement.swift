@@ -8,7 +8,7 @@ extension KubernetesClient: NodeReplacementAPI {
     private static let notReadyKey = "node.kubernetes.io/not-ready"
 
     package func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [String] {
-        let traits = try await traits(of: node, for: replacementNode)
+        let traits = try await copyableMetadata(of: node, for: replacementNode)
         return try await writeRetryPolicy.run {
             let seen = try await self.requireNode(replacementNode)
             let missing = traits.missing(on: seen.node, annotations: seen.annotations)
@@ -26,7 +26,7 @@ extension KubernetesClient: NodeReplacementAPI {
 
     /// Returns the metadata that would be copied to the replacement node. Changes nothing in the cluster.
     package func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
-        let traits = try await traits(of: node, for: replacementNode)
+        let traits = try await copyableMetadata(of: node, for: replacementNode)
         let seen = try await writeRetryPolicy.run { try await self.requireNode(replacementNode) }
         return traits.missing(on: seen.node, annotations: seen.annotations)
     }
@@ -74,18 +74,20 @@ extension KubernetesClient: NodeReplacementAPI {
         }
     }
 
-    /// Returns the metadata to copy to the replacement node. Omits labels that appear in the node affinity of a volume.
-    /// The data of such a volume stays on the old node, so the replacement node must not match the affinity.
-    private func traits(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
+    /// Omits the labels in a volume's node affinity. The volume's data stays on the old node, so the replacement must
+    /// not match.
+    private func copyableMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         var collector = KubernetesObjectCollector()
         for kind in WatchedResourceKind.storageKinds {
             collector.merge(try await list(kind, writeRetryPolicy).collector)
         }
-        return try await customMetadata(of: node, for: replacementNode).without(labels: collector.storage.nodeKeys)
+        return try await customMetadata(of: node, for: replacementNode).without(
+            labels: collector.storage.topologyLabelKeys
+        )
     }
 
-    /// Returns the custom labels, taints and annotations of the old node. Evenkeel saves a copy of them before it
-    /// deletes a node. That copy is used if the node is gone, or has rejoined under the same name.
+    /// Returns the old node's custom labels, taints and annotations. Uses the saved copy if the node is gone or has
+    /// rejoined.
     private func customMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         try await writeRetryPolicy.run {
             if node != replacementNode, let seen = try await self.annotatedNode(node) { return seen.traits }
@@ -123,7 +125,12 @@ private struct NodeWithAllAnnotations {
     }
 
     var traits: CustomNodeMetadata {
-        CustomNodeMetadata(labels: node.labels, taints: node.taints, annotations: annotations, of: node.names)
+        CustomNodeMetadata(
+            labels: node.labels,
+            taints: node.taints,
+            annotations: annotations,
+            of: node.namesAndAddresses
+        )
     }
 
     /// Returns the JSON Patch operations that add these labels, annotations and taints. The existing taints are not

@@ -1,9 +1,8 @@
 import ClusterModel
 
 extension Array where Element: Equatable {
-    /// Removes duplicates: if several objects have the same name, only the last one stays. Returns the names of those
-    /// duplicates that differed in their content.
-    mutating func keepLatest<Name: Hashable>(by name: KeyPath<Element, Name>) -> [Name] {
+    /// Keeps only the last object of each name. Returns the names whose duplicates differed.
+    mutating func removeDuplicates<Name: Hashable>(by name: KeyPath<Element, Name>) -> [Name] {
         var positions: [Name: Int] = [:]
         var different: [Name] = []
         var kept: [Element] = []
@@ -23,22 +22,25 @@ extension Array where Element: Equatable {
 }
 
 extension [Pod] {
-    /// A small sort key for a pod: the position of its namespace in sorted order, and the first 32 bytes of its name.
-    /// That length is usually enough, because the pod names of one workload differ from about the twentieth byte.
+    /// A small sort key: the namespace's rank, and the first 32 bytes of the pod's name. The pod names of one workload
+    /// usually differ from about byte 20.
     private struct PodSortKey {
         var namespace: UInt32
         var index: UInt32
         var name: (UInt64, UInt64, UInt64, UInt64)
     }
 
-    /// Sorts the pods by namespace and name. Sorts in place, so that the pods of a large cluster are never copied. If
-    /// several pods have the same name, only the last one stays.
+    /// Sorts the pods by namespace and name, in place to avoid copies. Keeps the last of any duplicates.
     ///
-    /// - Returns: the IDs of those duplicates that differed in their content.
-    mutating func orderByName() -> [PodID] {
+    /// - Returns: the IDs of the duplicates that differed.
+    mutating func sortAndDeduplicate() -> [PodID] {
         let ranks = ranksOfNamespaces
         var order = indices.map { index in
-            PodSortKey(namespace: ranks[index], index: UInt32(index), name: Self.beginning(of: self[index].id.name))
+            PodSortKey(
+                namespace: ranks[index],
+                index: UInt32(index),
+                name: Self.sortablePrefix(of: self[index].id.name)
+            )
         }
         order.sort { left, right in
             if left.namespace != right.namespace { return left.namespace < right.namespace }
@@ -63,7 +65,7 @@ extension [Pod] {
     }
 
     /// The first 32 bytes of the name, as integers that sort in the same order.
-    private static func beginning(of name: String) -> (UInt64, UInt64, UInt64, UInt64) {
+    private static func sortablePrefix(of name: String) -> (UInt64, UInt64, UInt64, UInt64) {
         var name = name
         return name.withUTF8 { bytes in
             var start: (UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0)

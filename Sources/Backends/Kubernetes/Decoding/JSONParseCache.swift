@@ -4,28 +4,27 @@ import ClusterModel
 ///
 /// The cache holds pointers into the buffer, and must not outlive it.
 final class JSONParseCache {
-    /// Releases the memory pages that were already parsed. Nil unless the buffer is a memory-mapped file.
-    private let pages: MemoryPageReleaser?
+    /// Nil unless the buffer is a memory-mapped file.
+    private let pageReleaser: MemoryPageReleaser?
     private var texts = JSONValueCache<String?>()
     var labels = JSONValueCache<Labels>()
     var owners = JSONValueCache<OwnerReference?>()
     var containerResources = JSONValueCache<ContainerResources>()
     var ports = JSONValueCache<[ContainerPort]>()
-    /// The cache of parsed node capacities. Nodes of one machine type have the same capacity.
-    var amounts = JSONValueCache<ResourceAmounts>()
+    /// Cached, because nodes of one machine type have the same capacity.
+    var nodeCapacities = JSONValueCache<ResourceAmounts>()
     var tolerations = JSONValueCache<TolerationList>()
     var affinities = JSONValueCache<RequiredAffinity>()
     var spreads = JSONValueCache<[RawTopologySpreadConstraint]>()
-    /// The most recent heartbeat of any node.
-    private(set) var lastReport: Instant?
+    private(set) var latestNodeHeartbeat: Instant?
     /// True if at least one node has a Ready condition.
-    var hasNodeReadiness = false
+    var hasAnyReadyCondition = false
     /// The containers of the previous pod. Pods of one workload are usually adjacent.
     private var previousContainers: SharedContainerSpecs?
 
     func containers(_ footprint: PodResourceSpec, areAsAdmitted: Bool) -> SharedContainerSpecs {
         if let previousContainers, previousContainers.areAsAdmitted == areAsAdmitted,
-            previousContainers.footprint == footprint
+            previousContainers.resourceSpec == footprint
         {
             return previousContainers
         }
@@ -39,7 +38,7 @@ final class JSONParseCache {
     /// The cache entry for the pod that is being parsed. It becomes `previousPod` when the next pod is parsed.
     private var currentPod: PodParseCache?
 
-    init(pages: MemoryPageReleaser? = nil) { self.pages = pages }
+    init(pageReleaser: MemoryPageReleaser? = nil) { self.pageReleaser = pageReleaser }
 
     /// Parses a pod of a list. If it has the same template as the previous pod, only its name, node and times are
     /// parsed.
@@ -51,22 +50,21 @@ final class JSONParseCache {
         let start = cursor
         var pod = try Pod(json: &cursor, self, &reading)
         if pod.components == nil {
-            let isInHostNetwork = reading.footprint.isInHostNetwork
+            let isInHostNetwork = reading.resourceSpec.isInHostNetwork
             let duties = ControlPlane.Components(pod, isInHostNetwork: isInHostNetwork, json: start)
             if let duties { pod.components = duties }
         }
         let hasFolders = pod.hasEmptyDir || reading.security.hasHostPath
         if hasFolders, pod.drainBehavior != .stays {
             let folders = NodeLocalDataVolumes(ofPodAt: start)
-            pod.hasEmptyDir = folders.hasEmptyDir
+            pod.hasEmptyDir = folders.hasDataInEmptyDir
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
         let make = PodSpecAtCreation(pod, reading, self)
-        // To save time, the parser can copy this pod if the next pod's JSON is nearly the same. Three kinds of pod must
-        // not be copied. The first has ephemeral volumes, whose claim names depend on the pod's name. The second is a
-        // static pod, because its container commands must be read. The third has `hostPath` or `emptyDir` volumes, but
-        // does not come from a controller's template. Its volume mounts may differ from those of the next pod, and the
-        // parser does not compare mounts.
+        // The parser can copy this pod for a nearly identical next pod, except in these cases:
+        // - Ephemeral volumes: their claim names depend on the pod's name.
+        // - A static pod: its commands must be read.
+        // - `hostPath` or `emptyDir` volumes without a template: their mounts may differ, and are not compared.
         let areFoldersAlike = !hasFolders || pod.owner?.recreatesPods == true
         let isReusable = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
         previousPod = isReusable ? currentPod?.finished(pod, make, at: cursor) : nil
@@ -86,27 +84,26 @@ final class JSONParseCache {
         return value
     }
 
-    /// Skips a JSON value that Evenkeel does not need. Records the value's byte range in the pod cache. The next pod
-    /// can then be parsed as a copy of this pod, even if this value differs.
+    /// Skips a value, and lets it differ when the next pod is parsed as a copy of this pod.
     func skip(_ cursor: inout JSONCursor) throws { try variableField(.ignored, &cursor) { try $0.skip() } }
 
-    /// Skips a JSON field that Evenkeel does not parse. Returns the field's name if the field is unknown and has a
-    /// non-empty value. The parameter `known` lists the known fields.
-    func skip(_ cursor: inout JSONCursor, _ name: JSONStringSlice, knowing known: JSONFieldNameSet) throws -> String? {
+    /// Skips a field's value. Returns the field's name if it is not in `known` and its value is not empty.
+    func skip(_ cursor: inout JSONCursor, _ name: JSONStringSlice, knowing known: SkippableJSONFields) throws -> String?
+    {
         if !known.contains(name) { return try cursor.skip(name, knowing: known) }
         try skip(&cursor)
         return nil
     }
 
     func noteHeartbeat(_ moment: JSONStringSlice?) {
-        lastReport = [lastReport, moment?.instant].compactMap(\.self).max()
+        latestNodeHeartbeat = [latestNodeHeartbeat, moment?.instant].compactMap(\.self).max()
     }
 
     func noteReadySince(_ moment: JSONStringSlice) { currentPod?.assignField(moment, .readySince) }
 
     /// Frees the memory pages of the input file that lie before the cursor. The parser has passed these pages, and
     /// rarely needs them again.
-    func releasePages(_ cursor: JSONCursor) { pages?.release(before: cursor.offset) }
+    func releasePages(_ cursor: JSONCursor) { pageReleaser?.release(before: cursor.offset) }
 
     /// Reads a string that many objects share, such as a namespace or a node name.
     func text(_ cursor: inout JSONCursor) throws -> String? { try texts.value(&cursor) { try $0.scalar() } }

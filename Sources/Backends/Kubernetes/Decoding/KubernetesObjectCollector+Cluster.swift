@@ -19,52 +19,60 @@ extension KubernetesObjectCollector {
             volumeLimits: all.volumeLimits.filter { !$0.value.isEmpty },
             devices: DRADeviceAccounting.devices(all.devices, requested: all.requestedResources),
             namespaces: all.namespaces,
-            leaders: names.intersection(all.leaders.values),
+            leaders: names.intersection(all.leaderNodes.values),
             missingKinds: all.missingKinds,
             notes: Array(all.notes),
-            serverVersion: all.server?.release
+            serverVersion: all.reportedServerVersion?.release
         )
-        cluster.storageKeys = all.storage.nodeKeys
+        cluster.storageTopologyKeys = all.storage.topologyLabelKeys
         cluster.storageCapacity = all.storage.capacity(on: all.nodes, with: all.pods)
-        cluster.lastReport = all.lastReport
+        cluster.lastHeartbeat = all.latestNodeHeartbeat
         cluster.emulatedVersion = all.emulatedVersion
-        cluster.effectiveServerVersions = all.serverPods.compactMapValues { $0.effectiveVersion(all.server?.release) }
-            .merging(all.snapshotServerVersions) { $1 }
-        cluster.memberVersions = all.etcdVersions
+        cluster.effectiveServerVersions = all.serverPods.compactMapValues {
+            $0.effectiveVersion(all.reportedServerVersion?.release)
+        }
+        .merging(all.snapshotServerVersions) { $1 }
+        cluster.etcdVersions = all.etcdVersions
         cluster.apiHosts = all.apiHosts
         cluster.datastoreHosts = all.serverPods.values.reduce(into: []) { $0.formUnion($1.etcdHosts) }
         if cluster.nodes.contains(where: \.isMicroK8sControlPlane) { cluster.datastore = Cluster.dqlite }
-        cluster.upgradeCheckData = all.evidence
-        cluster.anonymizedAt = all.namesReplacedAt
+        cluster.upgradeCheckData = all.preUpgradeFacts
+        cluster.anonymizedAt = all.anonymizedAt
         cluster.webhooks = all.webhooksWithKnownServiceState
         cluster.quotas = all.sortedQuotas
         cluster.autoscalers = all.autoscalers
-        cluster.dependents = all.dependents.filter { host, _ in cluster.nodes.contains { $0.names.contains(host) } }
-        cluster.serviceGroups = SinglePodWorkloadGrouper.find(behind: all.services, in: cluster)
-        OperatorManagedWorkloadGroups.join(in: &cluster)
-        cluster.daemonSetsWithService = ServiceIndex(all.services).daemonSets(in: cluster)
+        cluster.dependentsByAddress = all.dependentsByHost.filter { host, _ in
+            cluster.nodes.contains { $0.namesAndAddresses.contains(host) }
+        }
+        cluster.serviceGroups = SinglePodWorkloadGrouper.find(behind: all.serviceSelectors, in: cluster)
+        OperatorManagedWorkloadGroups.groupWorkloads(in: &cluster)
+        cluster.daemonSetsWithService = ServiceIndex(all.serviceSelectors).daemonSets(in: cluster)
         let open = all.externalServices
-        cluster.exposedDaemonSets = ServiceIndex(all.services.filter { open.contains($0.key) }).daemonSets(in: cluster)
-        LeaderWorkerSets.join(in: &cluster)
+        cluster.exposedDaemonSets = ServiceIndex(all.serviceSelectors.filter { open.contains($0.key) }).daemonSets(
+            in: cluster
+        )
+        LeaderWorkerSets.groupWorkloads(in: &cluster)
         return cluster
     }
 
     var sortedQuotas: [PodResourceQuota] { quotas.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) } }
 
-    var unpulledImages: ImagesWithPullPolicyNever { ImagesWithPullPolicyNever(of: pods, listed: images) }
+    var unpulledImages: ImagesWithPullPolicyNever { ImagesWithPullPolicyNever(of: pods, listed: imagesByNode) }
 
     private mutating func findMissingImages() {
         let unpulled = unpulledImages
         for index in nodes.indices {
             let name = nodes[index].name
-            nodes[index].missingImages = missingImages[name] ?? unpulled.missing(among: images[name])
+            nodes[index].missingImages = missingImages[name] ?? unpulled.missing(among: imagesByNode[name])
         }
-        images = [:]
+        imagesByNode = [:]
     }
 
     /// The oldest version that any API server emulates. Nil if none emulates a version.
     var emulatedVersion: Version? {
-        (serverPods.values.map { $0.emulated(server?.release) } + [server?.emulated]).compactMap(\.self).min()
+        (serverPods.values.map { $0.emulatedVersion(reportedServerVersion?.release) } + [
+            reportedServerVersion?.emulated
+        ]).compactMap(\.self).min()
     }
 
     /// The extended resources that pods request. Evenkeel needs them only to count the devices of DeviceClasses. So the
@@ -73,8 +81,7 @@ extension KubernetesObjectCollector {
         devices.classes.isEmpty ? [] : pods.reduce(into: []) { $0.formUnion($1.requests.extended.keys) }
     }
 
-    /// The index of all workload controllers. Its property `resizesPods` says whether the cluster can resize pods in
-    /// place, and is derived here from the kubelet versions.
+    /// The index of all workload controllers, with `resizesPods` derived from the kubelet versions.
     var ownersWithNodeFeatures: WorkloadControllerIndex {
         var owners = owners
         let versions = nodes.compactMap(\.kubeletVersion)
@@ -83,36 +90,33 @@ extension KubernetesObjectCollector {
     }
 
     private mutating func resolvePodOwners(_ owners: WorkloadControllerIndex) {
-        let changesNextPods = owners.changesReplacements
-        // Consecutive pods in the list often have the same template, and form a group. `first` is an unchanged copy of
-        // the first pod in the current group. The following pods are compared with `first`, to see whether they belong
-        // to the group.
-        var first: Pod?
+        let changesNextPods = owners.mayChangeReplacements
+        // Consecutive pods often share a template. Compare them with an unchanged copy of the first one.
+        var firstPodOfTemplate: Pod?
         for index in pods.indices {
-            if let first, pods[index].sharesTemplate(with: first) {
+            if let firstPodOfTemplate, pods[index].sharesTemplate(with: firstPodOfTemplate) {
                 pods[index].shareTemplate(with: pods[index - 1])
-                let isMadeAlike = podOrigins[index].containers === podOrigins[index - 1].containers
+                let isMadeAlike = podSpecsAtCreation[index].containers === podSpecsAtCreation[index - 1].containers
                 if isMadeAlike, pods[index].hasSameReplacement(pods[index - 1]) { continue }
             } else {
-                first = pods[index]
-                owners.resolveWorkload(&pods[index], podOrigins[index])
+                firstPodOfTemplate = pods[index]
+                owners.resolveWorkload(&pods[index], podSpecsAtCreation[index])
             }
-            let made = podOrigins[index].containers
-            if changesNextPods || made != nil { owners.predictReplacement(&pods[index], made: made) }
+            let made = podSpecsAtCreation[index].containers
+            if changesNextPods || made != nil { owners.predictReplacement(&pods[index], containersAtCreation: made) }
         }
-        podOrigins = []
+        podSpecsAtCreation = []
     }
 
-    /// The admission webhooks whose Service is known to exist, or known to be missing. A webhook is omitted if the
-    /// collected objects show neither.
+    /// The admission webhooks for which the input shows whether their Service exists.
     private var webhooksWithKnownServiceState: [AdmissionWebhook] {
         webhooks.compactMap { webhook in
-            guard let service = webhook.service, knowsWhetherExists(of: service) else { return nil }
+            guard let service = webhook.service, isExistenceKnown(of: service) else { return nil }
             return AdmissionWebhook(
                 name: webhook.name,
                 configuration: webhook.configuration,
                 service: service,
-                selector: services[service],
+                selector: serviceSelectors[service],
                 scope: webhook.scope,
                 hasConditions: webhook.hasConditions,
                 namespaceSelector: webhook.namespaceSelector,
@@ -121,20 +125,20 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// True if the collected objects show whether this Service exists. They do if any Services were collected. They
-    /// also do if the Service's namespace is known to be missing, because the Service then cannot exist.
-    private func knowsWhetherExists(of service: PodID) -> Bool {
-        !services.isEmpty || !namespaces.isEmpty && namespaces[service.namespace] == nil
+    /// True if the input shows whether this Service exists: it has Services, or the Service's namespace is known to be
+    /// missing.
+    private func isExistenceKnown(of service: PodID) -> Bool {
+        !serviceSelectors.isEmpty || !namespaces.isEmpty && namespaces[service.namespace] == nil
     }
 
     private mutating func keepLatest() {
-        for id in pods.orderByName() { notes.insert(.duplicate(object: "Pod \(id)")) }
-        for name in nodes.keepLatest(by: \.name) { notes.insert(.duplicate(object: "Node \(name)")) }
-        for id in budgets.keepLatest(by: \.id) { notes.insert(.duplicate(object: "PodDisruptionBudget \(id)")) }
+        for id in pods.sortAndDeduplicate() { notes.insert(.duplicate(object: "Pod \(id)")) }
+        for name in nodes.removeDuplicates(by: \.name) { notes.insert(.duplicate(object: "Node \(name)")) }
+        for id in budgets.removeDuplicates(by: \.id) { notes.insert(.duplicate(object: "PodDisruptionBudget \(id)")) }
     }
 
     private mutating func noteInconsistencies() {
-        for id in owners.cycles { notes.insert(.ownerCycle(id)) }
+        for id in owners.controllersInCycles { notes.insert(.ownerCycle(id)) }
         let names = Set(nodes.map(\.name))
         for index in pods.indices {
             guard let node = pods[index].node, !names.contains(node) else { continue }
@@ -142,11 +146,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// True if the input seems to cover all kinds of objects. In such an input, a missing kind means that the cluster
-    /// has no objects of that kind.
-    ///
-    /// The output of `kubectl get` does not say which kinds were requested. So an input with namespaces and controllers
-    /// is assumed to be complete.
+    /// True if the input seems to cover all kinds, because it has namespaces and controllers. The output of `kubectl
+    /// get` does not say which kinds were requested.
     private var hasAllKinds: Bool {
         kinds.contains("Namespace") && !kinds.isDisjoint(with: KubernetesObjectType.controllers)
     }
@@ -158,8 +159,8 @@ extension KubernetesObjectCollector {
         if !kinds.contains("Namespace") { missing.insert(.namespaces) }
         let lacksVolumes = !kinds.contains("PersistentVolume") && storage.claims.values.contains(where: \.isBound)
         if lacksVolumes || !kinds.contains("PersistentVolumeClaim") { missing.insert(.volumes) }
-        // If the input has no CSINode objects, the volume limits of the nodes are unknown. Report this gap only if a
-        // CSI driver attaches volumes, because many clusters have no CSINode objects.
+        // Without CSINode objects, volume limits are unknown. Many clusters have none, so report this only if volumes
+        // are attached.
         if !kinds.contains("CSINode"), usesAttachedVolumes { missing.insert(.volumeLimits) }
         return missing
     }
@@ -171,11 +172,11 @@ extension KubernetesObjectCollector {
 }
 
 extension Pod {
-    /// True if this pod and `twin` would get equal replacement pods from their controller. `twin` is a pod with the
-    /// same template.
-    fileprivate func hasSameReplacement(_ twin: Pod) -> Bool {
+    /// True if the controller would give both pods equal replacements.
+    fileprivate func hasSameReplacement(_ podOfSameTemplate: Pod) -> Bool {
         // A StatefulSet applies new revisions by pod ordinal, so its pods may get different replacements.
-        !twin.hasDifferentReplacement && owner?.kind != "StatefulSet" && isFinished == twin.isFinished
-            && terminating == twin.terminating
+        !podOfSameTemplate.hasDifferentReplacement && owner?.kind != "StatefulSet"
+            && isFinished == podOfSameTemplate.isFinished
+            && terminating == podOfSameTemplate.terminating
     }
 }

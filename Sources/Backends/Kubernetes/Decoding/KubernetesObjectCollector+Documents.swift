@@ -14,24 +14,20 @@ extension KubernetesObjectCollector {
     private struct DocumentHeader {
         var type = KubernetesObjectType()
         var hasItems = false
-        /// The position of `items` in the JSON. Set only if `items` comes before the list's `kind`, and the kind of the
-        /// items is still unknown. The parser then returns to this position later.
-        var items: JSONCursor?
+        /// The position of `items`, if they come before the list's `kind` and must be parsed later.
+        var deferredItems: JSONCursor?
         var server: JSONCursor?
-        /// If the document is a watch event: the event's `type`. The property `changed` then holds the position of the
-        /// event's object in the JSON.
+        /// The event's `type`, if the document is a watch event.
         var eventType = ""
-        var changed: JSONCursor?
+        var eventObject: JSONCursor?
         var message = ""
-        /// True if the list has a `continue` token, so more pages exist.
-        var hasMore = false
+        /// True if the list has a `continue` token.
+        var hasMorePages = false
     }
 
     /// Reads one document: a list of any kind, or a single object.
     ///
-    /// kubectl writes a list's `items` before its `kind`; the API server writes `kind` first. Items are parsed at once
-    /// if the list's kind is already known, or if each item has its own `kind`. Otherwise they are parsed in a second
-    /// pass.
+    /// kubectl writes a list's `items` before its `kind`. Items without their own `kind` then need a second pass.
     mutating func readDocument(_ cursor: inout JSONCursor, _ shared: JSONParseCache, depth: Int = 0) throws {
         if depth > Self.maxDepth { throw cursor.error("lists within lists, deeper than \(Self.maxDepth)") }
         guard try cursor.peek() == .object else { return try readArray(&cursor, shared, depth) }
@@ -44,12 +40,14 @@ extension KubernetesObjectCollector {
         if type.kind == "Status" { throw NotKubernetesObjectError.errorStatus(header.message) }
         if let item = type.itemType, item.isKnown { kinds.insert(item.kind) }
         if type.itemType?.kind == "Pod" {
-            gaps.podLists += 1
-            if header.hasMore { gaps.hasMorePods = true }
+            signsOfIncompleteness.podLists += 1
+            if header.hasMorePages { signsOfIncompleteness.hasMorePods = true }
         }
         // An Evenkeel snapshot has the server version next to its items.
-        if type.kind == "List", var server = header.server { self.server = try APIServerVersion(json: &server) }
-        if var items = header.items { return try readItems(&items, of: type.itemType, shared, depth) }
+        if type.kind == "List", var server = header.server {
+            self.reportedServerVersion = try APIServerVersion(json: &server)
+        }
+        if var items = header.deferredItems { return try readItems(&items, of: type.itemType, shared, depth) }
         if header.hasItems || type.isList { return }
         var again = start
         try read(type, &again, shared)
@@ -68,35 +66,35 @@ extension KubernetesObjectCollector {
         case "apiVersion": header.type.apiVersion = try cursor.text()
         case "metadata":
             guard try cursor.peek() == .object else { return try cursor.skip() }
-            try cursor.object(at: "continue") { header.hasMore = try $0.spanIfText()?.text.isEmpty == false }
+            try cursor.object(at: "continue") { header.hasMorePages = try $0.stringSlice()?.text.isEmpty == false }
         case "items":
             header.hasItems = true
             if try header.type.itemType != nil || Self.itemsHaveKinds(cursor) {
                 return try readItems(&cursor, of: header.type.itemType, shared, depth)
             }
-            header.items = cursor
+            header.deferredItems = cursor
             try cursor.skip()
         // These keys identify the output of `kubectl version` or `/version`, which is not a Kubernetes object.
         case "serverVersion", "gitVersion":
             header.server = key.is("gitVersion") ? start : cursor
             try cursor.skip()
-        case "type": header.eventType = try cursor.spanIfText()?.text ?? ""
-        case "message": header.message = try cursor.spanIfText()?.text ?? ""
+        case "type": header.eventType = try cursor.stringSlice()?.text ?? ""
+        case "message": header.message = try cursor.stringSlice()?.text ?? ""
         case "object":
-            header.changed = cursor
+            header.eventObject = cursor
             try cursor.skip()
-        case "namesReplacedAt": namesReplacedAt = try cursor.spanIfText().flatMap { Instant(text: $0.text) }
+        case "namesReplacedAt": anonymizedAt = try cursor.stringSlice().flatMap { Instant(text: $0.text) }
         case "deprecatedAPIs", "notListed": try readFindings(&cursor, areAPIs: key.is("deprecatedAPIs"))
         case "missingImages": try readMissingImages(&cursor)
         case "apiServers": snapshotServerVersions = try readVersions(&cursor)
         case "etcdMembers": etcdVersions = try readVersions(&cursor)
-        case "upgradeEvidence": evidence.merge(try PreUpgradeClusterFacts(json: &cursor))
+        case "upgradeEvidence": preUpgradeFacts.merge(try PreUpgradeClusterFacts(json: &cursor))
         default: try cursor.skip()
         }
     }
 
-    /// Reads each node's missing images. An image is missing if a pod uses it with `imagePullPolicy: Never`, but the
-    /// node does not have it. An Evenkeel snapshot stores only these names, instead of each node's full image list.
+    /// Reads the images with `imagePullPolicy: Never` that each node lacks. An Evenkeel snapshot stores these instead
+    /// of full image lists.
     private mutating func readMissingImages(_ cursor: inout JSONCursor) throws {
         guard try cursor.peek() == .object else { return try cursor.skip() }
         try cursor.object { missingImages[$1.text] = Set(try $0.strings()) }
@@ -112,21 +110,21 @@ extension KubernetesObjectCollector {
         return try cursor.map().compactMapValues { Version($0) }
     }
 
-    /// Reads one of two additional lists in an Evenkeel snapshot. If `areAPIs` is true, reads the deprecated APIs that
-    /// are in use. Otherwise reads the object kinds that Evenkeel could not list for the snapshot.
+    /// Reads a list in an Evenkeel snapshot: the deprecated APIs in use if `areAPIs`, or else the kinds that could not
+    /// be listed.
     private mutating func readFindings(_ cursor: inout JSONCursor, areAPIs: Bool) throws {
         guard try cursor.peek() == .array else { return try cursor.skip() }
         for fields in try cursor.list({ try $0.map() }) {
             if areAPIs, let name = fields["name"] {
-                evidence.deprecatedAPIs.append(DeprecatedAPI(name: name, removedIn: fields["removedIn"] ?? ""))
+                preUpgradeFacts.deprecatedAPIs.append(DeprecatedAPI(name: name, removedIn: fields["removedIn"] ?? ""))
             } else if let note = SnapshotWarning(notListed: fields) {
                 notes.insert(note)
             }
         }
     }
 
-    /// Reads a JSON document that has no `kind`. The document may be the output of `kubectl version`, or a watch event.
-    /// It may also come from a client library, because such libraries often omit `kind`.
+    /// Reads a document without `kind`: the output of `kubectl version`, a watch event, or an object from a client
+    /// library.
     private mutating func readWithoutKind(
         _ header: DocumentHeader,
         from start: JSONCursor,
@@ -134,11 +132,11 @@ extension KubernetesObjectCollector {
         _ depth: Int
     ) throws {
         if var server = header.server {
-            self.server = try APIServerVersion(json: &server)
-        } else if var changed = header.changed {
+            self.reportedServerVersion = try APIServerVersion(json: &server)
+        } else if var changed = header.eventObject {
             if header.eventType == "DELETED" { throw start.error("a watch that saw objects go: take a list instead") }
             try readDocument(&changed, shared, depth: depth + 1)
-        } else if var items = header.items {
+        } else if var items = header.deferredItems {
             guard try Self.holdsObjects(items) else { throw NotKubernetesObjectError.unrecognized }
             try readItems(&items, of: nil, shared, depth)
         } else if !header.hasItems {

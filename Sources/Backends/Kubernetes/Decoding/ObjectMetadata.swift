@@ -11,12 +11,11 @@ struct ObjectMetadata {
     /// The object's annotations, limited to those that the caller of the parser has asked for.
     var annotations: Labels = [:]
     var isTerminating = false
-    /// The `deletionTimestamp`: the end of a terminating object's grace period.
-    var endsBy: Instant?
+    /// The end of a terminating object's grace period.
+    var deletionTimestamp: Instant?
     /// The finalizers. Read only for a terminating object.
     var finalizers: [String] = []
-    /// The `deletionGracePeriodSeconds` of a terminating object.
-    var deletionGrace: Int?
+    var deletionGracePeriodSeconds: Int?
     var owner: OwnerReference?
 
     /// The object's namespace, or `default` if it has none.
@@ -42,7 +41,7 @@ struct ObjectMetadata {
             case "name": name = try shared.variableField(.name, &cursor) { try $0.text() }
             case "namespace": namespace = try shared.text(&cursor) ?? ""
             case "uid": uid = try shared.variableField(.uid, &cursor) { try $0.text() }
-            case "resourceVersion": resourceVersion = try shared.variableField(.text, &cursor) { try $0.text() }
+            case "resourceVersion": resourceVersion = try shared.variableField(.unusedString, &cursor) { try $0.text() }
             case "generation": generation = try cursor.integer() ?? 0
             case "labels":
                 labels = try shared.variableField(.labels, &cursor) { try shared.labels.value(&$0) { try $0.map() } }
@@ -50,8 +49,8 @@ struct ObjectMetadata {
             case "deletionTimestamp":
                 let moment = try cursor.scalar()
                 isTerminating = moment != nil
-                endsBy = moment.flatMap { Instant(text: $0) }
-            case "deletionGracePeriodSeconds": deletionGrace = try cursor.integer(in: 0...Int(Int32.max))
+                deletionTimestamp = moment.flatMap { Instant(text: $0) }
+            case "deletionGracePeriodSeconds": deletionGracePeriodSeconds = try cursor.integer(in: 0...Int(Int32.max))
             case "finalizers" where isTerminating: finalizers = try cursor.strings()
             case "ownerReferences": owner = try shared.owners.value(&cursor) { try Self.controller(&$0) }
             default: try shared.skip(&cursor)

@@ -35,7 +35,7 @@ enum ParsedKubernetesObject {
             self = try Self.read(type, &cursor, shared)
             if name.isEmpty { throw start.error("the object has no name") }
         } catch var error as JSONError {
-            error.subject = Self.subject(type, start)
+            error.objectName = Self.objectNameForError(type, start)
             throw error
         }
     }
@@ -105,7 +105,7 @@ enum ParsedKubernetesObject {
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
-            case "webhooks": webhooks = try FailClosedWebhook.required(by: &cursor)
+            case "webhooks": webhooks = try FailClosedWebhook.parseAll(from: &cursor)
             default: try cursor.skip()
             }
         }
@@ -139,9 +139,8 @@ enum ParsedKubernetesObject {
         }
     }
 
-    /// Names an object that cannot be parsed, for the error message. Uses the metadata that is readable before the
-    /// error.
-    private static func subject(_ type: KubernetesObjectType, _ start: JSONCursor) -> String {
+    /// Uses the part of the metadata that is readable before the parse error.
+    private static func objectNameForError(_ type: KubernetesObjectType, _ start: JSONCursor) -> String {
         var ahead = start
         var head = ObjectMetadata()
         tryOrLog { try ahead.object(at: "metadata") { try head.read(&$0, annotations: .none) } }

@@ -22,13 +22,13 @@ struct StatusCondition {
             var condition = StatusCondition()
             try cursor.object { cursor, key in
                 switch key {
-                case "type": condition.type = try cursor.spanIfText()
-                case "status": condition.isTrue = try cursor.spanIfText()?.is("True") ?? false
-                case "reason": condition.reason = try cursor.spanIfText()
+                case "type": condition.type = try cursor.stringSlice()
+                case "status": condition.isTrue = try cursor.stringSlice()?.is("True") ?? false
+                case "reason": condition.reason = try cursor.stringSlice()
                 case "lastTransitionTime":
-                    condition.lastTransitionTime = try shared.variableField(.ignored, &cursor) { try $0.spanIfText() }
-                case "message": condition.message = try shared.variableField(.ignored, &cursor) { try $0.spanIfText() }
-                case "lastHeartbeatTime": condition.lastHeartbeatTime = try cursor.spanIfText()
+                    condition.lastTransitionTime = try shared.variableField(.ignored, &cursor) { try $0.stringSlice() }
+                case "message": condition.message = try shared.variableField(.ignored, &cursor) { try $0.stringSlice() }
+                case "lastHeartbeatTime": condition.lastHeartbeatTime = try cursor.stringSlice()
                 default: try shared.skip(&cursor)
                 }
             }

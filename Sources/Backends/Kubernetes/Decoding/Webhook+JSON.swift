@@ -14,7 +14,7 @@ struct FailClosedWebhook: Hashable, Sendable {
 
     /// Parses the webhooks that have a Service and `failurePolicy: Fail`, the default in
     /// `admissionregistration.k8s.io/v1`.
-    static func required(by cursor: inout JSONCursor) throws -> [FailClosedWebhook] {
+    static func parseAll(from cursor: inout JSONCursor) throws -> [FailClosedWebhook] {
         var found: [FailClosedWebhook] = []
         try cursor.array { cursor in
             var webhook = FailClosedWebhook()

@@ -1,24 +1,21 @@
 import ClusterModel
 
-/// Counts the Dynamic Resource Allocation devices that nodes offer and pods claim. The selectors of a device request
-/// form a `DeviceFilter`, and devices are counted for each filter.
+/// Counts the Dynamic Resource Allocation devices that nodes offer and pods claim, for each `DeviceRequestMatcher`.
 ///
-/// Two filters may accept the same device. The scheduler may allocate that device to a claim of either filter. So such
-/// a claim is counted for both filters.
+/// If two matchers accept the same device, a claim counts for both, because the scheduler may give the device to
+/// either.
 struct DRADeviceAccounting {
     private let objects: DRAObjectIndex
     private let requested: Set<String>
     /// The devices in the newest generation of each pool.
     private var devices: [DeviceID: DRAResourceSlice.Device] = [:]
     private var users: [ClaimID: Int] = [:]
-    private var filterIndices: [DeviceFilter: Int] = [:]
+    private var filterIndices: [DeviceRequestMatcher: Int] = [:]
     private var names: [String] = []
-    /// Pods may request the same group of devices under several extended resource names. This property holds the
-    /// additional names. The key is the index of the group's `DeviceFilter`.
-    private var aliases: [Int: [String]] = [:]
-    /// For each pod: how many devices it requests from each group of devices. The inner key is the index of the
-    /// `DeviceFilter` that defines the group.
-    private var wanted: [PodID: [Int: Int64]] = [:]
+    /// Further extended resource names for the same devices, by the index of their `DeviceRequestMatcher`.
+    private var extraResourceNames: [Int: [String]] = [:]
+    /// How many devices each pod requests, by the index of their `DeviceRequestMatcher`.
+    private var requestedCounts: [PodID: [Int: Int64]] = [:]
     private var uncounted: [PodID: String] = [:]
 
     /// Counts the Dynamic Resource Allocation devices that the nodes offer and the pods claim.
@@ -43,7 +40,7 @@ struct DRADeviceAccounting {
                 devices[DeviceID(driver: slice.driver, pool: slice.pool, name: device.name)] = device
             }
         }
-        for (pod, uses) in objects.users {
+        for (pod, uses) in objects.claimsByPod {
             for case let claim? in uses.map(\.claim) {
                 users[ClaimID(namespace: pod.namespace, name: claim), default: 0] += 1
             }
@@ -52,18 +49,20 @@ struct DRADeviceAccounting {
 
     private mutating func count() -> DRADeviceInventory {
         for (name, deviceClass) in objects.classes.sorted(by: { $0.key < $1.key }) {
-            // Pods can request a device of a DeviceClass by two extended resource names. One is in the class's spec;
-            // the other is implicit: `ResourceDeviceClassPrefix` plus the class name.
+            // A DeviceClass has two extended resource names: the one in its spec, and this implicit one
+            // (`ResourceDeviceClassPrefix`).
             let own = DeviceClass.resourcePrefix + name
             let resources = [deviceClass.extendedResource, requested.contains(own) ? own : nil].compactMap(\.self)
             if resources.isEmpty { continue }
-            guard let filter = DeviceFilter(deviceClass.selectors, example: example(of: name)) else { continue }
+            guard let filter = DeviceRequestMatcher(deviceClass.selectors, example: exampleDevice(of: name)) else {
+                continue
+            }
             for resource in resources { add(resource, for: filter) }
         }
-        for (pod, uses) in objects.users.sorted(by: { $0.key < $1.key }) {
+        for (pod, uses) in objects.claimsByPod.sorted(by: { $0.key < $1.key }) {
             var wanted: [Int: Int64] = [:]
             for use in uses where uncounted[pod] == nil { uncounted[pod] = count(use, of: pod, &wanted) }
-            if uncounted[pod] == nil { self.wanted[pod] = wanted }
+            if uncounted[pod] == nil { self.requestedCounts[pod] = wanted }
         }
         return result()
     }
@@ -78,7 +77,7 @@ struct DRADeviceAccounting {
             return "its ResourceClaim \(id ?? template ?? pod) is not known"
         }
         if let id, users[id, default: 0] > 1 { return "it shares its ResourceClaim \(id) with other pods" }
-        if let obstacle = claim.obstacle { return "its ResourceClaim \(claim.id) \(obstacle)" }
+        if let obstacle = claim.uncountableReason { return "its ResourceClaim \(claim.id) \(obstacle)" }
         for request in claim.requests {
             let held = claim.allocation.first { $0.request == request.name }?.device
             let example = held.flatMap { id in devices[id].map { (id, $0) } }
@@ -86,7 +85,8 @@ struct DRADeviceAccounting {
                 return "its device \(example.0.name) of \(example.0.driver) is shared"
             }
             let known = objects.classes[request.deviceClass]
-            guard let filter = DeviceFilter(known.map { $0.selectors + request.selectors }, example: example) else {
+            guard let filter = DeviceRequestMatcher(known.map { $0.selectors + request.selectors }, example: example)
+            else {
                 return "nobody can tell which devices its ResourceClaim \(claim.id) accepts"
             }
             wanted[filterIndex(of: filter, request.deviceClass), default: 0] += request.count
@@ -94,14 +94,14 @@ struct DRADeviceAccounting {
         return nil
     }
 
-    private mutating func add(_ resource: String, for filter: DeviceFilter) {
+    private mutating func add(_ resource: String, for filter: DeviceRequestMatcher) {
         let number = filterIndex(of: filter, resource)
-        if names[number] != resource { aliases[number, default: []].append(resource) }
+        if names[number] != resource { extraResourceNames[number, default: []].append(resource) }
     }
 
-    private func allNames(of filter: Int) -> [String] { [names[filter]] + aliases[filter, default: []] }
+    private func allNames(of filter: Int) -> [String] { [names[filter]] + extraResourceNames[filter, default: []] }
 
-    private mutating func filterIndex(of filter: DeviceFilter, _ name: String) -> Int {
+    private mutating func filterIndex(of filter: DeviceRequestMatcher, _ name: String) -> Int {
         if let known = filterIndices[filter] { return known }
         filterIndices[filter] = names.count
         let same = names.count { $0 == name || $0.hasPrefix("\(name) (") }
@@ -109,9 +109,8 @@ struct DRADeviceAccounting {
         return names.count - 1
     }
 
-    /// Returns a device that is already allocated to a claim of this DeviceClass. It serves as an example of the
-    /// devices that the class accepts.
-    private func example(of deviceClass: String) -> (id: DeviceID, device: DRAResourceSlice.Device)? {
+    /// Returns a device that is already allocated to a claim of this DeviceClass.
+    private func exampleDevice(of deviceClass: String) -> (id: DeviceID, device: DRAResourceSlice.Device)? {
         for claim in objects.claims.values.sorted(by: { $0.id < $1.id }) {
             guard let request = claim.requests.first(where: { $0.deviceClass == deviceClass }) else { continue }
             guard let id = claim.allocation.first(where: { $0.request == request.name })?.device else { continue }
@@ -126,7 +125,7 @@ extension DRADeviceAccounting {
         let filters = filterIndices.sorted { $0.value < $1.value }.map(\.key)
         var overlapping = filters.indices.map { Set([$0]) }
         var offers: [String: [String: Int64]] = [:]
-        let taken = takenByOthers()
+        let taken = devicesOfUncountedClaims()
         for (id, device) in devices {
             let accepting = filters.indices.filter { filters[$0].accepts(device, of: id.driver) }
             for filter in accepting { overlapping[filter].formUnion(accepting) }
@@ -134,7 +133,7 @@ extension DRADeviceAccounting {
             if objects.taintRules.values.contains(where: { $0.taints(id) }) { continue }
             for name in accepting.flatMap(allNames) { offers[node, default: [:]][name, default: 0] += 1 }
         }
-        let claims = wanted.mapValues { wanted in
+        let claims = requestedCounts.mapValues { wanted in
             var claims: [String: Int64] = [:]
             for (filter, count) in wanted {
                 for name in overlapping[filter].flatMap(allNames) { claims[name, default: 0] += count }
@@ -149,12 +148,11 @@ extension DRADeviceAccounting {
         )
     }
 
-    /// The devices of the ResourceClaims that Evenkeel has not counted for any pod. These devices are allocated, so
-    /// they are not free for other pods.
-    private func takenByOthers() -> Set<DeviceID> {
+    /// These devices are allocated, so they are not free for other pods.
+    private func devicesOfUncountedClaims() -> Set<DeviceID> {
         let counted = Set(
-            wanted.keys.flatMap { pod in
-                objects.users[pod, default: []].compactMap { use in
+            requestedCounts.keys.flatMap { pod in
+                objects.claimsByPod[pod, default: []].compactMap { use in
                     use.claim.map { ClaimID(namespace: pod.namespace, name: $0) }
                 }
             }

@@ -25,14 +25,13 @@ struct DRAObjectIndex: Sendable {
     private(set) var classes: [String: DeviceClass] = [:]
     private(set) var slices: [String: DRAResourceSlice] = [:]
     private(set) var taintRules: [String: DeviceTaintRule] = [:]
-    /// For each unfinished pod that uses devices: its references to ResourceClaims.
-    private(set) var users: [PodID: [ResourceClaimReference]] = [:]
+    /// Covers only unfinished pods that use devices.
+    private(set) var claimsByPod: [PodID: [ResourceClaimReference]] = [:]
 
-    var isEmpty: Bool { classes.isEmpty && slices.isEmpty && users.isEmpty }
+    var isEmpty: Bool { classes.isEmpty && slices.isEmpty && claimsByPod.isEmpty }
 
-    /// True if any ResourceClaim exists or any pod uses one. If false, no devices are in use. Evenkeel can then plan
-    /// correctly even if it cannot read the other Dynamic Resource Allocation objects.
-    var hasClaims: Bool { !users.isEmpty || !claims.isEmpty }
+    /// True if any ResourceClaim exists or is used. Without claims, a plan does not need the other device objects.
+    var hasClaims: Bool { !claimsByPod.isEmpty || !claims.isEmpty }
 
     mutating func put(_ object: DRAObject, gone: Bool) {
         switch object {
@@ -47,11 +46,11 @@ struct DRAObjectIndex: Sendable {
     /// Records which ResourceClaims a pod uses. Forgets the pod if it is gone or finished.
     ///
     /// - Returns: true if the pod's claims have changed.
-    mutating func putUser(_ pod: Pod, _ uses: [ResourceClaimReference], gone: Bool = false) -> Bool {
-        if uses.isEmpty, users.isEmpty { return false }
+    mutating func recordClaims(_ pod: Pod, _ uses: [ResourceClaimReference], gone: Bool = false) -> Bool {
+        if uses.isEmpty, claimsByPod.isEmpty { return false }
         let uses = gone || pod.isFinished || uses.isEmpty ? nil : uses
-        defer { users[pod.id] = uses }
-        return users[pod.id] != uses
+        defer { claimsByPod[pod.id] = uses }
+        return claimsByPod[pod.id] != uses
     }
 
     mutating func merge(_ other: DRAObjectIndex) {
@@ -60,7 +59,7 @@ struct DRAObjectIndex: Sendable {
         classes.merge(other.classes) { $1 }
         slices.merge(other.slices) { $1 }
         taintRules.merge(other.taintRules) { $1 }
-        users.merge(other.users) { $1 }
+        claimsByPod.merge(other.claimsByPod) { $1 }
     }
 
     /// Replaces the objects of one kind with those in `listed`.
@@ -74,5 +73,5 @@ struct DRAObjectIndex: Sendable {
         }
     }
 
-    mutating func removeUser(_ pod: PodID) { users[pod] = nil }
+    mutating func removeUser(_ pod: PodID) { claimsByPod[pod] = nil }
 }

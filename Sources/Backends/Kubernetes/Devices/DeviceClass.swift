@@ -38,13 +38,11 @@ struct DeviceClass: Hashable, Sendable {
     }
 }
 
-/// Decides which devices a Dynamic Resource Allocation request accepts. Evenkeel has no full evaluator for the CEL
-/// expressions in the request.
+/// Decides which devices a Dynamic Resource Allocation request accepts.
 ///
-/// Expressions that compare the driver or a capacity are evaluated directly. For any other expression, a device that is
-/// already allocated to the request serves as an example. Another device is accepted if it equals the example in every
-/// attribute that the expression mentions.
-struct DeviceFilter: Hashable, Sendable {
+/// Evenkeel can evaluate only CEL comparisons of the driver or a capacity. For other expressions, it accepts the
+/// devices that resemble an already allocated one.
+struct DeviceRequestMatcher: Hashable, Sendable {
     /// The required driver. Nil accepts every driver.
     private var driver: String?
     private var capacitySelectors: [DeviceCapacitySelector] = []
@@ -52,13 +50,11 @@ struct DeviceFilter: Hashable, Sendable {
     /// The attribute values that a device must have. Nil accepts every device of the driver.
     private var attributes: [String: String]?
 
-    /// Builds the filter for a device request from the request's CEL selectors. Nil if Evenkeel cannot determine which
-    /// devices the selectors accept.
+    /// Creates a matcher from a request's CEL selectors. Nil if Evenkeel cannot tell which devices they accept.
     ///
-    /// - Parameter example: a device that is already allocated to the request, if any. Used for selectors that Evenkeel
-    ///   cannot evaluate.
+    /// - Parameter example: a device that is already allocated to the request, if any.
     init?(_ selectors: [String]?, example: (id: DeviceID, device: DRAResourceSlice.Device)?) {
-        for part in (selectors ?? []).flatMap(Self.parts) {
+        for part in (selectors ?? []).flatMap(Self.conjunctionTerms) {
             if let driver = Self.driver(in: part) {
                 self.driver = driver
             } else if let amount = DeviceCapacitySelector(part) {
@@ -93,7 +89,7 @@ struct DeviceFilter: Hashable, Sendable {
     private static let macros = [".exists(", ".exists_one(", ".all(", ".filter(", ".map(", "cel.bind("]
 
     /// Splits a conjunction at `&&`. Returns the whole expression if it is not a plain conjunction.
-    private static func parts(of expression: String) -> [Substring] {
+    private static func conjunctionTerms(of expression: String) -> [Substring] {
         let parts = expression.split(separator: "&&")
         let isPlain = !expression.contains("||") && !expression.contains("?")
         let areWhole = parts.allSatisfy { part in part.count { $0 == "(" } == part.count { $0 == ")" } }

@@ -26,9 +26,8 @@ struct DeviceTaintRule: Hashable, Sendable {
         }
     }
 
-    /// True if the rule taints this device. The alpha API can also select devices by class or by CEL expression.
-    /// Evenkeel ignores these two selectors, and so may treat too many devices as tainted. That only makes a plan more
-    /// cautious.
+    /// True if the rule taints this device. Ignores the alpha selectors by class and by CEL, which only makes a plan
+    /// more cautious.
     func taints(_ device: DeviceID) -> Bool {
         guard let selector, effect != "None" else { return false }
         let fields = [("driver", device.driver), ("pool", device.pool), ("device", device.name)]

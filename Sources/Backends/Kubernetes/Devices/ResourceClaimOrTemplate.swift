@@ -49,9 +49,9 @@ struct ResourceClaimOrTemplate: Hashable, Sendable {
     }
 
     /// The reason why Evenkeel cannot count the devices that this claim needs. Nil if it can.
-    var obstacle: String? {
+    var uncountableReason: String? {
         if hasConstraints, requests.reduce(0, { $0 + $1.count }) > 1 { return "wants devices that match one another" }
-        return requests.lazy.compactMap(\.obstacle).first
+        return requests.lazy.compactMap(\.uncountableReason).first
     }
 }
 
@@ -76,7 +76,7 @@ struct DeviceRequest: Hashable, Sendable {
     /// CEL expressions that the devices must match.
     private(set) var selectors: [String] = []
     private(set) var count: Int64 = 1
-    private(set) var obstacle: String?
+    private(set) var uncountableReason: String?
 
     /// Parses a device request in any API version of Dynamic Resource Allocation. In `v1beta1` the request's fields are
     /// next to its `name`; later versions nest them under `exactly`.
@@ -92,13 +92,13 @@ struct DeviceRequest: Hashable, Sendable {
         case "deviceClassName": deviceClass = try cursor.text()
         case "selectors": selectors = try DeviceClass.expressions(&cursor)
         case "count": count = Int64(try cursor.integer(in: 0...1_000_000) ?? 1)
-        case "allocationMode": if try cursor.text() == "All" { obstacle = "takes all devices of a node" }
-        case "adminAccess": if try cursor.boolean() { obstacle = "wants access to devices in use" }
+        case "allocationMode": if try cursor.text() == "All" { uncountableReason = "takes all devices of a node" }
+        case "adminAccess": if try cursor.boolean() { uncountableReason = "wants access to devices in use" }
         case "firstAvailable":
-            if try cursor.peek() != .null { obstacle = "takes the first of several kinds of devices" }
+            if try cursor.peek() != .null { uncountableReason = "takes the first of several kinds of devices" }
             try cursor.skip()
         case "capacity":
-            if try cursor.peek() != .null { obstacle = "wants a part of a device" }
+            if try cursor.peek() != .null { uncountableReason = "wants a part of a device" }
             try cursor.skip()
         default: try cursor.skip()
         }

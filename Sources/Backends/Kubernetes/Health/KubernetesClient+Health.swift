@@ -56,7 +56,7 @@ extension KubernetesClient: ClusterHealthSource {
                 }
             }
         } catch let error as ClusterAPIError {
-            evidence.unreadParts[.configuration] = "\(error)"
+            evidence.failedQueries[.configuration] = "\(error)"
         }
         return evidence
     }
@@ -74,12 +74,10 @@ extension KubernetesClient: ClusterHealthSource {
         }
     }
 
-    /// Checks that the API server can reach etcd. Without etcd, the server's watches stay open but send nothing, and
-    /// `/readyz` returns 500.
+    /// Checks that the API server can reach etcd. Without etcd, watches stay open but send nothing.
     ///
-    /// `/readyz` can also fail for reasons that do not affect watches. So if `/readyz` fails, Evenkeel sends a list
-    /// request without a `resourceVersion`. That request succeeds only if etcd is reachable (kubernetes.io, API
-    /// concepts).
+    /// `/readyz` can fail for other reasons too. A list without a `resourceVersion` then decides, because it needs etcd
+    /// (kubernetes.io, API concepts).
     package func confirmLiveState() async throws {
         let readiness = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
         let read = APITransport.Request(
@@ -91,7 +89,7 @@ extension KubernetesClient: ClusterHealthSource {
         do {
             if try await transport.exchange(readiness).isSuccess { return }
             let answer = try await transport.exchange(read)
-            if answer.status >= 500 { throw APIStatus(answer).failure(read, at: transport.server) }
+            if answer.status >= 500 { throw APIStatus(answer).failure(read, at: transport.serverName) }
         } catch let failure as RequestFailure {
             throw failure.error
         }
@@ -124,7 +122,7 @@ extension KubernetesClient: ClusterHealthSource {
                 report.clockSkew = date.since(receivedAt)
             }
             guard answer.isSuccess || answer.status == 500 else {
-                throw APIStatus(answer).failure(request, at: transport.server).error
+                throw APIStatus(answer).failure(request, at: transport.serverName).error
             }
             let lines = String(decoding: answer.bytes, as: UTF8.self).split(separator: "\n")
             for check in lines.compactMap({ HealthCheckOutcome(line: $0) }) {
@@ -161,14 +159,14 @@ extension KubernetesClient: ClusterHealthSource {
             // Ignore a 404 from the metrics endpoint. It means that the server does not offer metrics, and the health
             // report does not list that as a problem.
             if let errorResponse, errorResponse.status != 404 {
-                throw APIStatus(errorResponse).failure(request, at: self.transport.server)
+                throw APIStatus(errorResponse).failure(request, at: self.transport.serverName)
             }
             return (found.sorted { ($0.name, $0.removedIn) < ($1.name, $1.removedIn) }, bytes)
         }
     }
 
     private func nodeConditions() async throws -> [NodeCondition] {
-        try await pages(of: "/api/v1/nodes", "list nodes") { cursor in
+        try await readAllPages(of: "/api/v1/nodes", "list nodes") { cursor in
             let object = try NodeOrPodStatus(json: &cursor)
             return object.conditions.filter { condition in
                 condition.type == "Ready" ? condition.status != "True" : condition.status == "True"
@@ -178,13 +176,13 @@ extension KubernetesClient: ClusterHealthSource {
     }
 
     private func podProblems() async throws -> [PodProblem] {
-        try await pages(of: "/api/v1/pods", "list pods") {
+        try await readAllPages(of: "/api/v1/pods", "list pods") {
             try NodeOrPodStatus(json: &$0).problem.map { [$0] } ?? []
         }
     }
 
     /// Applies `read` to each object of a paged list, and joins the results. The list may change between pages.
-    private func pages<Found>(
+    private func readAllPages<Found>(
         of path: String,
         _ purpose: String,
         _ read: (inout JSONCursor) throws -> [Found]

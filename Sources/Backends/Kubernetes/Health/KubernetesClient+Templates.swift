@@ -16,10 +16,10 @@ extension KubernetesClient {
     package func dryRunPodTemplates() async throws -> PodDryRunResult {
         var trial = PodDryRunResult()
         for (kind, plural) in Self.templateKinds {
-            for (workload, pod) in try await pods(of: kind, plural) {
-                trial.tried += 1
+            for (workload, pod) in try await podManifests(of: kind, plural) {
+                trial.testedWorkloadCount += 1
                 if let reason = try await rejectionReason(of: pod, in: workload.namespace) {
-                    trial.refused[workload] = reason
+                    trial.rejectionReasons[workload] = reason
                 }
             }
         }
@@ -27,11 +27,11 @@ extension KubernetesClient {
     }
 
     /// Builds a pod manifest in JSON from the pod template of each workload of this kind.
-    private func pods(of kind: String, _ plural: String) async throws -> [(WorkloadID, String)] {
+    private func podManifests(of kind: String, _ plural: String) async throws -> [(WorkloadID, String)] {
         let request = APITransport.Request(path: "/apis/apps/v1/\(plural)", purpose: "list \(plural)")
         let bytes = try await retryPolicy.run {
             let answer = try await self.transport.exchange(request)
-            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.server) }
+            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.serverName) }
             return answer.bytes
         }
         let list = tryOrLog { try JSONSerialization.jsonObject(with: Data(bytes)) as? [String: Any] }
@@ -75,7 +75,7 @@ extension KubernetesClient {
             let status = APIStatus(answer)
             let isForbidden = status.code == 403 && status.message.contains("cannot create resource")
             if isForbidden || status.code == 401 || status.code >= 429 && !status.isDenial {
-                throw status.failure(request, at: self.transport.server)
+                throw status.failure(request, at: self.transport.serverName)
             }
             // Ignore an exceeded quota: the evicted pod frees its share for the replacement pod.
             return status.message.contains("exceeded quota") ? nil : status.message

@@ -95,8 +95,7 @@ extension UnsafeBufferPointer<UInt8> {
         return UInt64(littleEndian: UnsafeRawPointer(baseAddress).loadUnaligned(fromByteOffset: index, as: UInt64.self))
     }
 
-    /// Searches the eight bytes of `word` for `byte`. In the result, the first matching byte has its high bit set. Only
-    /// the lowest set bit is reliable: later bytes may be marked by mistake.
+    /// Sets the high bit of the first byte in `word` that equals `byte`. Later bytes may be marked by mistake.
     @inline(__always)
     private static func matchMask(of byte: UInt8, in word: UInt64) -> UInt64 {
         let difference = word ^ (UInt64(byte) &* lowBits)

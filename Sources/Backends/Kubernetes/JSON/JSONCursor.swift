@@ -124,7 +124,7 @@ extension JSONCursor {
     }
 
     /// Reads a string without copying it. Skips any other value and returns nil.
-    mutating func spanIfText() throws -> JSONStringSlice? {
+    mutating func stringSlice() throws -> JSONStringSlice? {
         if try peek() == .string { return try span() }
         try skip()
         return nil

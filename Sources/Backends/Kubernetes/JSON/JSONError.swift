@@ -4,8 +4,7 @@ struct JSONError: Error, Hashable, CustomStringConvertible {
         /// The input ends in the middle of a value.
         case truncated
         case unexpected(String)
-        /// A label selector or node selector has an unknown value in its `operator` field. Known values are `In`,
-        /// `Exists` and so on. The value probably comes from a newer Kubernetes.
+        /// A selector has an unknown `operator`, probably from a newer Kubernetes.
         case unknownOperator(String)
     }
 
@@ -16,10 +15,10 @@ struct JSONError: Error, Hashable, CustomStringConvertible {
     var line: Int
     var column: Int
     /// The Kubernetes object that contains the error, for example `Pod shop/web-1`.
-    var subject: String?
+    var objectName: String?
 
     var description: String {
-        let prefix = subject.map { "\($0): " } ?? ""
+        let prefix = objectName.map { "\($0): " } ?? ""
         return switch kind {
         case .truncated: "\(prefix)truncated JSON at line \(line) column \(column)"
         case .unknownOperator(let word): "\(prefix)unknown operator \(word) at line \(line) column \(column)"

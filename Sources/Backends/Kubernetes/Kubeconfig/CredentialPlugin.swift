@@ -16,8 +16,8 @@ package struct CredentialPlugin: Sendable, Hashable {
     package var installHint: String?
     /// The cluster information for the plugin, as JSON. Nil unless `provideClusterInfo` is set.
     package var clusterInfo: String?
-    /// The path of the kubeconfig, for messages.
-    package var source: String
+    /// Used in messages.
+    package var kubeconfigPath: String
     package var timeout: Duration = .seconds(60)
 
     /// Runs the plugin without a terminal, because no user may be present. A plugin that asks for a login is killed.
@@ -123,7 +123,7 @@ extension CredentialPlugin {
         let advice = installHint.map(Self.oneLine).flatMap { $0.isEmpty ? nil : $0 }
         let isFile = command.contains("/")
         let fix = isFile ? "install it there, or correct the path" : "install it, or add its folder to PATH"
-        throw RequestFailure(error: .refused("\(source): \(command) is not installed: \(advice ?? fix)"))
+        throw RequestFailure(error: .refused("\(kubeconfigPath): \(command) is not installed: \(advice ?? fix)"))
     }
 }
 
@@ -161,6 +161,6 @@ extension CredentialPlugin {
     }
 
     func failure(_ what: String, _ fix: String) -> RequestFailure {
-        RequestFailure(error: .refused("\(source): the credential plugin \(command) \(what): \(fix)"))
+        RequestFailure(error: .refused("\(kubeconfigPath): the credential plugin \(command) \(what): \(fix)"))
     }
 }

@@ -35,8 +35,7 @@ package struct Kubeconfig: Sendable, Hashable {
     /// Loads a kubeconfig.
     ///
     /// - Parameters:
-    ///   - path: one file, or several separated by colons as in `$KUBECONFIG`. If several files define the same name,
-    ///     the first file wins. Missing files are skipped, but at least one file must exist.
+    ///   - path: one file, or several as in `$KUBECONFIG`. At least one must exist, and earlier files win.
     ///   - context: nil for the current-context.
     package static func load(path: String, context: String? = nil) throws(KubeconfigError) -> Kubeconfig {
         let paths = path.split(separator: ":").map(String.init)
@@ -49,12 +48,9 @@ package struct Kubeconfig: Sendable, Hashable {
         return try KubeconfigResolver(files: files).resolve(context: context)
     }
 
-    /// Parses a kubeconfig that was read from another machine, such as a control-plane node. The kubeconfig must not
-    /// refer to files, programs or proxies.
+    /// Parses a kubeconfig from another machine. It must not refer to files, programs or proxies.
     ///
-    /// - Parameters:
-    ///   - location: the kubeconfig's location, for messages.
-    ///   - context: nil for the current-context.
+    /// - Parameter context: nil for the current-context.
     package static func read(
         text: String,
         from location: String,

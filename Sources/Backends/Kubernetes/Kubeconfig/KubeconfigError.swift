@@ -10,8 +10,7 @@ package enum KubeconfigError: Error, Hashable, Sendable {
     /// supported alternative.
     case unsupported(String, what: String, instead: String = "a client certificate or a token")
     case unreadable(String, file: String)
-    /// The kubeconfig was read from another machine, such as a node. It refers to a file, a program or a proxy on that
-    /// machine. Evenkeel cannot use these on the local computer.
+    /// A kubeconfig from another machine refers to a file, a program or a proxy that is only available there.
     case notSelfContained(String, what: String)
 
     static func summary(of error: any Error) -> String {

@@ -83,8 +83,7 @@ struct KubeconfigFile: Decodable {
 
         struct AuthProviderConfig: Decodable {}
 
-        /// Names the authentication method of this entry that Evenkeel does not support. Nil if all are supported.
-        var unsupported: String? {
+        var unsupportedAuthMethod: String? {
             if let exec, exec.interactiveMode == "Always" {
                 return "the plugin \(exec.command), which asks for a login each time (interactiveMode: Always),"
             }

@@ -48,7 +48,9 @@ struct KubeconfigResolver {
         let (named, configPath) = try find(name, "user", \.users, \.name)
         // A `users` entry of the kubeconfig may have only a name. Such a user has no credentials.
         let user = try read(named.user, of: configPath) ?? KubeconfigFile.UserEntry()
-        if let unsupported = user.unsupported { throw KubeconfigError.unsupported(configPath, what: unsupported) }
+        if let unsupported = user.unsupportedAuthMethod {
+            throw KubeconfigError.unsupported(configPath, what: unsupported)
+        }
         if isRemote, user.exec != nil {
             throw KubeconfigError.notSelfContained(configPath, what: "a program that gives tokens")
         }
@@ -83,7 +85,7 @@ struct KubeconfigResolver {
             environment: Dictionary((exec.env ?? []).map { ($0.name, $0.value) }, uniquingKeysWith: { $1 }),
             apiVersion: exec.apiVersion,
             installHint: exec.installHint,
-            source: configPath
+            kubeconfigPath: configPath
         )
     }
 

@@ -5,18 +5,17 @@ struct SignsOfIncompleteSnapshot: Hashable, Sendable {
     /// True if the pod list has a `continue` token, so more pages exist.
     var hasMorePods = false
     /// True for the output of `kubectl cluster-info dump`, which has one pod list for each namespace.
-    var isDump = false
+    var isClusterInfoDump = false
     var podLists = 0
     /// True if at least one node has a Ready condition.
-    var hasNodeReadiness = false
+    var hasAnyReadyCondition = false
 
-    /// Every cluster has at least four built-in namespaces. `kubectl cluster-info dump` writes one pod list for each
-    /// namespace. So a dump with fewer pod lists does not cover all namespaces.
+    /// Every cluster has four built-in namespaces. So a `kubectl cluster-info dump` with fewer pod lists is incomplete.
     private static let minNamespaces = 4
 
     /// True if the cluster seems to have pods that are not in the snapshot.
     func isMissingPods(of collector: KubernetesObjectCollector) -> Bool {
-        if hasMorePods || isDump && podLists < Self.minNamespaces { return true }
+        if hasMorePods || isClusterInfoDump && podLists < Self.minNamespaces { return true }
         let seen = Set(collector.pods.map(\.id.namespace))
         let system = "kube-system"
         return seen.count == 1 && collector.namespaces[system] != nil && !seen.contains(system)
@@ -26,9 +25,9 @@ struct SignsOfIncompleteSnapshot: Hashable, Sendable {
 extension KubernetesObjectCollector {
     /// If the snapshot has no status for nodes or pods, assumes that they are Ready, and adds a warning.
     mutating func assumeMissingStatus() {
-        hasPartialPods = gaps.isMissingPods(of: self)
+        hasPartialPods = signsOfIncompleteness.isMissingPods(of: self)
         var withoutStatus: [LocalizableMessage] = []
-        if !gaps.hasNodeReadiness, !nodes.isEmpty {
+        if !signsOfIncompleteness.hasAnyReadyCondition, !nodes.isEmpty {
             for index in nodes.indices { nodes[index].ready = true }
             withoutStatus.append("nodes")
         }

@@ -55,8 +55,7 @@ enum SnapshotFormat: Hashable {
     ///
     /// - Parameter prefix: the start of a line that is not empty.
     private static func format(of prefix: String, from offset: Int, line: Int, isFirst: Bool) -> SnapshotFormat? {
-        // A `[` may start a JSON array or a log line. On the first line, assume an array. On later lines, assume an
-        // array only if `{`, white space or the line's end follows.
+        // A `[` may start a JSON array or a log line. After the first line, an array needs `{` or white space next.
         let isArray =
             prefix.hasPrefix("[") && (isFirst || prefix.dropFirst().first.map { $0 == "{" || $0.isWhitespace } ?? true)
         if prefix.hasPrefix("{") || isArray { return .json(at: offset) }

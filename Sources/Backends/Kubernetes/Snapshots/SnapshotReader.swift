@@ -5,13 +5,9 @@ import Support
 /// Reads a cluster from the output of `kubectl get … -o json` or `-o yaml`, and from archives and support bundles that
 /// contain it.
 package enum SnapshotReader {
-    /// Reads a cluster from files, folders or standard input (`-`).
+    /// Reads a cluster from files, folders, archives or standard input (`-`).
     ///
-    /// A file may be compressed, and may contain lists, single objects, or several documents. In a folder or archive, a
-    /// file without Kubernetes objects is skipped with a note.
-    ///
-    /// - Parameter startsFirst: true to move the only pod of a Deployment by a rollout restart, if that is safe. The
-    ///   new pod then starts before the old pod stops.
+    /// - Parameter startsFirst: true to move a Deployment's only pod by a rollout restart, where that is safe.
     package static func read(
         paths: [String],
         startsFirst: Bool = false,
@@ -19,14 +15,13 @@ package enum SnapshotReader {
     ) throws(SnapshotError) -> Cluster {
         var all = try collect(paths, standardInput)
         all.owners.startsFirst = startsFirst
-        // Use `consume`, so that no second reference to the collected objects remains. With a second reference, Swift
-        // would copy all pods when they are changed (copy-on-write).
+        // Without `consume`, a second reference would make Swift copy all pods when they change.
         return (consume all).cluster()
     }
 
     /// Reads a cluster from files, and returns a snapshot that can be saved as one file. The snapshot keeps only the
     /// fields that planning needs.
-    package static func take(
+    package static func takeSnapshot(
         from paths: [String],
         standardInput: FileHandle = .standardInput
     ) throws(SnapshotError) -> KubernetesSnapshot {
@@ -113,21 +108,18 @@ package enum SnapshotReader {
         }
     }
 
-    /// Reads the Kubernetes objects from the bytes of one file into `collector`. Archives and compressed data are
-    /// unpacked first.
-    ///
-    /// - Parameter layer: the number of archives or encodings that were already unpacked.
+    /// Reads the Kubernetes objects of one file into `collector`. Unpacks archives and compressed data first.
     static func read(
         _ bytes: UnsafeRawBufferPointer,
         _ file: String,
         pages: MemoryPageReleaser? = nil,
         into collector: inout KubernetesObjectCollector,
-        layer: Int = 0
+        unpackDepth: Int = 0
     ) throws {
-        if layer > 4 { throw SnapshotError.malformed(file: file, why: "is packed too many times") }
+        if unpackDepth > 4 { throw SnapshotError.malformed(file: file, why: "is packed too many times") }
         let text = bytes.bindMemory(to: UInt8.self)
         func unpacked(_ content: [UInt8]) throws {
-            try content.withUnsafeBytes { try read($0, file, into: &collector, layer: layer + 1) }
+            try content.withUnsafeBytes { try read($0, file, into: &collector, unpackDepth: unpackDepth + 1) }
         }
         switch SnapshotFormat(text) {
         case .json(let start): try readJSON(text, from: start, file, pages, into: &collector)
@@ -142,8 +134,8 @@ package enum SnapshotReader {
                 throw SnapshotError.malformed(file: file, why: "is cut off, or no sound gzip")
             }
             try unpacked(content)
-        case .tar: try readArchive(bytes, file, isZip: false, into: &collector, layer: layer + 1)
-        case .zip: try readArchive(bytes, file, isZip: true, into: &collector, layer: layer + 1)
+        case .tar: try readArchive(bytes, file, isZip: false, into: &collector, unpackDepth: unpackDepth + 1)
+        case .zip: try readArchive(bytes, file, isZip: true, into: &collector, unpackDepth: unpackDepth + 1)
         case .other(let format): throw SnapshotError.format(format, file: file)
         case .unknown: throw SnapshotError.notObjects(file: file)
         case .empty: throw SnapshotError.empty(file: file)
@@ -159,8 +151,8 @@ package enum SnapshotReader {
     ) throws {
         var cursor = JSONCursor(bytes)
         cursor.offset = start
-        let shared = JSONParseCache(pages: pages)
-        defer { if shared.hasNodeReadiness { collector.gaps.hasNodeReadiness = true } }
+        let shared = JSONParseCache(pageReleaser: pages)
+        defer { if shared.hasAnyReadyCondition { collector.signsOfIncompleteness.hasAnyReadyCondition = true } }
         try collector.readDocument(&cursor, shared)
         cursor.skipTerminalOutput(into: &collector)
         while !cursor.isAtEnd() {
@@ -192,12 +184,12 @@ package enum SnapshotReader {
         _ archive: String,
         isZip: Bool,
         into collector: inout KubernetesObjectCollector,
-        layer: Int
+        unpackDepth: Int
     ) throws {
         func readFile(_ name: String, _ content: UnsafeRawBufferPointer) throws {
             let file = "\(archive), \(name)"
             do throws(SnapshotError) {
-                try mappingErrors(file) { try read(content, file, into: &collector, layer: layer) }
+                try mappingErrors(file) { try read(content, file, into: &collector, unpackDepth: unpackDepth) }
             } catch {
                 guard error.isNotSnapshot else { throw error }
                 collector.notes.insert(.foreignFile(file))
@@ -225,7 +217,7 @@ extension JSONCursor {
     fileprivate mutating func skipTerminalOutput(into collector: inout KubernetesObjectCollector) {
         while !isAtEnd(), isAtPlainText {
             if bytes[offset...].starts(with: "==== START logs".utf8) {
-                collector.gaps.isDump = true
+                collector.signsOfIncompleteness.isClusterInfoDump = true
                 repeat { skipLine() } while offset < bytes.count && !bytes[offset...].starts(with: "==== END logs".utf8)
             }
             let line = String(decoding: bytes[offset...].prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)

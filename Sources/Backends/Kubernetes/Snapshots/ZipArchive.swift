@@ -20,7 +20,7 @@ enum ZipArchive {
         while count > 0 {
             let entry = try DirectoryEntry(bytes, at: offset)
             if isWanted(entry.name) { try entry.withContent(bytes) { try body(entry.name, $0) } }
-            offset = entry.end
+            offset = entry.nextEntryOffset
             count -= 1
         }
     }
@@ -44,8 +44,7 @@ enum ZipArchive {
     /// A file's entry in the central directory.
     private struct DirectoryEntry {
         var name: String
-        /// The offset of the next entry.
-        var end: Int
+        var nextEntryOffset: Int
         private var isEncrypted: Bool
         private var method: Int
         private var packedSize: Int
@@ -62,8 +61,8 @@ enum ZipArchive {
             (method, packedSize, size) = (try number(10, 2), try number(20, 4), try number(24, 4))
             header = try number(42, 4)
             let nameEnd = offset + 46 + (try number(28, 2))
-            end = nameEnd + (try number(30, 2)) + (try number(32, 2))
-            guard end <= bytes.count else { throw ReadError.damaged }
+            nextEntryOffset = nameEnd + (try number(30, 2)) + (try number(32, 2))
+            guard nextEntryOffset <= bytes.count else { throw ReadError.damaged }
             name = String(decoding: bytes[offset + 46..<nameEnd], as: UTF8.self)
         }
 

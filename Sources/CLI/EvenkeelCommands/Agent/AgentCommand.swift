@@ -38,8 +38,8 @@ struct AgentCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            // The agent may have installed a newer Evenkeel executable earlier. If so, replace this process with that
-            // executable. Do so before reading the settings, because only the newer version may understand them.
+            // Switch to a newer Evenkeel executable if the agent has installed one. Do this first, because only that
+            // version may understand the settings.
             if !trial { selfUpdate.execSelected(arguments) }
             let settings = try clusterOptions.settings()
             let agent = try await agent(settings)
@@ -48,11 +48,11 @@ struct AgentCommand: AsyncParsableCommand {
             let machines = DeadMachineMonitor(clusterOptions, agent.program, agent.maintenance)
             if once {
                 try await untilSignalled([{ try await checkOnce(agent, machines) }])
-                // If an order (a signed remote instruction) has just delivered a new Evenkeel executable, switch to it.
-                // The new executable then carries out the order.
+                // If a remote instruction has just delivered a new Evenkeel executable, switch to it. That executable
+                // then carries out the instruction.
                 return selfUpdate.execSelected(arguments)
             }
-            let interval = settings.orders.pollInterval
+            let interval = settings.remoteAgent.pollInterval
             try await untilSignalled([{ try await poll(every: interval, agent) }, machines.watch]) {
                 Console.printNote(
                     "evenkeel: checks for orders every \(DurationFormatter.text(interval)); Ctrl-C ends it"
@@ -61,8 +61,7 @@ struct AgentCommand: AsyncParsableCommand {
         }
     }
 
-    /// Does the agent's work once. First checks for nodes whose machine has failed. Then checks for new orders (signed
-    /// remote instructions), even if the first check has thrown an error.
+    /// Checks once for failed machines, and then for new remote instructions, even if the first check throws.
     private func checkOnce(_ agent: RemoteSiteAgent, _ machines: DeadMachineMonitor) async throws {
         var failure = agent.cluster.connectionError
         do { if failure == nil { try await machines.check(once: true) } } catch {
@@ -73,8 +72,7 @@ struct AgentCommand: AsyncParsableCommand {
         if let failure { throw CommandError(failure) }
     }
 
-    /// Polls forever for new orders (signed remote instructions). After a network error or an unreachable cluster, logs
-    /// the error and tries again.
+    /// Polls forever for new remote instructions. Logs network errors and tries again.
     private func poll(every interval: Duration, _ first: RemoteSiteAgent) async throws {
         var agent = first
         while true {
@@ -90,7 +88,7 @@ struct AgentCommand: AsyncParsableCommand {
             }
             try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + interval)
             // Reload the settings. If they are invalid, the agent keeps working with the last valid settings.
-            do { agent = try await self.agent(try clusterOptions.settings(), known: agent.cluster) } catch {
+            do { agent = try await self.agent(try clusterOptions.settings(), lastKnown: agent.cluster) } catch {
                 try Task.checkCancellation()
                 Console.printNote("evenkeel: \(error); keeps its earlier settings")
             }
@@ -101,24 +99,22 @@ struct AgentCommand: AsyncParsableCommand {
 
     private var selfUpdate: SelfUpdate { service.selfUpdate(at: clusterOptions) }
 
-    /// Creates the agent, which fetches and carries out orders (signed remote instructions) for this cluster.
-    ///
-    /// - Parameter known: the cluster's details from this process's last successful connection.
-    private func agent(_ settings: Settings, known: AgentClusterInfo? = nil) async throws -> RemoteSiteAgent {
-        let orders = settings.orders
-        guard let from = orders.source, orders.signers != nil else {
+    /// Creates the agent, which fetches and carries out signed remote instructions.
+    private func agent(_ settings: Settings, lastKnown: AgentClusterInfo? = nil) async throws -> RemoteSiteAgent {
+        let orders = settings.remoteAgent
+        guard let from = orders.source, orders.signersFile != nil else {
             throw CommandError(
-                "\(clusterOptions.file): orders: `from` and `signers` are missing: say where orders come from, and who may sign",
+                "\(clusterOptions.settingsFileName): orders: `from` and `signers` are missing: say where orders come from, and who may sign",
                 code: .usage
             )
         }
-        let cluster = try await cluster(settings, known: known)
+        let cluster = try await cluster(settings, lastKnown: lastKnown)
         let name = ClusterIdentity(cluster.name, identity: cluster.identity)
         return RemoteSiteAgent(
             orders,
             from: from,
             cluster: cluster,
-            program: try service.program(on: name, at: clusterOptions, arguments: arguments),
+            program: try service.subprocessRunner(on: name, at: clusterOptions, arguments: arguments),
             maintenance: RealScheduledMaintenanceContext(
                 clusterOptions,
                 settings,
@@ -126,26 +122,25 @@ struct AgentCommand: AsyncParsableCommand {
                 state: try service.stateFolder(on: name)
             ),
             release: ProgramVersion.version,
-            authorities: settings.ca,
+            authorities: settings.caFile,
             time: SystemWallClock()
         ) {
             Console.printNote($0)
         }
     }
 
-    /// Returns the cluster's details, such as its name and ID. If the cluster is unreachable, returns the last known
-    /// details. So the agent can still send reports, and a remote user can still revoke an instruction.
+    /// Returns the cluster's name and other details. If the cluster is unreachable, uses the last known ones, so that
+    /// reports and revocations still work.
     ///
-    /// There is one exception. After a self-update, the agent tests its new executable. During that test, an
-    /// unreachable cluster is an error.
-    private func cluster(_ settings: Settings, known: AgentClusterInfo?) async throws -> AgentClusterInfo {
+    /// During the test of a newly installed executable, an unreachable cluster is an error.
+    private func cluster(_ settings: Settings, lastKnown: AgentClusterInfo?) async throws -> AgentClusterInfo {
         do { return try await clusterOptions.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
             where !trial && !Task.isCancelled
         {
             let runs = clusterOptions.localClusterName(settings).flatMap { name in
                 tryOrLog { try service.stateFolder(on: ClusterIdentity(name)) }
             }
-            guard var last = try known ?? runs.flatMap(AgentClusterInfo.lastKnown(in:)) else { throw error }
+            guard var last = try lastKnown ?? runs.flatMap(AgentClusterInfo.lastKnown(in:)) else { throw error }
             last.connectionError = "\(error)"
             return last
         }
@@ -158,7 +153,7 @@ struct AgentCommand: AsyncParsableCommand {
         return AgentClusterInfo(
             name: settings.cluster ?? backend.clusterName,
             identity: identity,
-            hasSnapshots: backend.snapshots != nil,
+            hasSnapshots: backend.snapshotSource != nil,
             certificateExpiry: try await backend.clientCertificateExpiry()
         )
     }

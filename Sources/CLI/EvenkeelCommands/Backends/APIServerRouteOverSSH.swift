@@ -26,11 +26,9 @@ final class APIServerRouteOverSSH: APIServerRoute {
 
     var name: String { target.node }
 
-    /// Creates a route to the API server through SSH to the control-plane node `target`.
-    ///
     /// - Parameters:
-    ///   - file: the path of the kubeconfig on the node. Nil uses the first default path that exists.
-    ///   - context: nil uses the kubeconfig's current context.
+    ///   - file: the kubeconfig's path on the node. Nil tries the default paths.
+    ///   - context: nil uses the current context.
     init(_ target: NodeSSHTarget, file: String?, context: String?, _ options: SSHNodeShell.Options) {
         self.target = target
         self.context = context

@@ -14,9 +14,9 @@ extension ClusterOptions {
     /// Connects to the cluster's API, as the command line or the settings specify.
     ///
     /// - Parameters:
-    ///   - access: the SSH access, if the API is reached through a node. Nil uses the options and the settings.
-    ///   - sudoPassword: nil uses the password file of the settings, if there is one.
-    ///   - serverWait: lets the command wait for an unreachable API server. Nil unless the command continues a run.
+    ///   - access: nil uses the SSH options and settings.
+    ///   - sudoPassword: nil uses the password file in the settings.
+    ///   - serverWait: nil unless the command resumes a run.
     func backend(
         _ settings: Settings,
         access: SSHAccessResolver? = nil,
@@ -25,8 +25,8 @@ extension ClusterOptions {
     ) async throws -> any ClusterBackend {
         let isConnecting = AtomicFlag()
         defer { isConnecting.lower() }
-        // If a connection to the API fails, Evenkeel tries another route. Print a note about that only while connecting
-        // for the first time. Later notes would disturb the progress output of the run.
+        // Report a switch to another route only during the first connection. Later notes would disturb the progress
+        // output.
         let note: @Sendable (String) -> Void = { reason in
             if isConnecting.isRaised { Console.printNote("note: \(reason); trying another route") }
         }
@@ -86,8 +86,7 @@ extension ClusterOptions {
 
     private func localKubeconfig(_ settings: Settings) throws -> (config: Kubeconfig, path: String) {
         let environment = ProcessInfo.processInfo.environment["KUBECONFIG"]
-        // If the setting `kubernetes.via` is used, Evenkeel reaches the API through SSH to a node. The setting
-        // `kubernetes.kubeconfig` then names a file on that node, not a local file.
+        // With `kubernetes.via` (SSH), `kubernetes.kubeconfig` names a file on the node, not a local file.
         let own = settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil
         let path = kubeconfig ?? own ?? environment ?? HomeFolder.path + "/.kube/config"
         let config =
@@ -139,14 +138,13 @@ extension ClusterOptions {
 
 /// Reads snapshots in any format, so that they can be saved as one file.
 func portableSnapshot(of paths: [String]) throws -> any ExportableClusterSnapshot {
-    try SnapshotReader.take(from: paths)
+    try SnapshotReader.takeSnapshot(from: paths)
 }
 
 extension Cluster {
     /// Reads snapshots in any format and merges them into one cluster.
     ///
-    /// - Parameter startsFirst: true if the policy asks to start the replacement of a single-replica pod before the old
-    ///   pod is stopped.
+    /// - Parameter startsFirst: true to start the replacement of a single-replica pod before the old pod stops.
     init(snapshots paths: [String], startsFirst: Bool) throws {
         self = try SnapshotReader.read(paths: paths, startsFirst: startsFirst)
     }

@@ -23,14 +23,14 @@ extension ClusterOptions {
     ) async throws -> ComposeCluster {
         var access = try access ?? SSHAccessResolver(settings, self)
         let hosts = try compose.hosts.map { try access.gateway($0, of: "compose.hosts") }
-        let balancers = try (settings.balancer?.via ?? []).map { try access.gateway($0, of: "balancer.via") }
+        let balancers = try (settings.loadBalancer?.via ?? []).map { try access.gateway($0, of: "balancer.via") }
         var options = try await access.options()
         options.usesSudo = settings.ssh.become == .sudo
         let shell = balancers.isEmpty ? nil : try await access.makeShell()
         return try await ComposeCluster.connect(
             by: hosts.map { DockerOverSSHRoute($0, options) },
             addresses: Dictionary(hosts.map { ($0.node, $0.ssh.host) }, uniquingKeysWith: { first, _ in first }),
-            balancer: settings.balancer.map { ShellControlledLoadBalancer($0, machines: balancers, shell: shell) },
+            balancer: settings.loadBalancer.map { ShellControlledLoadBalancer($0, machines: balancers, shell: shell) },
             time: MonotonicWallClock()
         )
     }
@@ -71,8 +71,7 @@ struct ShellControlledLoadBalancer: ComposeLoadBalancer {
         throw ClusterAPIError.unexpected("balancer.\(key) for \(host): \(failure)")
     }
 
-    /// True if every load balancer knows at least one of these hosts. There may be several load balancers, because the
-    /// settings can list several load balancer machines.
+    /// True if every load balancer in the settings knows at least one of these hosts.
     func knowsAny(of hosts: [String]) async throws -> Bool {
         guard let known = settings.hasHostScript else { return true }
         for target in commandTargets {

@@ -48,7 +48,7 @@ private struct DockerOverSSHConnection: DockerConnection {
     let shell: SSHNodeShell
     let target: NodeSSHTarget
 
-    var socket: String { forwarding.socket }
+    var socket: String { forwarding.socketPath }
 
     /// Closes the forwarded socket, and also the SSH connection. This method is called when the Docker engine did not
     /// answer, so the SSH connection may be dead too.

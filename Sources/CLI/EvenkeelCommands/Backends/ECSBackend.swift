@@ -29,7 +29,7 @@ extension ClusterOptions {
         guard let endpoint = URL(string: written), endpoint.host() != nil else {
             throw CommandError("ecs.endpoint: \(written) is no URL: write it as https://HOST")
         }
-        let transport = AWSHTTPTransport(authorities: settings.ca)
+        let transport = AWSHTTPTransport(caFile: settings.caFile)
         let identity = AWSCredentialProvider(
             environment: environment,
             profile: profile,
@@ -51,7 +51,7 @@ extension ClusterOptions {
 /// Sends HTTP requests to AWS and to the services that provide its credentials.
 private struct AWSHTTPTransport: AWSTransport {
     /// A file with certificate authorities to trust in addition to the system's.
-    let authorities: String?
+    let caFile: String?
 
     private static let bodyLimit = 64 << 20
 
@@ -65,8 +65,8 @@ private struct AWSHTTPTransport: AWSTransport {
             timeout: request.timeout,
             logLabel: HTTPLogLabel("ecs", purpose: request.headers["X-Amz-Target"] ?? "get credentials")
         )
-        let client = HTTPClient(.forQueries(trusting: authorities, proxy: proxy))
-        let answer = try await client.exchange(message, upTo: Self.bodyLimit)
+        let client = HTTPClient(.forQueries(extraCAFile: caFile, proxy: proxy))
+        let answer = try await client.send(message, maxResponseBytes: Self.bodyLimit)
         return AWSResponse(status: answer.status, body: Data(answer.bytes))
     }
 }

@@ -20,8 +20,7 @@ struct OrchestratorSpecificOption {
 }
 
 extension ClusterOptions {
-    /// Returns the cluster's orchestrator, or nil for Kubernetes.
-    private func otherSystem(_ settings: Settings) -> NonKubernetesOrchestrator? {
+    private func nonKubernetesOrchestrator(_ settings: Settings) -> NonKubernetesOrchestrator? {
         if swarm(settings) != nil { return .swarm }
         if compose(settings) != nil { return .compose }
         return ecs(settings) == nil ? nil : .ecs
@@ -31,7 +30,7 @@ extension ClusterOptions {
     ///
     /// - Throws: `CommandError` if the orchestrator does not support it.
     func requireSupport(for purpose: PlanRequest.PlanKind, _ settings: Settings) throws {
-        guard let other = otherSystem(settings) else { return }
+        guard let other = nonKubernetesOrchestrator(settings) else { return }
         switch purpose {
         case .maintenance: return
         case .replace where other == .swarm: return
@@ -52,7 +51,7 @@ extension ClusterOptions {
     ///
     /// - Throws: `CommandError` if an option would have no effect on this cluster.
     func requireEffect(of options: [OrchestratorSpecificOption], _ settings: Settings) throws {
-        guard let other = otherSystem(settings),
+        guard let other = nonKubernetesOrchestrator(settings),
             let option = options.first(where: { $0.systems.unsupported.contains(other) })
         else { return }
         throw CommandError(

@@ -17,8 +17,8 @@ actor DashboardJournalReader {
     private let time: any WallClock
     private var followedRun: DisplayedRun?
     private var isLast = true
-    /// A cache of translated texts, because many nodes have the same text.
-    private var texts: [String: BilingualText] = [:]
+    /// Many nodes have the same text, so each is translated only once.
+    private var translationCache: [String: BilingualText] = [:]
 
     private static let maxLogLines = 300
 
@@ -46,20 +46,17 @@ actor DashboardJournalReader {
 
     private var latest: (source: StateCacheKey, state: DashboardState)?
 
-    /// Opens a journal for reading, to show one of its runs on the dashboard.
+    /// Opens a journal for the dashboard.
     ///
     /// - Parameters:
-    ///   - file: the path of the journal.
-    ///   - run: the ID of the run. Nil for the latest run.
-    ///   - location: the command-line options that selected the journal. The dashboard adds these options to the
-    ///     commands that it suggests to the user.
+    ///   - run: nil for the latest run.
+    ///   - location: the journal's command-line options, for the commands that the dashboard suggests.
     init(_ file: String, run: String?, location: JournalLocation, time: some WallClock) throws {
         journal = try SQLiteJournal.openForReading(path: file)
         (runID, self.location, self.time) = (run, location, time)
     }
 
-    /// Selects the run that the dashboard shows. If the user has named no run, each call selects the latest run. So the
-    /// dashboard switches to a new run when one starts.
+    /// Selects the run to show: the named one, or else the latest. So the dashboard switches when a new run starts.
     func open() async throws {
         let runs = try await journal.runs()
         let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
@@ -82,7 +79,7 @@ actor DashboardJournalReader {
             events: history.events.count,
             samples: following.samples,
             status: history.status,
-            process: history.process,
+            process: history.processID,
             moment: now.milliseconds / 10_000
         )
         if let latest, latest.source == source { return latest.state }
@@ -104,7 +101,7 @@ actor DashboardJournalReader {
     func report() async throws -> String? {
         let history = try await current().history
         guard [.finished, .aborted].contains(history.state) else { return nil }
-        let location = JournalLocation(state: StateFolder.folder(of: journal.file))
+        let location = JournalLocation(stateFolder: StateFolder.folder(of: journal.file))
         let objectives = try await location.objectives(of: try await location.settings())
         let (availability, period) = try await AvailabilityHistoryLoader(location, now: time.now).loadHistory(
             run: .some(history.record.id),
@@ -130,7 +127,10 @@ actor DashboardJournalReader {
             next.journalPosition = location
         }
         next.history.add(tail.events)
-        next.history.loadStatus(for: isLast ? RunLock.process(journal: journal.file) : nil, beside: journal.file)
+        next.history.loadStatus(
+            for: isLast ? RunLock.holderProcessID(journal: journal.file) : nil,
+            beside: journal.file
+        )
         next.bars.add(tail.events)
         for sample in tail.samples { next.health[sample.subject] = sample }
         next.samples += tail.samples.count
@@ -181,12 +181,12 @@ actor DashboardJournalReader {
     }
 
     private func text(_ english: String) -> BilingualText {
-        if let known = texts[english] { return known }
+        if let known = translationCache[english] { return known }
         // Clear the cache of translated texts when it gets large. The texts contain names and times, so new texts keep
         // coming.
-        if texts.count > 10_000 { texts = [:] }
+        if translationCache.count > 10_000 { translationCache = [:] }
         let text = BilingualText(english)
-        texts[english] = text
+        translationCache[english] = text
         return text
     }
 

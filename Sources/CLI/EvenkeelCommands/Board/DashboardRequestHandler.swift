@@ -8,11 +8,11 @@ struct DashboardRequestHandler: Sendable {
     /// Returns the current state of the run.
     typealias StateProvider = @Sendable () async throws -> DashboardState
 
-    /// The state as `evenkeel status --output json` prints it.
-    private let status: @Sendable () async throws -> String
+    /// Returns the output of `evenkeel status --output json`.
+    private let statusJSON: @Sendable () async throws -> String
     private let currentState: StateProvider
     /// Returns the run's HTML report. Nil until the run has ended.
-    private let report: @Sendable () async throws -> String?
+    private let reportHTML: @Sendable () async throws -> String?
     private let time: any WallClock
     private let openStreams = ServerSentEventStreamTracker()
     /// A secret that is part of the dashboard's URL. Other users of the same computer can reach the port, but cannot
@@ -26,11 +26,11 @@ struct DashboardRequestHandler: Sendable {
         secret: String,
         time: some WallClock,
         currentState: @escaping StateProvider,
-        status: @escaping @Sendable () async throws -> String,
-        report: @escaping @Sendable () async throws -> String?
+        statusJSON: @escaping @Sendable () async throws -> String,
+        reportHTML: @escaping @Sendable () async throws -> String?
     ) {
-        (self.secret, self.time, self.currentState, self.status, self.report) = (
-            secret, time, currentState, status, report
+        (self.secret, self.time, self.currentState, self.statusJSON, self.reportHTML) = (
+            secret, time, currentState, statusJSON, reportHTML
         )
     }
 
@@ -45,9 +45,9 @@ struct DashboardRequestHandler: Sendable {
         }
         do {
             return switch request.path.dropFirst(path.count) {
-            case "": page(try await report() ?? DashboardPage.text, "text/html; charset=utf-8")
+            case "": page(try await reportHTML() ?? DashboardPage.text, "text/html; charset=utf-8")
             case "board.js": page(DashboardPage.script, "text/javascript; charset=utf-8")
-            case "status": page(try await status(), "application/json")
+            case "status": page(try await statusJSON(), "application/json")
             case "events":
                 HTTPPageResponse(type: "text/event-stream", fields: Self.headers) { try await streamEvents($0) }
             default: .plain("404 Not Found", "there is nothing here\n")
@@ -78,8 +78,7 @@ struct DashboardRequestHandler: Sendable {
         var shown: DashboardState?
         var lastSentAt = time.now
         while true {
-            // Check whether the server is closing before reading the run's state, not afterwards. This order ensures
-            // that the browser gets the run's final state before the stream ends.
+            // Check for shutdown before reading the run's state, so that the browser always gets the final state.
             let isEnding = openStreams.isClosing
             let state = try await currentState()
             let now = time.now
@@ -90,7 +89,7 @@ struct DashboardRequestHandler: Sendable {
                 try await write(":\n\n")
                 lastSentAt = now
             }
-            if let page = try await report() {
+            if let page = try await reportHTML() {
                 return try await write("event: report\ndata: \(try Self.json(page))\n\n")
             }
             if isEnding { return try await write("event: end\ndata: {}\n\n") }

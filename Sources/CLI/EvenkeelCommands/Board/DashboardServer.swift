@@ -12,18 +12,16 @@ struct DashboardServer: Sendable {
     /// The default port is fixed, so that users can remember it and forward it with `ssh -L`.
     static let defaultPort = 7420
 
-    /// Opens the listening socket, and returns the dashboard's server.
-    ///
-    /// - Parameter address: the address to listen on. If nil, the default port on localhost is used. If that port is
-    ///   taken, any free port is used.
+    /// Opens the dashboard's listening socket. Without `address`, uses the default port on localhost, or any free port
+    /// if that one is taken.
     static func open(_ reader: DashboardJournalReader, at address: String?) async throws -> DashboardServer {
         let server = try server(at: address)
         let handler = DashboardRequestHandler(
             secret: secret(),
             time: MonotonicWallClock(),
             currentState: { try await reader.state() },
-            status: { try await reader.status() },
-            report: { try await reader.report() }
+            statusJSON: { try await reader.status() },
+            reportHTML: { try await reader.report() }
         )
         let listener = try await listen(server, isFixed: address != nil)
         let port = listener.channel.localAddress?.port ?? server.port

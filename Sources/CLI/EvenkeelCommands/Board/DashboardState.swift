@@ -1,5 +1,4 @@
-/// The state of a run as the dashboard shows it: the data of `evenkeel status`, with translated texts. Times are
-/// milliseconds since 1970.
+/// The data that the dashboard shows about a run. Times are milliseconds since 1970.
 struct DashboardState: Hashable, Sendable {
     /// The summary of the whole run.
     struct RunHeader: Hashable, Sendable, Encodable {
@@ -40,7 +39,7 @@ struct DashboardState: Hashable, Sendable {
         /// The text that the dashboard shows for the node's maintenance phase.
         var state: BilingualText
         var since: Int64?
-        /// The text that says what is happening on the node now, or what the node's maintenance is waiting for.
+        /// What the node is doing or waiting for now.
         var text: BilingualText
         var bars: [PhaseBar]
     }
@@ -98,8 +97,8 @@ struct DashboardUpdate: Hashable, Sendable, Encodable {
 
     /// Creates the update that changes a page from the state `shown` to `state`. Nil if nothing has changed.
     init?(to state: DashboardState, from shown: DashboardState?, now: Int64) {
-        // Within one run, nodes and workloads are never removed, so it is enough to send the changes. If the page still
-        // shows another run, send the full state.
+        // If the page shows another run, send the full state. Within one run the changes are enough, because nodes and
+        // workloads are never removed.
         let shown = shown?.head.run == state.head.run ? shown : nil
         isFullState = shown == nil
         self.now = now

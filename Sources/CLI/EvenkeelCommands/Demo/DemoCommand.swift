@@ -76,8 +76,8 @@ struct DemoCommand: AsyncParsableCommand {
                 try folder.write(try await server.kubeconfig(), to: "kubeconfig")
                 try folder.writeSettings(port: sshd.port)
                 group.addTask { try await walkthrough.run() }
-                // Wait until the first of the concurrent tasks ends. Normally that is the task that runs the demo's
-                // commands. Another task ends first if a server fails or a signal arrives.
+                // Wait for the first task to end. Normally that is the demo itself, unless a server fails or a signal
+                // arrives.
                 try await group.next()
             }
         }
@@ -91,7 +91,7 @@ struct DemoCommand: AsyncParsableCommand {
     /// Throws if the state folder contains an unfinished run, for example from an interrupted demo. Such a run cannot
     /// be resumed, and would block the new demo.
     private static func requireNoUnfinishedRun(in record: String) async throws {
-        guard let journal = tryOrLog({ try JournalLocation(state: record).journal() }),
+        guard let journal = tryOrLog({ try JournalLocation(stateFolder: record).journal() }),
             let last = try await journal.runs().first
         else {
             return
@@ -139,7 +139,7 @@ struct DemoWalkthrough: Sendable {
         if file == nil { Console.printNote("$ \(ShellCommandText.command(arguments))") }
         let output = file.map(folder.path)
         let allArguments = LogDestination.childArguments + arguments
-        let succeeded = try await DemoSubprocess.evenkeel(allArguments, in: folder.root, output: output)
+        let succeeded = try await DemoSubprocess.runEvenkeel(allArguments, in: folder.root, output: output)
         if !succeeded { throw CommandError("the demo ended early: evenkeel \(arguments[0]) failed") }
     }
 }

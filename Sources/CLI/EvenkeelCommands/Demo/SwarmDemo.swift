@@ -8,7 +8,7 @@ struct SwarmDemo {
 
     func run() async throws {
         let path = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").map(String.init)
-        if let obstacle = LocalSwarmCluster.obstacle(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
+        if let obstacle = LocalSwarmCluster.reasonCannotRun(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
             throw CommandError("no swarm can run here: \(obstacle)")
         }
         let folder = try DemoFolder()

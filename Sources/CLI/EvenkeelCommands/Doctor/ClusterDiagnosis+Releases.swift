@@ -18,28 +18,25 @@ extension ClusterDiagnosis {
     /// The number of upcoming minor versions to check.
     private static let minorsToCheck = 2
 
-    /// Reports what must change before upgrades to the next minor versions. A problem that blocks `plan upgrade` to the
-    /// next minor version gets the severity `broken`. Other problems, and problems that the user has accepted, are
-    /// warnings.
+    /// Reports what must change before the cluster can be upgraded to the next minor versions.
     ///
-    /// - Parameters:
-    ///   - report: the health report. Another check reports its deprecated APIs. This function only adds them to the
-    ///     number of needed changes.
-    ///   - waivers: the findings that the user has accepted. Expired acceptances are not included.
+    /// Only a problem that blocks the very next upgrade gets the severity `broken`. `waivers` are the problems that the
+    /// user has accepted; they are only warnings.
     mutating func checkNextReleases(_ cluster: Cluster, _ report: HealthReport, waivers: [Waiver]) {
         guard system == "Kubernetes", let server = cluster.currentVersion, server.major == 1 else { return }
         let servers = cluster.controlPlane.servers.keys.sorted()
         let check = ReleaseCompatibilityCheck(cluster, servers: Set(servers))
         let addOns = AddOnCompatibilityCheck(cluster, isManaged: servers.isEmpty)
         let isAllRead =
-            report.skippedChecks.isEmpty && cluster.missedChecks.isEmpty && cluster.upgradeCheckData.unreadParts.isEmpty
+            report.skippedChecks.isEmpty && cluster.missedChecks.isEmpty
+            && cluster.upgradeCheckData.failedQueries.isEmpty
             && cluster.upgradeCheckData.unreadNodes.isEmpty
         for minor in (server.minor + 1)...(server.minor + Self.minorsToCheck) {
             let isNext = minor == server.minor + 1
             var missing = report.deprecated.count { Version($0.removedIn)?.minor == minor }
             if isNext, EmulatedVersionFlags(in: cluster) != nil { missing += 1 }
-            // A problem with an API object, such as a removed API version, belongs to no single node. Report it for the
-            // nodes that run an API server, because it would block their upgrade.
+            // Report a problem with an API object, such as a removed API version, on the API server nodes. It would
+            // block their upgrade.
             var found = check.objectIssues(from: minor - 1, kubelets: minor - 1, to: minor)
                 .map { UpgradeFinding(concern: $0, nodes: servers) }
             for node in cluster.nodes where !node.isVirtual {
@@ -54,12 +51,12 @@ extension ClusterDiagnosis {
             }
             let byFact = Dictionary(grouping: found.filter { $0.concern.severity != .info }, by: \.concern.change)
             missing += byFact.count
-            let entries = byFact.values.map { concernsOfFact in
+            let entries = byFact.values.map { relatedFindings in
                 Self.entry(
-                    for: concernsOfFact,
+                    for: relatedFindings,
                     check,
                     minor: minor,
-                    isObstacle: isNext && concernsOfFact.contains { $0.blocksUpgrade(despite: waivers) }
+                    isObstacle: isNext && relatedFindings.contains { $0.blocksUpgrade(despite: waivers) }
                 )
             }
             for entry in entries.sorted(by: { $0.message < $1.message }) {
@@ -82,31 +79,28 @@ extension ClusterDiagnosis {
 
         func blocksUpgrade(despite waivers: [Waiver]) -> Bool {
             let waived = Set(waivers.filter { $0.rule == Finding.Rule(concern.change) }.map(\.subject))
-            return concern.severity == .blocking && !waived.contains(concern.change.subject)
+            return concern.severity == .blocking && !waived.contains(concern.change.dashedName)
                 && !waived.isSuperset(of: nodes)
         }
     }
 
-    /// Builds one entry of the `evenkeel doctor` report from related upgrade problems.
-    ///
-    /// - Parameter concernsOfFact: one or more upgrade problems that are caused by the same change in a Kubernetes
-    ///   release.
+    /// Merges the findings about one change in a Kubernetes release into one entry of the report.
     private static func entry(
-        for concernsOfFact: [UpgradeFinding],
+        for relatedFindings: [UpgradeFinding],
         _ check: ReleaseCompatibilityCheck,
         minor: Int,
         isObstacle: Bool
     ) -> Problem {
-        let fact = concernsOfFact[0].concern.change
+        let fact = relatedFindings[0].concern.change
         let concerns =
             fact.affectsAllEtcdMembers
-            ? [check.issue(fact, ofMembers: concernsOfFact.flatMap(\.nodes))]
-            : Set(concernsOfFact.map(\.concern)).sorted { $0.message < $1.message }
+            ? [check.issue(fact, ofMembers: relatedFindings.flatMap(\.nodes))]
+            : Set(relatedFindings.map(\.concern)).sorted { $0.message < $1.message }
         var message = concerns[0].message
         if concerns.count > 1 { message += " (and \((concerns.count - 1).counted("other")) like it)" }
         if isObstacle {
             message +=
-                "; `plan upgrade` needs the fix, or a waiver of \(Finding.Rule(fact).rawValue) for \(fact.subject)"
+                "; `plan upgrade` needs the fix, or a waiver of \(Finding.Rule(fact).rawValue) for \(fact.dashedName)"
         }
         return Problem(
             check: "next-release",
@@ -117,9 +111,9 @@ extension ClusterDiagnosis {
         )
     }
 
-    /// Warns if the control plane has the `--emulated-version` flag. With this flag, new binaries behave like the old
-    /// version. An upgrade with `--trial` sets the flag on purpose, so that a rollback stays possible. After any other
-    /// upgrade, the flag silently keeps the cluster at the old minor version.
+    /// Warns if the control plane still has `--emulated-version`, which silently keeps the cluster at the old version.
+    ///
+    /// Only an upgrade with `--trial` sets the flag on purpose, to allow a rollback.
     mutating func checkEmulatedVersion(_ cluster: Cluster) {
         guard let flags = EmulatedVersionFlags(in: cluster) else { return }
         guard let emulated = cluster.emulatedVersion else {

@@ -39,8 +39,7 @@ struct ClusterDiagnosis: Encodable {
     ///
     /// - Parameters:
     ///   - system: the orchestrator's name.
-    ///   - waivers: the findings that the user has accepted in the settings. An accepted finding is only a warning,
-    ///     even if it would block the next upgrade.
+    ///   - waivers: the findings that the user has accepted. They are reported only as warnings.
     init(
         of cluster: Cluster,
         in system: String = "Kubernetes",
@@ -204,8 +203,8 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    /// Finds Ready nodes that still have the out-of-service taint. The drain of a powered-off node adds this taint, and
-    /// removes it later. If that drain is interrupted, the taint may remain.
+    /// Finds Ready nodes that still have the out-of-service taint. An interrupted drain of a powered-off node can leave
+    /// the taint behind.
     private mutating func checkOutOfServiceTaints(_ cluster: Cluster) {
         for node in cluster.nodes where node.ready && node.isOutOfService {
             add(
@@ -259,8 +258,8 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    /// Finds PDBs that would block a drain. To do so, makes a maintenance plan for all nodes, but does not run it. If
-    /// no node can be drained at all, also reports the other findings that block the drains.
+    /// Finds PDBs that would block a drain, by planning a drain of all nodes. If no node can be drained, also reports
+    /// the other causes.
     private mutating func checkDisruptionBudgets(_ cluster: Cluster, _ now: Instant) {
         let rules: [Finding.Rule] = [.impossibleBudget, .twoBudgets, .uncountedBudget, .unhealthyPods, .emptyBudget]
         let planner = Planner(

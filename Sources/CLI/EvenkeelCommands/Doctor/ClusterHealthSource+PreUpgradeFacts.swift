@@ -9,7 +9,7 @@ extension ClusterHealthSource {
         do {
             evidence.deprecatedAPIs = try await deprecatedAPIs()
         } catch let error as ClusterAPIError {
-            evidence.unreadParts[.requestedAPIs] = "\(error)"
+            evidence.failedQueries[.requestedAPIs] = "\(error)"
         }
         return evidence
     }

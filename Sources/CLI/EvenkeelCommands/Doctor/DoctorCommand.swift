@@ -35,15 +35,15 @@ struct DoctorCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let settings = try clusterOptions.settings()
-            let waivers = try MaintenancePolicy(settings.policy, file: clusterOptions.file).waivers
+            let waivers = try MaintenancePolicy(settings.policy, file: clusterOptions.settingsFileName).waivers
             var (cluster, system, report) = try await clusterOptions.withBackend(settings) { backend in
                 var cluster = try await backend.snapshot()
                 let report = try await backend.health?.healthReport() ?? HealthReport(of: cluster)
                 if let found = try await backend.health?.configuration() { cluster.upgradeCheckData.merge(found) }
-                return (cluster, backend.system, report)
+                return (cluster, backend.orchestratorName, report)
             }
             let machines = ssh ? try await machines(of: cluster, settings) : nil
-            if let machines { cluster.upgradeCheckData.merge(machines.evidence.evidence) }
+            if let machines { cluster.upgradeCheckData.merge(machines.preUpgradeConfigs.evidence) }
             var diagnosis = ClusterDiagnosis(
                 of: cluster,
                 in: system,

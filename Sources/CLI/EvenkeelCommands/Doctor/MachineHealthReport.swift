@@ -7,8 +7,8 @@ struct MachineHealthReport: Sendable {
     var facts: [String: NodeFacts]
     /// The status of each etcd member, by the name of its node.
     var etcd: [String: EtcdStatusReport]
-    /// Configuration that was read from the nodes, such as the kubelet's. Only the checks before an upgrade use it.
-    private(set) var evidence = PreUpgradeNodeConfigs()
+    /// Configuration that was read from the nodes, such as the kubelet's.
+    private(set) var preUpgradeConfigs = PreUpgradeNodeConfigs()
     /// One line for each check that could not run, with the reason.
     var failedChecks: [String]
 
@@ -35,10 +35,10 @@ struct MachineHealthReport: Sendable {
             switch outcome {
             case .failure(let error):
                 report.failedChecks.append("\(target.node) over SSH: \(error)")
-                report.evidence.add(error, of: target.node)
+                report.preUpgradeConfigs.add(error, of: target.node)
             case .success((let facts, let files, let etcd)):
                 report.facts[target.node] = facts
-                report.evidence.add(files, of: target.node)
+                report.preUpgradeConfigs.add(files, of: target.node)
                 switch etcd {
                 case .none: break
                 case .report(let etcd): report.etcd[target.node] = etcd

@@ -45,8 +45,8 @@ struct PreUpgradeNodeConfigs: Sendable {
         for file in files.files {
             arguments += ComponentConfigParser.arguments(in: file.text, on: node, source: file.path)
         }
-        // An argument of a Kubernetes component may be found both in a configuration file and on the command line. Keep
-        // only the entry from the file, because it shows the user where to make a change.
+        // A flag may be found both in a file and on the command line. Keep the entry from the file, because it shows
+        // the user where to edit.
         var seen: Set<[String]> = []
         evidence.arguments += (arguments.filter { $0.source != nil } + arguments.filter { $0.source == nil }).filter {
             seen.insert([$0.component, $0.name, $0.value]).inserted

@@ -77,9 +77,9 @@ struct UncordonCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// The command removes only the cordons that this run or user has set. The default is the current user. Nil selects
-    /// nodes that were cordoned without Evenkeel. On the command line, nil is written as `none`, or as the older
-    /// `nobody`.
+    /// The run or user whose cordons are removed; by default, the current user.
+    ///
+    /// Nil (`none` on the command line) selects nodes that were cordoned without Evenkeel.
     private var cordonOwner: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? CurrentUser.name }
 
     func run() async throws {
@@ -89,7 +89,7 @@ struct UncordonCommand: AsyncParsableCommand {
                 let steps = tryOrLog { try SSHAccessResolver(settings, clusterOptions) }.map {
                     PlaybookStillRunningCheck($0, become: settings.ssh.become, sudoPassword: nil)
                 }
-                let manualCordon = ManualCordon(backend, dryRun: change.dryRun, steps: steps)
+                let manualCordon = ManualCordon(backend, dryRun: change.dryRun, runningStepCheck: steps)
                 let states = try await manualCordon.uncordon(nodes, of: cordonOwner)
                 if !change.dryRun, let cordonOwner {
                     await states.recordUncordons(in: cordonOwner, on: backend, settings, state: state)
@@ -101,9 +101,9 @@ struct UncordonCommand: AsyncParsableCommand {
                         "left cordoned: \(left.joined(separator: ", ")): name the owner of the cordon with --owner"
                     )
                 }
-                if !states.busy.isEmpty {
+                if !states.nodesWithRunningStep.isEmpty {
                     throw CommandError(
-                        "left cordoned, as a step still works there: \(states.busy.joined(separator: ", "))"
+                        "left cordoned, as a step still works there: \(states.nodesWithRunningStep.joined(separator: ", "))"
                     )
                 }
                 let closed = states.stillOutOfService

@@ -8,10 +8,9 @@ import Storage
 import Support
 
 extension CordonCommandResult {
-    /// Records in the journal that a user has cordoned these nodes by hand. `evenkeel status` then lists the nodes, and
-    /// reports count them as out of service.
+    /// Records that a user has cordoned these nodes by hand, so that `evenkeel status` and reports show them.
     ///
-    /// - Parameter state: the state folder that the user has named, if any.
+    /// - Parameter state: the folder from `--state-dir`.
     func recordCordons(on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
         do {
             let name = await ClusterIdentity(of: backend, settings)
@@ -42,15 +41,15 @@ extension CordonCommandResult {
         } catch { Console.printNote("evenkeel: no record says that the nodes are cordoned: \(error)") }
     }
 
-    /// Records that a user has uncordoned nodes by hand. A manual drain, or a finished or aborted run, had left these
-    /// nodes cordoned. The journal of a resumable run is not changed, because such a run checks its nodes itself.
+    /// Records that a user has uncordoned nodes by hand. Leaves the journal of a resumable run alone, because that run
+    /// checks its nodes itself.
     ///
     /// - Parameters:
-    ///   - run: who had cordoned the nodes: a run's ID, or a user's name after a manual drain.
-    ///   - state: the state folder that the user has named, if any.
+    ///   - run: the run or user that had cordoned the nodes.
+    ///   - state: the folder from `--state-dir`.
     func recordUncordons(in run: String, on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
         do {
-            let file = try StateFolder.file(state: state, cluster: await ClusterIdentity(of: backend, settings))
+            let file = try StateFolder.journalPath(state: state, cluster: await ClusterIdentity(of: backend, settings))
             let back = nodes.filter { $0.isStillCordoned != true && $0.isBusy != true }.map(\.node)
             try await ManualDrainHistory.recordUncordon(of: back, at: MonotonicWallClock().now, beside: file)
             guard FileManager.default.fileExists(atPath: file) else { return }

@@ -87,7 +87,7 @@ struct DrainCommand: AsyncParsableCommand {
             if off.isRequested { return try await drainPoweredOffNode(settings) }
             let policy = try options.policy(
                 over: settings.policy,
-                file: clusterOptions.file,
+                file: clusterOptions.settingsFileName,
                 at: MonotonicWallClock().now
             )
             let drain = ManualDrain(of: node, policy, settings.timeouts, timeout: options.timeout)
@@ -103,7 +103,7 @@ struct DrainCommand: AsyncParsableCommand {
             switch outcome {
             case .drained(let result):
                 let uncordonCommand = ShellCommandText.command(["uncordon", node] + clusterOptions.arguments)
-                try Console.printResult(result, as: output, text: result.text(uncordonCommand))
+                try Console.printResult(result, as: output, text: result.summary(uncordonCommand: uncordonCommand))
             case .blocked(let forecast):
                 try Console.printResult(forecast, as: output, text: forecast.text)
                 throw ExitCode(ExitStatus.nothingPlanned.rawValue)

@@ -14,8 +14,8 @@ struct DrainOptions: ParsableArguments {
 
     @OptionGroup var allowed: PolicyOptions<DrainCommandFlagSet>
 
-    /// Returns the policy for a manual drain. The settings may limit how many nodes are out of service at once. A
-    /// manual drain ignores these limits, because the user has chosen the node explicitly.
+    /// Returns the policy for a manual drain. It has no limit on the number of nodes out of service, because the user
+    /// chose this node explicitly.
     func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
         var policy = try allowed.policy(over: settings, file: file, at: now)
         policy.maxOut = .percent(100)

@@ -7,16 +7,13 @@ import Support
 struct ManualCordon {
     private let backend: any ClusterBackend
     private let dryRun: Bool
-    private let steps: PlaybookStillRunningCheck?
+    private let runningStepCheck: PlaybookStillRunningCheck?
 
-    /// Creates the object that cordons and uncordons nodes.
-    ///
     /// - Parameters:
-    ///   - dryRun: if true, nothing is changed, and the result only says what would happen.
-    ///   - steps: checks, before an uncordon, whether a playbook step is still executing on the node. Nil skips this
-    ///     check.
-    init(_ backend: any ClusterBackend, dryRun: Bool, steps: PlaybookStillRunningCheck? = nil) {
-        (self.backend, self.dryRun, self.steps) = (backend, dryRun, steps)
+    ///   - dryRun: true to only report what would happen.
+    ///   - steps: checks before an uncordon that no playbook step is still executing on the node.
+    init(_ backend: any ClusterBackend, dryRun: Bool, runningStepCheck: PlaybookStillRunningCheck? = nil) {
+        (self.backend, self.dryRun, self.runningStepCheck) = (backend, dryRun, runningStepCheck)
     }
 
     /// Cordons the nodes.
@@ -28,16 +25,14 @@ struct ManualCordon {
         )
     }
 
-    /// Uncordons the nodes, but only those that `owner` has cordoned.
-    ///
-    /// - Parameter owner: the run or user that the node's `evenkeel.io/cordoned-by` annotation must name. Nil selects
-    ///   nodes that were cordoned without Evenkeel.
+    /// Uncordons those of the nodes that `owner` (a run or a user) has cordoned. Nil selects nodes that were cordoned
+    /// without Evenkeel.
     func uncordon(_ names: [String], of owner: String?) async throws -> CordonCommandResult {
         let nodes = try await change(names, for: "uncordon") {
             try await uncordon($0, $1, of: owner)
         } settle: {
-            // Wait until the uncordoned nodes accept pods again. During a run, the run itself waits for that. `evenkeel
-            // uncordon` has no run, so it must wait here.
+            // Wait until the uncordoned nodes accept pods again. Normally a run does this, but `evenkeel uncordon` has
+            // no run.
             try await backend.waitForReturningNodes()
         }
         return CordonCommandResult(kind: "Uncordon", nodes: nodes)
@@ -54,7 +49,7 @@ struct ManualCordon {
         var seen: [String: Node] = [:]
         for name in names {
             guard let node = try await backend.readNode(name) else {
-                throw UserError("\(name): the cluster has no such node: correct the name", isUsage: true)
+                throw UserError("\(name): the cluster has no such node: correct the name", isUsageError: true)
             }
             seen[name] = node
         }
@@ -90,35 +85,33 @@ struct ManualCordon {
         }
     }
 
-    private func uncordon(_ name: String, _ node: Node?, of wanted: String?) async throws -> NodeCordonResult {
-        if dryRun { return previewUncordon(name, node, of: wanted) }
-        if let node, node.unschedulable, node.cordonOwner == wanted, wanted.map(Node.isRun) == true,
-            let script = await steps?.script(on: node)
+    private func uncordon(_ name: String, _ node: Node?, of expectedOwner: String?) async throws -> NodeCordonResult {
+        if dryRun { return previewUncordon(name, node, of: expectedOwner) }
+        if let node, node.unschedulable, node.cordonOwner == expectedOwner, expectedOwner.map(Node.isRun) == true,
+            let script = await runningStepCheck?.script(on: node)
         {
             let outcome =
                 "is left as it is: a step of the run still works there (\(script.text)): let it end, or end it there"
             return NodeCordonResult(node: name, changed: false, outcome: outcome, isBusy: true)
         }
-        if let previousOwner = staleOwner(of: try await backend.readNode(name), wanted) {
-            return try await removeStaleAnnotations(of: previousOwner, from: name, node, wanted)
+        if let previousOwner = staleOwner(of: try await backend.readNode(name), expectedOwner) {
+            return try await removeStaleAnnotations(of: previousOwner, from: name, node, expectedOwner)
         }
-        let outcome = try await backend.uncordon(node: name, cordonedBy: wanted)
+        let outcome = try await backend.uncordon(node: name, cordonedBy: expectedOwner)
         // Also remove the node conditions that a drain has set. Ignore errors: the user may lack the permission to
         // change node conditions.
         if case .uncordoned = outcome, node?.hasMaintenanceConditions == true {
             await tryOrLog { try await backend.eventRecorder?.setConditions([], on: name) }
         }
-        return try await removeOutOfServiceTaint(on: node, of: wanted, after: state(name, outcome))
+        return try await removeOutOfServiceTaint(on: node, of: expectedOwner, after: state(name, outcome))
     }
 
-    /// Returns the run or user in a stale `evenkeel.io/cordoned-by` annotation. The annotation is stale if the node is
-    /// no longer cordoned, for example after `kubectl uncordon`.
+    /// Returns the name in a leftover `evenkeel.io/cordoned-by` annotation, for example after `kubectl uncordon`.
     ///
-    /// - Parameter wanted: must equal the name in the annotation, or the current user's name. Otherwise the result is
-    ///   nil.
-    private func staleOwner(of node: Node?, _ wanted: String?) -> String? {
+    /// Nil unless `expectedOwner` is that name or the current user.
+    private func staleOwner(of node: Node?, _ expectedOwner: String?) -> String? {
         guard let node, !node.unschedulable, let owner = node.cordonOwner else { return nil }
-        return [owner, CurrentUser.name].contains(wanted) ? owner : nil
+        return [owner, CurrentUser.name].contains(expectedOwner) ? owner : nil
     }
 
     /// Removes Evenkeel's cordon annotations from a node that another tool has uncordoned.
@@ -129,7 +122,7 @@ struct ManualCordon {
         of owner: String,
         from name: String,
         _ node: Node?,
-        _ wanted: String?
+        _ expectedOwner: String?
     ) async throws -> NodeCordonResult {
         let outcome = try await backend.uncordon(node: name, cordonedBy: owner)
         if node?.hasMaintenanceConditions == true {
@@ -140,17 +133,17 @@ struct ManualCordon {
             result.changed = true
             result.outcome += "; the marks that \(owner) left on it are removed"
         }
-        return try await removeOutOfServiceTaint(on: node, of: wanted, after: result)
+        return try await removeOutOfServiceTaint(on: node, of: expectedOwner, after: result)
     }
 
-    private func previewUncordon(_ name: String, _ node: Node?, of wanted: String?) -> NodeCordonResult {
+    private func previewUncordon(_ name: String, _ node: Node?, of expectedOwner: String?) -> NodeCordonResult {
         let isCordoned = node?.unschedulable == true
-        if isCordoned, node?.cordonOwner != wanted {
+        if isCordoned, node?.cordonOwner != expectedOwner {
             return state(name, UncordonOutcome.cordonedByOther(owner: node?.cordonOwner))
         }
         var result = state(name, UncordonOutcome.nothingToDo)
         if isCordoned { result.outcome = "would be uncordoned" }
-        if let previousOwner = staleOwner(of: node, wanted) {
+        if let previousOwner = staleOwner(of: node, expectedOwner) {
             result.outcome += "; the marks that \(previousOwner) left on it would be removed"
         }
         if node?.isOutOfService == true {
@@ -160,15 +153,14 @@ struct ManualCordon {
         return result
     }
 
-    /// Removes the out-of-service taint, which keeps regular pods off the node. The drain of a powered-off node sets
-    /// this taint. The taint remains if that drain is killed halfway.
+    /// Removes the out-of-service taint, which an interrupted drain of a powered-off node can leave behind.
     private func removeOutOfServiceTaint(
         on node: Node?,
-        of wanted: String?,
+        of expectedOwner: String?,
         after state: NodeCordonResult
     ) async throws -> NodeCordonResult {
         guard let node, node.isOutOfService, state.isStillCordoned != true else { return state }
-        let owner = wanted ?? CurrentUser.name
+        let owner = expectedOwner ?? CurrentUser.name
         var state = state
         let taint = "the taint \(Taint.outOfServiceKey)"
         if node.ready {
@@ -215,7 +207,7 @@ struct CordonCommandResult: Encodable, Sendable {
     var stillCordoned: [String] { nodes.filter { $0.isStillCordoned == true }.map(\.node) }
 
     /// The nodes on which a playbook step is still executing.
-    var busy: [String] { nodes.filter { $0.isBusy == true }.map(\.node) }
+    var nodesWithRunningStep: [String] { nodes.filter { $0.isBusy == true }.map(\.node) }
 
     /// The nodes that are uncordoned, but still have the out-of-service taint.
     var stillOutOfService: [String] { nodes.filter { $0.isStillOutOfService == true }.map(\.node) }

@@ -22,9 +22,7 @@ struct ManualDrain: Sendable {
     private let timeouts: TimeoutSettings
     private let timeout: Duration
 
-    /// Creates the drain of one node, without starting it.
-    ///
-    /// - Parameter timeout: the timeout of the drain. If nil, the drain timeout from the settings is used.
+    /// - Parameter timeout: nil to use the drain timeout from the settings.
     init(of node: String, _ policy: MaintenancePolicy, _ timeouts: TimeoutSettings, timeout: Duration?) {
         (self.node, self.policy, self.timeouts) = (node, policy, timeouts)
         self.timeout = timeout ?? timeouts.drain
@@ -92,14 +90,14 @@ struct ManualDrain: Sendable {
     ) async throws {
         let wasCordoned = cluster.node(node)?.unschedulable == true
         let progress = RunProgressDisplay.forTerminal(verbosity)
-        let drain = NodeDrain(node, plan, as: record, timeout: timeout, podLimit: timeouts.pod)
+        let drain = NodeDrain(node, plan, as: record, timeout: timeout, podTimeout: timeouts.pod)
         let notices = MaintenanceEventPublisher(
             of: record.id,
             by: backend.eventRecorder,
             setsConditions: settings.kubernetes.nodeConditions,
             time: MonotonicWallClock()
         )
-        let run = drain.run(
+        let run = drain.makeExecutor(
             on: backend,
             journal: journal,
             time: MonotonicWallClock(),
@@ -113,7 +111,7 @@ struct ManualDrain: Sendable {
             try await notices.during { try await RunSignalHandler.run(run, SuggestedCommands()) { progress.note($0) } }
         }
         guard case .halted(let reason) = ending.conclusion else { return }
-        // The drain did not finish. Add to the error message why evicted pods are still on the node.
+        // The drain did not finish. Explain in the error why evicted pods are still on the node.
         let why = ([reason] + (try await backend.evictionDelays(on: node))).joined(separator: "; ")
         throw CommandError(
             "gave up safely: \(why); \(await cordonStatusText(run, wasCordoned))",
@@ -130,11 +128,11 @@ struct ManualDrain: Sendable {
 }
 
 extension SQLiteJournal {
-    /// Opens the journal that records the drains which users start by hand.
+    /// Opens the journal of manual drains.
     ///
-    /// - Parameter state: the folder for Evenkeel's records, if the user has named one.
+    /// - Parameter state: the folder from `--state-dir`.
     static func open(drains state: String?, of cluster: ClusterIdentity) throws -> SQLiteJournal {
-        let file = try StateFolder.drains(state: state, cluster: cluster)
+        let file = try StateFolder.manualDrainJournalPath(state: state, cluster: cluster)
         let journal = try SQLiteJournal.open(path: file)
         try StateFolder.claim(file, for: cluster.identity)
         return journal
@@ -142,8 +140,7 @@ extension SQLiteJournal {
 }
 
 extension RunUpdate {
-    /// True if a manual drain does not show this progress update. Such an update only makes sense when a plan is
-    /// executed.
+    /// True for progress updates that only matter in a run with a plan. A manual drain hides them.
     fileprivate var isIrrelevantForDrain: Bool {
         switch self {
         case .event(.verified, _), .event(.retired, _), .event(.waveFinished, _), .event(.finished, _): true

@@ -13,7 +13,7 @@ enum ManualDrainHistory {
     struct CordonedNode: Hashable, Sendable {
         var node: String
         /// The user who drained or cordoned the node, as `USER@HOST`.
-        var who: String
+        var user: String
         var at: Instant
         /// True if the user has drained the node. False if the user has only cordoned it.
         var wasDrained = true
@@ -22,33 +22,31 @@ enum ManualDrainHistory {
     /// The maximum number of recorded drains to read, starting with the newest. Older drains are ignored.
     private static let maxRecords = 50
 
-    /// Returns the nodes that users have drained or cordoned by hand. Omits the nodes that Evenkeel has uncordoned
-    /// since then.
+    /// Returns the nodes that users have drained or cordoned by hand, and that Evenkeel has not uncordoned since.
     ///
-    /// - Parameter journal: the path of the cluster's journal of runs. The journal of manual drains is in the same
-    ///   folder.
-    static func cordoned(beside journal: String) async -> [CordonedNode] {
-        let file = StateFolder.drains(beside: journal)
+    /// - Parameter journal: the path of the journal of runs. Manual drains are recorded in the same folder.
+    static func cordonedNodes(beside journal: String) async -> [CordonedNode] {
+        let file = StateFolder.manualDrainJournalPath(beside: journal)
         guard FileManager.default.fileExists(atPath: file),
             let drains = tryOrLog({ try SQLiteJournal.openForReading(path: file) })
         else { return [] }
-        return await openDrains(in: drains).map { node, record, wasDrained in
-            CordonedNode(node: node, who: record.startedBy, at: record.startedAt, wasDrained: wasDrained)
+        return await drainsThatLeftCordons(in: drains).map { node, record, wasDrained in
+            CordonedNode(node: node, user: record.startedBy, at: record.startedAt, wasDrained: wasDrained)
         }
     }
 
     /// Records in the journal of manual drains that the nodes were uncordoned.
     static func recordUncordon(of nodes: [String], at now: Instant, beside journal: String) async throws {
-        let file = StateFolder.drains(beside: journal)
+        let file = StateFolder.manualDrainJournalPath(beside: journal)
         guard FileManager.default.fileExists(atPath: file) else { return }
         let drains = try SQLiteJournal.open(path: file)
-        for (node, record, _) in await openDrains(in: drains) where nodes.contains(node) {
+        for (node, record, _) in await drainsThatLeftCordons(in: drains) where nodes.contains(node) {
             try await drains.record(.uncordoned(node: node), run: record.id, at: now)
         }
     }
 
     /// Returns the latest drain of each node, if that drain has left the node cordoned.
-    private static func openDrains(
+    private static func drainsThatLeftCordons(
         in drains: SQLiteJournal
     ) async -> [(node: String, record: RunMetadata, wasDrained: Bool)] {
         var seen: Set<String> = []

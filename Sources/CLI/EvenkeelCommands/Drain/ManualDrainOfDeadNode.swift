@@ -11,19 +11,15 @@ import UnixSignals
 /// Drains a node whose machine is powered off, outside a run.
 struct ManualDrainOfDeadNode: Sendable {
     private let node: String
-    private let claim: PowerOffProof
+    private let powerOffProof: PowerOffProof
     private let deletesNode: Bool
     private let access: SSHAccessResolver
 
     private static let purpose = "drain"
 
-    /// Creates the drain of a powered-off node, without starting it.
-    ///
-    /// - Parameters:
-    ///   - claim: the user's evidence that the node's machine is off.
-    ///   - deletesNode: true to delete the Node object at the end.
-    init(of node: String, _ claim: PowerOffProof, deletesNode: Bool, _ access: SSHAccessResolver) {
-        (self.node, self.claim, self.deletesNode, self.access) = (node, claim, deletesNode, access)
+    /// - Parameter deletesNode: true to delete the Node object at the end.
+    init(of node: String, _ powerOffProof: PowerOffProof, deletesNode: Bool, _ access: SSHAccessResolver) {
+        (self.node, self.powerOffProof, self.deletesNode, self.access) = (node, powerOffProof, deletesNode, access)
     }
 
     /// Describes what the drain would do.
@@ -33,15 +29,13 @@ struct ManualDrainOfDeadNode: Sendable {
         let action = deletesNode ? "removed, and its Node object deleted" : "removed"
         let text =
             "\(dead.name) is off (\(proof)): \(pods.count.counted("pod")) would be \(action): \(pods.joined(separator: ", "))"
-        return [control.forecast, text].compactMap(\.self).joined(separator: "\n")
+        return [control.etcdRemovalPreview, text].compactMap(\.self).joined(separator: "\n")
     }
 
-    /// Drains the powered-off node, and records the drain.
+    /// Drains the powered-off node, with `limit` as the timeout. Records the drain in the folder `state`, or in the
+    /// default folder.
     ///
-    /// - Parameters:
-    ///   - state: the folder in which the drain is recorded; nil for the cluster's default folder.
-    ///   - limit: the timeout of the drain.
-    /// - Throws: ``CommandError`` with an exit code if the drain timed out or was interrupted.
+    /// - Throws: ``CommandError`` if the drain timed out or was interrupted.
     func run(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -62,24 +56,21 @@ struct ManualDrainOfDeadNode: Sendable {
             process: CurrentUser.processID,
             time: MonotonicWallClock()
         )
-        return try await backend.withLock(for: Self.purpose) { try await finish(drain, on: backend, limit) }
+        return try await backend.withLock(for: Self.purpose) { try await execute(drain, on: backend, limit) }
     }
 
-    /// Finds the node, checks that its machine is powered off, and creates the object that removes its pods. Changes
-    /// nothing in the cluster.
-    ///
-    /// - Throws: if the node cannot be drained.
+    /// Checks that the node is powered off and can be drained. Changes nothing in the cluster yet.
     private func prepare(
         on backend: any ClusterBackend
     ) async throws -> (dead: Node, proof: String, site: PoweredOffNodeCleaner) {
         let cluster = try await backend.snapshot()
         let dead = try NodeNameValidator.check(node, option: "drain", in: cluster)
-        let proof = try await claim.prove(dead, access)
+        let proof = try await powerOffProof.prove(dead, access)
         let control = try await PoweredOffNodeCleaner(
             dead,
             proof: proof,
             deletesNode: deletesNode,
-            removesEtcdMember: claim.removesEtcdMember ?? deletesNode,
+            removesEtcdMember: powerOffProof.removesEtcdMember ?? deletesNode,
             in: cluster,
             on: backend,
             access
@@ -87,9 +78,8 @@ struct ManualDrainOfDeadNode: Sendable {
         return (dead, proof, control)
     }
 
-    /// Runs the drain, and meanwhile renews Evenkeel's Lease (its lock on the cluster). Stops at the timeout, or on a
-    /// signal.
-    private func finish(
+    /// Executes the drain until it ends, times out or gets a signal. Meanwhile renews Evenkeel's Lease.
+    private func execute(
         _ drain: PoweredOffNodeDrain,
         on backend: any ClusterBackend,
         _ limit: Duration

@@ -7,14 +7,14 @@ struct NodeMetadataCopier {
     private let backend: any ClusterBackend
     private let dryRun: Bool
 
-    /// Creates the copier. With `dryRun`, the copier changes no node, and only reports what it would copy.
+    /// With `dryRun`, the copier only reports what it would copy.
     init(_ backend: any ClusterBackend, dryRun: Bool) { (self.backend, self.dryRun) = (backend, dryRun) }
 
     /// Copies the labels, taints and annotations that users have set on the node `old` to `node`. The node `old` may
     /// already be deleted.
     func copyMetadata(from old: String, to node: String) async throws -> NodeMetadataCopyResult {
         guard let register = backend.nodeReplacement else {
-            throw UserError("\(backend.system) has no node metadata to copy")
+            throw UserError("\(backend.orchestratorName) has no node metadata to copy")
         }
         let missing = try await register.metadataToCopy(from: old, for: node)
         try refuseEvictingTaints(missing, from: node, in: try await backend.snapshot())
@@ -25,8 +25,7 @@ struct NodeMetadataCopier {
         return NodeMetadataCopyResult(node: node, from: old, changed: !dryRun && !gained.isEmpty, added: gained)
     }
 
-    /// Throws if a pod on the node does not tolerate one of the `NoExecute` taints to copy. Kubernetes would delete
-    /// that pod, ignoring all PDBs.
+    /// Throws if copying a `NoExecute` taint would evict a pod from the node. Such an eviction ignores all PDBs.
     private func refuseEvictingTaints(_ missing: CustomNodeMetadata, from node: String, in cluster: Cluster) throws {
         guard !missing.taints.isEmpty, let seen = cluster.node(node) else { return }
         var changed = cluster

@@ -13,8 +13,7 @@ struct PlaybookStillRunningCheck: Sendable {
     private let become: SSHSettings.PrivilegeEscalation
     private let sudoPassword: String?
 
-    /// The timeout for asking the node over SSH whether a playbook step is executing. Without a timeout, `evenkeel
-    /// uncordon` would hang on an unreachable node.
+    /// The timeout of the SSH check, so that `evenkeel uncordon` does not hang on an unreachable node.
     private static let timeout: Duration = .seconds(10)
 
     /// Creates the check, which logs in to nodes over SSH.
@@ -24,8 +23,8 @@ struct PlaybookStillRunningCheck: Sendable {
         (self.access, self.become, self.sudoPassword) = (access, become, sudoPassword)
     }
 
-    /// Asks the node over SSH which playbook script is executing on it. Returns nil if no script is executing. If the
-    /// node cannot be asked, prints the error and returns nil.
+    /// Returns the playbook script that is executing on the node, if any. If SSH fails, prints the error and returns
+    /// nil.
     func script(on node: Node) async -> RunningScript? {
         var access = access
         let target = access.target(of: node)

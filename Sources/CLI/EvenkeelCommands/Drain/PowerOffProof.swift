@@ -40,7 +40,7 @@ struct PowerOffProof: Hashable, Sendable {
             guard confirmedNode == node.name else {
                 throw UserError(
                     "--powered-off \(confirmedNode): is not the node to drain, \(node.name)",
-                    isUsage: true
+                    isUsageError: true
                 )
             }
             if check == nil { return "by the word of \(CurrentUser.name)" }
@@ -54,11 +54,10 @@ struct PowerOffProof: Hashable, Sendable {
         return "by `\(command)`, and it does not answer over SSH"
     }
 
-    /// Confirms that the node's machine is off: an SSH connection to its address must get no response. Throws in every
-    /// other case.
+    /// Throws unless an SSH connection to the node gets no response at all.
     ///
-    /// A refused connection, a wrong key or a refused login shows that the machine is still on. An unknown host name or
-    /// a failing jump host does not show whether the machine is off.
+    /// Even a refused connection or login shows that the machine is on. A DNS error or a failing jump host proves
+    /// nothing.
     private func requireNoSSHResponse(of node: Node, _ access: SSHAccessResolver) async throws {
         var access = access
         let target = access.target(of: node)

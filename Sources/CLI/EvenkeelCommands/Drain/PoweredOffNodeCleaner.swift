@@ -6,13 +6,12 @@ import Support
 
 /// Removes the pods and the etcd member of a powered-off node. Uses the cluster's API and SSH.
 struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
-    /// The pending removal of the node's etcd member. A dead member still counts toward the quorum, so etcd may not
-    /// survive another failure until the member is removed.
-    private var removal: EtcdMemberRemoval?
+    /// Removes the node's etcd member. This matters because a dead member still counts toward the quorum.
+    private var etcdMemberRemoval: EtcdMemberRemoval?
     /// Runs commands over SSH on the nodes of the other etcd members.
-    private var members: ParallelNodeRunner?
-    /// The UID of the Node object to delete. Set only if the cluster does not support the out-of-service taint;
-    /// deleting the Node then removes its pods.
+    private var etcdNodeRunner: ParallelNodeRunner?
+    /// The UID of the Node object to delete. Set only if the cluster lacks the out-of-service taint, because deleting
+    /// the Node also removes its pods.
     private var uidToDelete: String?
     private let control: any PoweredOffNodeAPI
 
@@ -32,7 +31,7 @@ struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
         _ access: SSHAccessResolver
     ) async throws {
         guard let control = backend.poweredOffNodes else {
-            throw UserError("\(backend.system) cannot drain a node whose machine is off: remove it there")
+            throw UserError("\(backend.orchestratorName) cannot drain a node whose machine is off: remove it there")
         }
         self.control = control
         guard let node else { return }
@@ -49,19 +48,19 @@ struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
         let others = cluster.nodes.filter { names.contains($0.name) && $0.name != node.name }
         guard removesEtcdMember, names.contains(node.name), !others.isEmpty else { return }
         let members = try await access.parallelRunner(others)
-        removal = try await EtcdMemberRemoval.prepare(of: node, in: cluster, asking: members)
-        self.members = members
+        etcdMemberRemoval = try await EtcdMemberRemoval.prepare(of: node, in: cluster, asking: members)
+        self.etcdNodeRunner = members
     }
 
     /// Describes the planned removal of the node's etcd member. Nil if no member would be removed.
-    var forecast: String? { removal?.text(isDone: false) }
+    var etcdRemovalPreview: String? { etcdMemberRemoval?.text(isDone: false) }
 
     func removeMember(of node: String) async throws -> String? {
-        guard let removal, let members else { return nil }
-        do { try await removal.perform(through: members) } catch let problem as UserError {
+        guard let etcdMemberRemoval, let etcdNodeRunner else { return nil }
+        do { try await etcdMemberRemoval.perform(through: etcdNodeRunner) } catch let problem as UserError {
             throw ClusterAPIError.unexpected("\(problem)")
         }
-        return removal.text(isDone: true)
+        return etcdMemberRemoval.text(isDone: true)
     }
 
     func markOutOfService(_ node: String, owner: String) async throws {

@@ -43,9 +43,9 @@ extension ParallelNodeRunner {
 }
 
 extension Array {
-    /// Throws if Ctrl-C has cancelled the work on any node. The error has the exit code for an interrupted command.
+    /// Throws if Ctrl-C has cancelled the work on any node.
     ///
-    /// - Parameter consequence: a text for the error message, which says what the interruption means for the nodes.
+    /// - Parameter consequence: tells the user what the interruption means for the nodes.
     func requireUninterrupted<Value>(_ consequence: String) throws where Element == PerNodeResult<Value> {
         let cancelled = count { if case .failure(is CancellationError) = $0.outcome { true } else { false } }
         guard cancelled > 0 else { return }

@@ -28,7 +28,7 @@ struct HistoryExportCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let file = try StateFolder.existing(state: state, cluster: clusterName)
+            let file = try StateFolder.existingJournalPath(state: state, cluster: clusterName)
             let journal =
                 FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
             let observations = try HealthObservationDatabase.openForReading(

@@ -35,7 +35,7 @@ struct HistoryImportCommand: AsyncParsableCommand {
             else {
                 throw CommandError("\(file): there is no such file: name one that `evenkeel history export` wrote")
             }
-            let path = try StateFolder.file(state: state, cluster: ClusterIdentity(""))
+            let path = try StateFolder.journalPath(state: state, cluster: ClusterIdentity(""))
             var cluster: String?
             let text = try GzipFileDecompressor.decompressed(data)
             // Split only at LF and CRLF, because JSON strings may contain other Unicode line separators.

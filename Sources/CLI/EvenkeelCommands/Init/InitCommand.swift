@@ -41,7 +41,9 @@ struct InitCommand: AsyncParsableCommand {
             let settings = try clusterOptions.settings()
             let progress = ProgressNotice.forTerminal(MonotonicWallClock())
             let (cluster, name, system) = try await progress.during("reading the cluster") { [self] in
-                try await clusterOptions.withBackend(settings) { (try await $0.snapshot(), $0.clusterName, $0.system) }
+                try await clusterOptions.withBackend(settings) {
+                    (try await $0.snapshot(), $0.clusterName, $0.orchestratorName)
+                }
             }
             let login = try await login(to: cluster.nodes, settings)
             var draft = InitialSettingsFile(

@@ -31,8 +31,8 @@ struct DeadMachineMonitor {
         }
     }
 
-    /// Watches the cluster, and checks repeatedly for nodes whose machine has failed. Stops when the cluster is
-    /// unreachable, or when `deadMachines` is removed from the settings. With `once`, stops after the first check.
+    /// Checks repeatedly for dead machines, or a single time with `once`. Stops if the cluster is unreachable, or
+    /// `deadMachines` is removed from the settings.
     func check(once: Bool) async throws {
         let settings = try live.settings()
         guard settings.deadMachines != nil else { return }
@@ -56,8 +56,9 @@ struct DeadMachineMonitor {
         }
     }
 
-    /// Returns the ID of the run that holds Evenkeel's Lease (its lock on the cluster). The ID is the first word of the
-    /// Lease's holder name. The rest of that name is dropped, because it changes if another computer continues the run.
+    /// Returns the ID of the run that holds Evenkeel's Lease.
+    ///
+    /// Uses only the first word of the holder name, because the rest changes if another computer continues the run.
     private static func lockHolder(of backend: any ClusterBackend) async throws -> String? {
         guard let lock = try await backend.lock(), !lock.isExpired else { return nil }
         return String(lock.holder.prefix { $0 != " " })

@@ -46,8 +46,7 @@ struct MaintainCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// The interval between two heartbeats. A heartbeat notifies the hooks (webhooks or commands) that subscribe to the
-    /// `heartbeat` event.
+    /// How often the `heartbeat` event is sent to the user's hooks (webhooks or commands).
     private static let heartbeatInterval: Duration = .seconds(300)
 
     func run() async throws {
@@ -55,13 +54,17 @@ struct MaintainCommand: AsyncParsableCommand {
             let settings = try clusterOptions.settings()
             if settings.maintenance.isEmpty, settings.deadMachines == nil {
                 throw CommandError(
-                    "\(clusterOptions.file): `maintenance` is missing: say what is to be done, and when",
+                    "\(clusterOptions.settingsFileName): `maintenance` is missing: say what is to be done, and when",
                     code: .usage
                 )
             }
-            _ = try settings.schedule(settings.maintenance, of: clusterOptions.file, from: SystemWallClock().now)
+            _ = try settings.schedule(
+                settings.maintenance,
+                of: clusterOptions.settingsFileName,
+                from: SystemWallClock().now
+            )
             let server = try metricsListen.map(PrometheusMetricsEndpoint.init)
-            let (tool, files) = try await tool(settings)
+            let (tool, files) = try await makeCommandRunner(settings)
             if tool.hooks(for: HookSettings.Trigger.blocked.rawValue).isEmpty {
                 tool.log("no hook listens for `blocked`, so only this log and `evenkeel status` will tell of a failure")
             }
@@ -77,10 +80,9 @@ struct MaintainCommand: AsyncParsableCommand {
         }
     }
 
-    /// Creates the object that performs the actions of `evenkeel maintain`. Does not fail if the cluster is unreachable
-    /// at startup. The command must keep running, so that it can report that problem to the user's hooks (webhooks or
-    /// commands).
-    private func tool(
+    /// Succeeds even if the cluster is unreachable, because `evenkeel maintain` must keep running to report that
+    /// problem.
+    private func makeCommandRunner(
         _ settings: Settings
     ) async throws -> (MaintenanceCommandRunner, MaintenanceStateFiles) {
         let name: ClusterIdentity
@@ -94,8 +96,8 @@ struct MaintainCommand: AsyncParsableCommand {
             cluster: name,
             state: try service.stateFolder(on: name)
         )
-        let tool = MaintenanceCommandRunner(try service.program(on: name, at: clusterOptions), live) {
-            [file = clusterOptions.file] in
+        let tool = MaintenanceCommandRunner(try service.subprocessRunner(on: name, at: clusterOptions), live) {
+            [file = clusterOptions.settingsFileName] in
             let settings = try live.settings()
             return try settings.schedule(settings.maintenance, of: file, from: SystemWallClock().now)
         }
@@ -121,9 +123,8 @@ struct MaintainCommand: AsyncParsableCommand {
                     "the next window opens at \(ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now))"
                 )
             }
-            // While sleeping, check every second whether a user has asked to pause maintenance. Evenkeel may run in a
-            // pod, and would lose the request if that pod were deleted. So the request must be saved in the cluster
-            // quickly.
+            // While sleeping, check every second for a pause request and save it in the cluster. If Evenkeel's pod were
+            // deleted first, the request would be lost.
             let end =
                 MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.pollInterval)
             let known = tool.pauseRequest

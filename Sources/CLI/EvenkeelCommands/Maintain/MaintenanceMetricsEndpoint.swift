@@ -6,8 +6,8 @@ struct MaintenanceMetricsEndpoint: Sendable {
     private let files: MaintenanceStateFiles
     private let now: @Sendable () -> Instant
 
-    /// `evenkeel maintain` checks regularly whether maintenance is due. If it makes no check for this long, the
-    /// liveness endpoint reports a failure. The limit is long, because one check may wait for many nodes.
+    /// The liveness endpoint fails if `evenkeel maintain` makes no check for this long. The limit is generous, because
+    /// one check may wait for many nodes.
     private static let livenessTimeout: Duration = .seconds(3600)
 
     init(_ files: MaintenanceStateFiles, now: @escaping @Sendable () -> Instant) {

@@ -11,15 +11,14 @@ import Synchronization
 /// Connects `evenkeel maintain` to the real settings file, state folder and cluster.
 final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
     private struct State {
-        /// The settings from the last successful read of the settings file. If the file becomes unreadable, Evenkeel
-        /// still knows which hooks (webhooks or commands) to notify.
+        /// The last settings that could be read. They let Evenkeel send notifications even if the file becomes
+        /// unreadable.
         var settings: Settings
-        /// `evenkeel maintain` saves its state as named text records. This property holds each record as it is stored
-        /// in the cluster.
-        var stored: [String: String] = [:]
-        /// `evenkeel maintain` saves its state as named text records. This property holds each record as this process
-        /// last wrote it to the state folder.
-        var written: [String: String] = [:]
+        /// The saved state of `evenkeel maintain` as it is in the cluster: the text of each record, by name.
+        var recordsInCluster: [String: String] = [:]
+        /// The saved state of `evenkeel maintain` as this process last wrote it to disk: the text of each record, by
+        /// name.
+        var recordsOnDisk: [String: String] = [:]
     }
 
     private let options: ClusterOptions
@@ -63,12 +62,12 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
     // MARK: The last run
 
     func lastRun() async throws -> LastRunWithInputs? {
-        let journal = try StateFolder.file(state: folder, cluster: cluster)
+        let journal = try StateFolder.journalPath(state: folder, cluster: cluster)
         let history = try await RunHistory.last(in: journal)
         let local = history.map {
-            LastRunWithInputs(summary: $0.summary, playbook: $0.plan.playbook, plan: $0.record.plan, isLocal: true)
+            LastRunWithInputs(summary: $0.summary, playbook: $0.plan.playbook, planText: $0.record.plan, isLocal: true)
         }
-        if history?.process != nil { return local }
+        if history?.processID != nil { return local }
         guard EvenkeelSubprocessRunner.isInCluster else { return try await lastRunOutsideCluster(local) }
         return try await options.withBackend(lastSettings) { backend in
             guard let copy = try await Self.sharedRunState(in: backend) else { return local }
@@ -77,8 +76,8 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
             let remote = try Self.run(of: copy, isActive: isLeased)
             guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
             if history.record.id != copy.run.id { return local }
-            // The run has two records: the local journal, and a copy in the cluster. Find out whether this Evenkeel pod
-            // wrote both. If so, prefer the journal: it is always written first, so it is at least as new as the copy.
+            // If this pod wrote both the local journal and its copy in the cluster, prefer the journal. It is written
+            // first, so it is never older.
             let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
             return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
         }
@@ -96,7 +95,7 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
     /// Returns the run state that is stored in the cluster. Nil if there is none, or if access is denied.
     private static func sharedRunState(in backend: any ClusterBackend) async throws -> SharedRunState? {
         do {
-            guard let stored = try await backend.store?.loadRunState() else { return nil }
+            guard let stored = try await backend.runStateStore?.loadRunState() else { return nil }
             do { return try SharedRunState(text: stored.text) } catch {
                 DebugLog.dropped(error)
                 throw FatalRunError.unreadableCopy
@@ -110,12 +109,17 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
         var history = RunHistory(copy.run, try PlanWithFileText(of: copy.run).plan)
         history.add(copy.replayEvents)
         let summary = UnattendedRunSummary(id: copy.run.id, history.events, history.stateMachine, isRunning: isActive)
-        return LastRunWithInputs(summary: summary, playbook: history.plan.playbook, plan: copy.run.plan, isLocal: false)
+        return LastRunWithInputs(
+            summary: summary,
+            playbook: history.plan.playbook,
+            planText: copy.run.plan,
+            isLocal: false
+        )
     }
 
     // MARK: Records
 
-    func record(named name: String) async throws -> String? {
+    func readStateFile(named name: String) async throws -> String? {
         if let data = try UserInputFile.contents(of: "\(files.folder)/\(name)") {
             return String(decoding: data, as: UTF8.self)
         }
@@ -125,27 +129,29 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
                 try await $0.maintenanceRecords?.maintenanceRecord(named: name)
             }
         } catch ClusterAPIError.denied {
-            // The user lacks the permission to read the run state in the cluster. Ignore this error here. A later
-            // attempt to write the run state fails too, and that failure is reported.
+            // Ignore the missing permission to read the run state. Writing it will fail later too, and that error is
+            // reported.
             return nil
         }
     }
 
-    func store(_ text: String, named name: String) async throws {
-        if state.withLock({ $0.written[name] }) != text {
+    func writeStateFile(_ text: String, named name: String) async throws {
+        if state.withLock({ $0.recordsOnDisk[name] }) != text {
             try files.write(text, to: "\(files.folder)/\(name)")
-            state.withLock { $0.written[name] = text }
+            state.withLock { $0.recordsOnDisk[name] = text }
         }
-        guard EvenkeelSubprocessRunner.isInCluster, state.withLock({ $0.stored[name] }) != text else { return }
+        guard EvenkeelSubprocessRunner.isInCluster, state.withLock({ $0.recordsInCluster[name] }) != text else {
+            return
+        }
         do {
             try await options.withBackend(lastSettings) {
                 try await $0.maintenanceRecords?.storeMaintenanceRecord(text, named: name)
             }
         } catch ClusterAPIError.denied(let reason) {
-            if state.withLock({ $0.stored.isEmpty }) {
+            if state.withLock({ $0.recordsInCluster.isEmpty }) {
                 log("a new pod will not know what this one has done: apply the present docs/rbac.yaml (\(reason))")
             }
         }
-        state.withLock { $0.stored[name] = text }
+        state.withLock { $0.recordsInCluster[name] = text }
     }
 }

@@ -124,8 +124,8 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
         }
     }
 
-    /// Lists the plan's waves and its full playbook. The user reviews this text, and then signs an order (an
-    /// instruction for a remote Evenkeel agent). The signature approves the whole plan, so the text leaves nothing out.
+    /// Lists the plan's waves and full playbook, for the user to review before signing. Nothing is left out, because
+    /// the signature approves the whole plan.
     private static func lines(_ plan: Plan) -> [String] {
         let size = "\(plan.nodes.count.counted("node")) in \(plan.waves.count.counted("wave"))"
         var lines = ["\(plan.request.title), \(size)"]

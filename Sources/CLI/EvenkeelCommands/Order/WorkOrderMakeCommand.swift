@@ -114,7 +114,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             notBefore: start,
             notAfter: end,
             plan: source?.text,
-            files: try source.flatMap(files),
+            files: try source.flatMap(attachments),
             note: note
         )
         if action == .maintain { order.standing = try standingOrder() }
@@ -125,8 +125,8 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         return order
     }
 
-    /// Returns the nodes in a snapshot file, so that a node selector can be checked against them. An unreadable file
-    /// only causes a warning. The Evenkeel agent in the remote cluster checks the selector again anyway.
+    /// Returns the nodes in a snapshot file, to check a node selector against them. An unreadable file is only a
+    /// warning, because the remote agent checks the selector again.
     private static func nodes(inSnapshot file: String) -> [Node] {
         do { return try Cluster(snapshots: [file], startsFirst: false).nodes } catch {
             Console.printNote("evenkeel: the selector is not checked against a snapshot that cannot be read: \(error)")
@@ -178,8 +178,8 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         return report
     }
 
-    /// Returns the target cluster's identity and the serial number for a new order. An order is a signed instruction
-    /// for a remote Evenkeel agent. Both values come from the command-line options, or from the agent's last report.
+    /// Returns the target cluster and serial number of a new work order. They come from the options, or from the remote
+    /// agent's last report.
     private func clusterAndSerial(at now: Instant) async throws -> (cluster: String, serial: Int) {
         let last = try await lastReport(at: now)
         guard let cluster = clusterID ?? last?.identity, let serial = serial ?? last.map({ $0.serial + 1 }) else {
@@ -207,14 +207,13 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         return (start, max(now, start ?? now) + length)
     }
 
-    /// Returns the files that the playbook uploads to the nodes. They are attached to the order (a signed instruction
-    /// for a remote agent). A file that is missing on this computer is not attached, so the agent's computer must
-    /// already have that file.
-    private func files(of source: PlanWithFileText) throws -> [WorkOrderAttachment]? {
+    /// Returns the files that the playbook uploads, to send them to the remote agent. A file that is missing here must
+    /// already exist on the agent's computer.
+    private func attachments(of source: PlanWithFileText) throws -> [WorkOrderAttachment]? {
         let carried = try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
         let files = try carried.paths.compactMap { path -> WorkOrderAttachment? in
             let location = carried.localPath(of: path)
-            if FileManager.default.fileExists(atPath: location) { return try read(path, at: location) }
+            if FileManager.default.fileExists(atPath: location) { return try readAttachment(path, at: location) }
             Console.printNote("evenkeel: \(location) is not on this machine: the site must have it")
             return nil
         }
@@ -230,12 +229,11 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             throw CommandError("--program: needs a plan or --action renew", code: .usage)
         }
         let path = URL(fileURLWithPath: program).standardizedFileURL.path
-        return try read(path, at: path)
+        return try readAttachment(path, at: path)
     }
 
-    /// Reads a file to attach it to the order (a signed instruction for a remote agent). Prints a note first if the
-    /// file is large, because reading takes time.
-    private func read(_ path: String, at location: String) throws -> WorkOrderAttachment {
+    /// Reads a file for the remote agent. Prints a note first if the file is large, because reading takes time.
+    private func readAttachment(_ path: String, at location: String) throws -> WorkOrderAttachment {
         let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: location) }?[.size] as? UInt64 ?? 0
         if size > 100 << 20 { Console.printNote("evenkeel: reading \(location) (\(ByteCount.text(size)))") }
         return try WorkOrderAttachment(path: path, at: location)

@@ -9,18 +9,16 @@ import Rollout
 struct UpToDateCheckResults: Sendable {
     /// The nodes that need no maintenance.
     var upToDate: [String] = []
-    /// A finding for each node on which the `needed` script could not determine whether maintenance is needed.
-    var unknown: [Finding] = []
+    /// One finding for each node on which the `needed` script gave no answer.
+    var failedChecks: [Finding] = []
 
     init() {}
 }
 
 extension ChosenPlaybook {
-    /// Runs the playbook's `needed` script over SSH, to find out which of the selected nodes need maintenance. A node
-    /// that gives no answer stays in the plan, and the run checks that node again. If no node answers, the result has a
-    /// blocking finding.
+    /// Asks each selected node whether it needs maintenance, by running the playbook's `needed` script over SSH.
     ///
-    /// - Parameter script: the playbook's `needed` script.
+    /// A node that does not answer stays in the plan. If no node answers, the plan is blocked.
     func runNeededScript(
         of request: PlanRequest,
         needed script: String,
@@ -38,13 +36,17 @@ extension ChosenPlaybook {
         let first = nodes.first { servers.contains($0.name) }?.name
         let variables = Dictionary(
             uniqueKeysWithValues: nodes.map { node in
-                let role = PlaybookNodeRole(of: node.name, first: first, isServer: servers.contains(node.name))
+                let role = PlaybookNodeRole(
+                    of: node.name,
+                    firstControlPlaneNode: first,
+                    runsAPIServer: servers.contains(node.name)
+                )
                 return (node.name, self.variables(for: node, as: role, target: request.installedVersion))
             }
         )
         let answers = try await runner.eachWithProgress { shell, target in
-            try await shell.ask(
-                needed: script,
+            try await shell.runNeededScript(
+                script,
                 on: target,
                 variables: variables[target.node, default: [:]],
                 takesLock: false
@@ -61,7 +63,7 @@ extension ChosenPlaybook {
             case .failure(let error): failures.append((target.node, "\(error)"))
             }
         }
-        result.unknown = failures.map { node, reason in
+        result.failedChecks = failures.map { node, reason in
             var finding = Finding(.neededFailed(reason), on: node)
             if failures.count < answers.count {
                 Console.printNote("evenkeel: \(node) stays in the plan: needed: \(reason)")

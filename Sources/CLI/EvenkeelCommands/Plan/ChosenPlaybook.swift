@@ -8,8 +8,8 @@ import Support
 /// The playbook that `--playbook` names. It is validated before the cluster is read.
 struct ChosenPlaybook: Sendable {
     let playbook: Playbook
-    /// The playbook in the form that the plan stores. Secrets are not included: they are supplied when the plan is run.
-    let attached: EmbeddedPlaybook
+    /// The playbook as the plan stores it, without secrets. They are supplied when the plan is run.
+    let embeddedPlaybook: EmbeddedPlaybook
     private var inputs: [String: String]
 
     /// Loads and validates the playbook file.
@@ -28,17 +28,14 @@ struct ChosenPlaybook: Sendable {
         var open = playbook
         open.inputs.removeAll(where: \.secret)
         self.inputs = try open.resolveInputs(provided: providedInputs)
-        attached = EmbeddedPlaybook(file: file, in: folder, text: source.text, inputs: providedInputs)
+        embeddedPlaybook = EmbeddedPlaybook(file: file, in: folder, text: source.text, inputs: providedInputs)
     }
 
     /// The script that checks whether a node needs maintenance.
-    var needed: String? { playbook.needed }
+    var neededScript: String? { playbook.needed }
 
-    /// Loads the playbook's secret inputs for the scripts that run on the nodes during planning. The plan does not
-    /// store the secrets.
-    ///
-    /// - Parameter file: the `secrets` file from the settings. If the file lacks a required secret, the user is asked
-    ///   on the terminal.
+    /// Loads the secrets for the scripts that run during planning. Asks on the terminal for a required secret that
+    /// `file` lacks.
     mutating func readSecrets(from file: String?) throws {
         let used = playbook.inputs.filter { input in
             input.secret && playbook.planningScripts.contains { $0.contains(input.name) }
@@ -77,12 +74,12 @@ struct ChosenPlaybook: Sendable {
         throw UserError(
             "the playbook \(playbook.name) cannot install \(incomplete.joined(separator: ", ")): it needs the patch too: "
                 + "write, for example, \(options.joined(separator: " "))",
-            isUsage: true
+            isUsageError: true
         )
     }
 
-    /// Returns the names of the nodes to which the playbook restricts itself. Nil if the playbook may run on any node.
-    func nodes(in cluster: Cluster) throws -> [String]? {
+    /// Returns the nodes on which the playbook may run. Nil means all nodes.
+    func allowedNodes(in cluster: Cluster) throws -> [String]? {
         if let unknown = playbook.unknownNodes(in: cluster.nodes.map(\.name)).first {
             throw UserError("\(unknown)")
         }
@@ -91,12 +88,9 @@ struct ChosenPlaybook: Sendable {
 }
 
 extension EmbeddedPlaybook {
-    /// The folder of the playbook file. Relative paths of files to upload start at this folder.
+    /// The folder of the playbook file. Relative upload paths start here.
     ///
-    /// The plan may have been made on another computer, so Evenkeel tries three locations for the playbook file:
-    /// 1. The file's location at the time of planning.
-    /// 2. The file's path from the plan, relative to the working folder.
-    /// 3. A file of the same name in the working folder.
+    /// The plan may come from another computer, so the file is also searched in the working folder.
     var uploadFolder: String {
         let planned = plannedFile
         let candidates = [planned, URL(fileURLWithPath: file), URL(fileURLWithPath: planned.lastPathComponent)]
@@ -110,12 +104,9 @@ extension EmbeddedPlaybook {
         URL(fileURLWithPath: file, relativeTo: folder.map { URL(fileURLWithPath: $0, isDirectory: true) })
     }
 
-    /// Returns a warning if the playbook file was edited after planning. The run ignores such edits, and uses the copy
-    /// in the plan.
+    /// Returns a warning if the playbook file was edited after planning, because the run uses the plan's copy.
     ///
-    /// - Parameter abortCommand: the command that aborts the run, so that the user can plan again. Nil if no abort is
-    ///   needed.
-    /// - Returns: nil if the file is unchanged, or does not exist on this computer.
+    /// - Parameter abortCommand: the command to suggest, if the run must be aborted before planning again.
     func changeWarning(abortCommand: String?) -> String? {
         let path = URL(fileURLWithPath: plannedFile.path).resolvingSymlinksInPath().path
         // Only read regular files. The playbook may have come from a pipe, which must not be read again.

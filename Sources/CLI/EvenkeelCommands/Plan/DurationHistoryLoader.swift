@@ -13,11 +13,9 @@ struct DurationHistoryLoader: Sendable {
     /// The maximum number of earlier runs whose durations are read, starting with the newest run.
     private static let maxRuns = 10
 
-    /// Creates the loader for one cluster.
-    ///
     /// - Parameters:
-    ///   - state: the folder in which runs are recorded, if the user has named one.
-    ///   - cluster: the cluster's name in the records of its runs; nil if unknown.
+    ///   - state: the folder from `--state-dir`.
+    ///   - cluster: the cluster's name; nil if unknown.
     init(
         state: String? = nil,
         cluster: ClusterIdentity? = nil,
@@ -26,32 +24,31 @@ struct DurationHistoryLoader: Sendable {
         (self.state, self.cluster, self.playbook) = (state, cluster, playbook)
     }
 
-    /// Returns the durations that earlier runs have measured. If the journal cannot be read, the problem is reported
-    /// and ignored, because a plan is valid without these durations.
-    func measured() async -> PastRunDurations {
+    /// Loads the durations of earlier runs. An unreadable journal is only reported, because a plan is valid without
+    /// them.
+    func load() async -> PastRunDurations {
         guard state != nil || cluster != nil else { return PastRunDurations([]) }
-        return await measured {
-            let file = try StateFolder.file(state: state, cluster: cluster ?? ClusterIdentity(""))
-            // If the user has named no state folder, a missing journal is not an error: there may have been no run yet.
+        return await load {
+            let file = try StateFolder.journalPath(state: state, cluster: cluster ?? ClusterIdentity(""))
+            // Without `--state-dir`, a missing journal is normal: there may have been no run yet.
             guard state != nil || FileManager.default.fileExists(atPath: file) else { return nil }
             return try SQLiteJournal.openForReading(path: file)
         }
     }
 
-    /// Returns the measured durations from an open journal.
-    func measured(in journal: () throws -> SQLiteJournal?) async -> PastRunDurations {
+    /// Loads the durations of earlier runs from an open journal.
+    func load(from journal: () throws -> SQLiteJournal?) async -> PastRunDurations {
         do {
             guard let journal = try journal() else { return PastRunDurations([]) }
-            return PastRunDurations(try await nodes(from: journal))
+            return PastRunDurations(try await nodeReports(from: journal))
         } catch {
             Console.printNote("evenkeel: the time estimate ignores earlier runs: \(error)")
             return PastRunDurations([])
         }
     }
 
-    /// Returns the report of each node that recent runs have maintained. Uses only runs whose playbook has the same
-    /// name as the playbook of the new plan.
-    private func nodes(from journal: SQLiteJournal) async throws -> [SingleRunReport.Node] {
+    /// Returns the node reports of recent runs that used a playbook of the same name.
+    private func nodeReports(from journal: SQLiteJournal) async throws -> [SingleRunReport.Node] {
         var nodes: [SingleRunReport.Node] = []
         for record in try await journal.runs().prefix(Self.maxRuns) {
             let plan = try RunReportLoader.plan(of: record)

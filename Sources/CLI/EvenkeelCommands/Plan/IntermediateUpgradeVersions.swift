@@ -10,14 +10,12 @@ struct IntermediateUpgradeVersions {
     /// The parsed versions, the oldest first.
     let versions: [Version]
 
-    /// Parses the versions that the user has passed with `--through`.
-    ///
-    /// - Throws: ``UserError`` if a text is not a full version such as `1.34.2`, or its minor version is not older than
-    ///   `target`.
+    /// Parses the `--through` versions. Each must be a full version such as `1.34.2`, of an older minor version than
+    /// `target`.
     init(_ texts: [String], before target: Version) throws {
         var found: [Version] = []
         for text in texts {
-            func refuse(_ reason: String) -> UserError { UserError("--through \(text): \(reason)", isUsage: true) }
+            func refuse(_ reason: String) -> UserError { UserError("--through \(text): \(reason)", isUsageError: true) }
             guard let stop = Version(text), stop.patch != nil else {
                 throw refuse("is not a version with a patch: write it as 1.35.6")
             }
@@ -34,27 +32,25 @@ struct IntermediateUpgradeVersions {
         (self.texts, versions) = (texts, found.sorted())
     }
 
-    /// Returns a note if `--skip-minors` would reduce the number of worker drains. With that option, workers skip
-    /// intermediate minor versions of an upgrade. Otherwise nil.
-    static func noteOnWorkers(of request: PlanRequest, in cluster: Cluster) -> String? {
+    /// Suggests `--skip-minors` if workers would need fewer drains by skipping intermediate versions.
+    static func skipMinorsHint(for request: PlanRequest, in cluster: Cluster) -> String? {
         var shorter = request
         shorter.skipsMinors = true
         let drains = [request, shorter].map {
-            UpgradePath(of: $0, in: cluster)?.hops.map(\.workers.count).reduce(0, +) ?? 0
+            UpgradePath(of: $0, in: cluster)?.versionSteps.map(\.workers.count).reduce(0, +) ?? 0
         }
         guard drains[0] > drains[1] else { return nil }
         return "workers go through every minor, as \(cluster.skewPolicy.name) supports nothing else: "
             + "\(drains[0]) drains; with --skip-minors \(drains[1])"
     }
 
-    /// Returns a note that lists the unused `--through` versions. Nil if all versions are used. A version is unused if
-    /// no node is upgraded to it. For example, a node with 1.34.1 goes directly to 1.35, and does not use `--through
-    /// 1.34.2`.
-    func note(on request: PlanRequest, in cluster: Cluster) -> String? {
-        guard let path = UpgradePath(of: request, in: cluster), !path.hops.isEmpty else { return nil }
+    /// Lists the `--through` versions that no node will install; nil if there are none. For example, a node on 1.34.1
+    /// skips 1.34.2 on its way to 1.35.
+    func unusedVersionsNote(for request: PlanRequest, in cluster: Cluster) -> String? {
+        guard let path = UpgradePath(of: request, in: cluster), !path.versionSteps.isEmpty else { return nil }
         let unused = texts.filter { text in Version(text).map(path.unusedIntermediateVersions.contains) ?? false }
         if unused.isEmpty { return nil }
-        let hopVersions = path.hops.map { "\($0.version)" }.joined(separator: ", ")
+        let hopVersions = path.versionSteps.map { "\($0.version)" }.joined(separator: ", ")
         let options = unused.map { "--through \($0)" }.joined(separator: " ")
         return "\(options): no node stops there (the upgrade passes through \(hopVersions))"
     }

@@ -10,13 +10,13 @@ extension MaintenancePolicy {
     init(_ settings: PolicySettings, file: String) throws {
         self.init(
             maxOut: settings.maxOut,
-            perZone: settings.perZone,
+            perZone: settings.maxOutPerZone,
             pools: settings.pools.map { NodePoolMaxUnavailable(selector: $0.selector, maxOut: $0.maxOut) },
             oneZoneAtATime: settings.oneZoneAtATime,
             defaultBudget: settings.defaultBudget.limit,
             canary: settings.canary.map { CanaryPolicy(nodes: $0.nodes, soak: $0.soak) },
             jobs: settings.jobs.policy,
-            steering: settings.steering,
+            steering: settings.taintsWaitingNodes,
             rebalance: settings.rebalance,
             waivers: try settings.waivers.enumerated().map { try $1.waiver(at: $0, of: file) }
         )

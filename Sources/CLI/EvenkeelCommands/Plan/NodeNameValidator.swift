@@ -13,7 +13,7 @@ enum NodeNameValidator {
         throw UserError(
             "\(option) \(name): the cluster has no such node: correct the name "
                 + "(there are \(known)\(cluster.nodes.count > 8 ? ", …" : ""))",
-            isUsage: true
+            isUsageError: true
         )
     }
 }

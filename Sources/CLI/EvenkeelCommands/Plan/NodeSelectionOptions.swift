@@ -34,7 +34,7 @@ struct NodeSelectionOptions: ParsableArguments {
         PlanRequest(
             purpose: purpose,
             selector: try labelSelector(),
-            skippedNodes: Array(Set(settings.policy.skip + skip)).sorted()
+            skippedNodes: Array(Set(settings.policy.skippedNodes + skip)).sorted()
         )
     }
 }

@@ -4,8 +4,7 @@ import Config
 import NodeAccess
 import Planning
 
-/// The option `--only-needed`. During planning, it checks on each node whether the node needs the playbook's
-/// maintenance at all.
+/// The option `--only-needed`, which leaves nodes that are already up to date out of the plan.
 struct NodeSkippingOptions: ParsableArguments {
     @Flag(
         help: """
@@ -14,9 +13,8 @@ struct NodeSkippingOptions: ParsableArguments {
     )
     var onlyNeeded = false
 
-    /// Runs the playbook's `needed` script on the requested nodes, to find out which of them need maintenance. Does
-    /// nothing without `--only-needed`.
-    func answers(
+    /// Runs the playbook's `needed` script on the selected nodes. Does nothing without `--only-needed`.
+    func findUpToDateNodes(
         of request: PlanRequest,
         _ playbook: ChosenPlaybook?,
         _ settings: Settings,
@@ -25,7 +23,7 @@ struct NodeSkippingOptions: ParsableArguments {
         in cluster: Cluster
     ) async throws -> UpToDateCheckResults {
         guard onlyNeeded else { return UpToDateCheckResults() }
-        guard let playbook, let script = playbook.needed else {
+        guard let playbook, let script = playbook.neededScript else {
             throw CommandError(
                 "--only-needed: the playbook has no `needed` to ask: write one, or remove this option",
                 code: .usage

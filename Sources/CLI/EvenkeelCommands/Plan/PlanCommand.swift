@@ -107,7 +107,10 @@ struct PlanUpgradeCommand: PlanningSubcommand {
                 request.skipsMinors = upgrade.skipMinors
                 return request
             } refine: {
-                let notes = [stops.note(on: $0, in: $1), IntermediateUpgradeVersions.noteOnWorkers(of: $0, in: $1)]
+                let notes = [
+                    stops.unusedVersionsNote(for: $0, in: $1),
+                    IntermediateUpgradeVersions.skipMinorsHint(for: $0, in: $1),
+                ]
                 for note in notes.compactMap(\.self) { Console.printNote("evenkeel: \(note)") }
             }
         }
@@ -122,7 +125,7 @@ struct PlanUpgradeCommand: PlanningSubcommand {
         }
         try await plan(
             named: [],
-            { PlanRequest(purpose: .maintenance, skippedNodes: $0.policy.skip) },
+            { PlanRequest(purpose: .maintenance, skippedNodes: $0.policy.skippedNodes) },
             refine: { request, cluster in try TrialUpgrade(to: version, on: cluster).apply(to: &request) }
         )
     }
@@ -160,8 +163,8 @@ struct PlanMaintenance: PlanningSubcommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// The nodes that `evenkeel maintain` has already maintained. The plan leaves these nodes out. A name in this list
-    /// is accepted even if the node no longer exists, unlike a name in `--skip`.
+    /// The nodes that `evenkeel maintain` has already maintained, which the plan leaves out. Unlike `--skip`, this
+    /// accepts nodes that no longer exist.
     @Option(help: .hidden)
     var served: [String] = []
 

@@ -25,9 +25,7 @@ struct PlanOutputOptions: ParsableArguments {
     @Option(help: "The language of the html or markdown: en or ko.")
     var language: ReportLanguage = .en
 
-    /// Prints the plan in the output format that the user has chosen.
-    ///
-    /// - Parameter assumptions: a text that explains what the plan's time estimate is based on, if that is known.
+    /// Prints the plan in the chosen format. `assumptions` says what the time estimate is based on.
     func show(_ document: PlanFileContent, _ next: NextCommandHint, assumptions: String? = nil) throws {
         let file = if case .run(let file, _) = next { file } else { nil as String? }
         switch output {

@@ -17,10 +17,7 @@ extension PlanWithFileText {
         return try PlanWithFileText(text: try TextFileDecoder.decode(data, of: path), named: path)
     }
 
-    /// Reads a plan from a file, in order to execute the plan.
-    ///
-    /// - Throws: ``UserError`` if the file is not a plan, or if the plan has the placeholder names of an anonymized
-    ///   snapshot.
+    /// Reads a plan to execute it. Rejects a plan that still has the placeholder names of an anonymized snapshot.
     static func readForRun(_ path: String) throws -> PlanWithFileText {
         let source = try read(path)
         if source.plan.anonymizedAt == nil { return source }
@@ -31,10 +28,8 @@ extension PlanWithFileText {
         )
     }
 
-    /// Restores the real object names in a plan that was made from an anonymized snapshot. `path` is the list of names
-    /// that `evenkeel snapshot --names` has written.
-    ///
-    /// - Throws: ``UserError`` if the file is not such a list, or belongs to another snapshot.
+    /// Restores the real names in a plan that was made from an anonymized snapshot. `path` is the file from `evenkeel
+    /// snapshot --names`.
     func restored(withNamesIn path: String) throws -> PlanWithFileText {
         guard let data = try UserInputFile.contents(of: path),
             let names = AnonymizedNameMap(text: try TextFileDecoder.decode(data, of: path))
@@ -53,12 +48,11 @@ extension PlanWithFileText {
 }
 
 extension EmbeddedPlaybook {
-    /// The SHA-256 of the playbook's text and input values, in hexadecimal. It identifies what runs on the nodes. For a
-    /// playbook without inputs and includes, it equals the SHA-256 of the playbook's file.
+    /// The SHA-256 of the playbook's text and inputs, in hexadecimal. Without inputs and includes, it equals the
+    /// SHA-256 of the file.
     var digest: String {
-        // The digest is computed from the playbook's text, followed by its inputs. Separate these parts with zero
-        // bytes, which YAML never contains. Without a separator, two different playbooks with their inputs could give
-        // the same joined text and digest.
+        // Separate the parts with zero bytes, which YAML never contains. Otherwise two different playbooks could get
+        // the same digest.
         let values = inputs.sorted { $0.key < $1.key }.map { "\0\($0.key)=\($0.value)" }
         return PlanWithFileText.digest(of: text + values.joined())
     }

@@ -3,10 +3,8 @@ import Planning
 import Support
 
 extension Planner {
-    /// Checks the plan with `PlanVerifier`, and returns the plan if it is safe. Otherwise checks the earlier plans from
-    /// the planner's search, and returns the latest safe one.
-    ///
-    /// - Throws: ``UserError`` if none of these plans passes the check.
+    /// Returns the plan if `PlanVerifier` finds it safe. Otherwise falls back to the latest safe plan from the
+    /// planner's search, or throws.
     func verified(_ plan: Plan, on cluster: Cluster) throws -> Plan {
         switch verify(plan, by: PlanVerifier(cluster: cluster, policy: plan.policy, request: plan.request)) {
         case .verified: return plan

@@ -8,8 +8,8 @@ import Support
 
 /// A command that creates a plan.
 ///
-/// Do not nest its option groups: nesting slows down the start of a debug build. In such a build, ArgumentParser
-/// validates a nested group again for each enclosing group.
+/// Do not nest its option groups. A debug build would start slowly, because ArgumentParser validates nested groups
+/// repeatedly.
 protocol PlanningSubcommand: AsyncParsableCommand, Sendable {
     var options: PlanOptions { get }
     var detail: PlanOutputOptions { get }
@@ -35,7 +35,7 @@ extension PlanningSubcommand {
         let settings = try clusterOptions.settings()
         let now = MonotonicWallClock().now
         var chosen = try options.playbook.map { try ChosenPlaybook(file: $0, inputs: options.inputs) }
-        if options.ssh || need.onlyNeeded { try chosen?.readSecrets(from: settings.secrets) }
+        if options.ssh || need.onlyNeeded { try chosen?.readSecrets(from: settings.secretsFile) }
         var request = try request(settings)
         if snapshot.cluster.isEmpty {
             try clusterOptions.requireSupport(for: request.purpose, settings)
@@ -44,7 +44,7 @@ extension PlanningSubcommand {
                 settings
             )
         }
-        let policy = try policy.policy(over: settings.policy, file: clusterOptions.file, at: now)
+        let policy = try policy.policy(over: settings.policy, file: clusterOptions.settingsFileName, at: now)
         let isUpgrade = request.targetVersion != nil
         let progress = ProgressNotice.forTerminal(MonotonicWallClock())
         var (cluster, name) = try await progress.during("reading the cluster") { [self] in
@@ -58,13 +58,13 @@ extension PlanningSubcommand {
         for (option, node) in named + (options.explain.map { [("--explain", $0)] } ?? []) {
             try NodeNameValidator.check(node, option: option, in: cluster)
         }
-        request.nodeNames = try chosen?.nodes(in: cluster)
+        request.nodeNames = try chosen?.allowedNodes(in: cluster)
         try refine(&request, cluster)
         if options.ssh, isUpgrade {
-            cluster.upgradeCheckData.merge(try await machineEvidence(of: cluster, request, settings))
+            cluster.upgradeCheckData.merge(try await readPreUpgradeFacts(of: cluster, request, settings))
         }
         let password = options.ssh || need.onlyNeeded ? try sudo.password(orFrom: settings.ssh.sudoPasswordFile) : nil
-        let needed = try await need.answers(
+        let needed = try await need.findUpToDateNodes(
             of: request,
             chosen,
             settings,
@@ -76,10 +76,14 @@ extension PlanningSubcommand {
             Console.printNote("evenkeel: nothing is to be done on \(needed.upToDate.joined(separator: ", ")): skipped")
             request.skippedNodes = Set(request.skippedNodes + needed.upToDate).sorted()
         }
-        let measured = await DurationHistoryLoader(state: options.state, cluster: name, playbook: chosen?.attached)
-            .measured()
+        let measured = await DurationHistoryLoader(
+            state: options.state,
+            cluster: name,
+            playbook: chosen?.embeddedPlaybook
+        )
+        .load()
         var maker = VerifiedPlanBuilder(on: cluster, settings, chosen, measured)
-        maker.machineFindings = needed.unknown
+        maker.machineFindings = needed.failedChecks
         if options.ssh {
             let access = try SSHAccessResolver(settings, clusterOptions)
             maker.preflight = SSHPreflightChecks(
@@ -99,7 +103,7 @@ extension PlanningSubcommand {
 
     /// Reads the configuration of the kubelets and the control plane from the nodes over SSH. Reports the nodes that
     /// cannot be reached.
-    private func machineEvidence(
+    private func readPreUpgradeFacts(
         of cluster: Cluster,
         _ request: PlanRequest,
         _ settings: Settings

@@ -7,19 +7,19 @@ enum PlaybookInputParser {
     static func read(_ inputs: [String]) throws -> [String: String] {
         try inputs.reduce(into: [:]) { values, input in
             guard let (name, value) = pair(input) else {
-                throw UserError("--input \(input): write it as NAME=VALUE", isUsage: true)
+                throw UserError("--input \(input): write it as NAME=VALUE", isUsageError: true)
             }
             values[name] = value
         }
     }
 
-    /// Reads a file with lines of `NAME=VALUE`; see ``EnvFileAssignment``.
+    /// Reads a file with lines of `NAME=VALUE`; see ``DotEnvLine``.
     static func read(file: String) throws -> [String: String] {
         let text = try OwnerOnlyFileReader.text(of: file, what: "lines of NAME=VALUE")
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         return try lines.enumerated().reduce(into: [:]) { values, line in
             do {
-                if let assignment = try EnvFileAssignment(line: line.element) {
+                if let assignment = try DotEnvLine(line: line.element) {
                     values[assignment.name] = assignment.value
                 }
             } catch {
@@ -36,8 +36,8 @@ enum PlaybookInputParser {
 }
 
 extension Playbook {
-    /// Some playbook inputs are relative paths of files to upload. Finds these files, and returns the inputs with the
-    /// resolved paths. Searches the working folder first, and then the playbook's folder.
+    /// Resolves the inputs that are relative paths of files to upload. Searches the working folder first, then the
+    /// playbook's folder.
     func resolvingPaths(in providedInputs: [String: String], relativeTo folder: String?) -> [String: String] {
         resolvingUploadPaths(providedInputs) { path in
             let typed = "\(FileManager.default.currentDirectoryPath)/\(path)"
@@ -53,7 +53,7 @@ extension Playbook {
         throw UserError(
             "--input \(secret): is a secret, and everybody on this machine can read a command line: "
                 + "give it to `evenkeel run` with --input-file, or when it asks",
-            isUsage: true
+            isUsageError: true
         )
     }
 }

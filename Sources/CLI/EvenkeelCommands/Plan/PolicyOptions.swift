@@ -7,10 +7,9 @@ import Planning
 struct PolicyOptions<Scope: PolicyFlagSet>: ParsableArguments {
     @OptionGroup var flags: PolicyFlagParser<Scope>
 
-    /// The `--waive` options. Each accepts a finding that would otherwise block the plan.
+    /// The `--waive` options. Each accepts a finding that would block the plan.
     ///
-    /// The other policy options are defined in `PolicyOption.table`. This option needs the list of acceptable findings,
-    /// which only the planner has. The table cannot use that list, so the option is defined here.
+    /// This option is not in `PolicyOption.table`, because the table cannot access the planner's list of findings.
     @Option(
         name: .customLong("waive"),
         help: ArgumentHelp(
@@ -21,11 +20,8 @@ struct PolicyOptions<Scope: PolicyFlagSet>: ParsableArguments {
     )
     var waivers: [Waiver] = []
 
-    /// Returns the policy from the settings, overridden by the command-line options.
-    ///
-    /// - Parameters:
-    ///   - file: the name of the settings file, for error messages.
-    ///   - now: the current time, used to reject a `--waive` option that has expired.
+    /// Returns the policy from the settings, overridden by the command-line options. Rejects a `--waive` that has
+    /// expired.
     func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
         if let expired = waivers.first(where: { $0.expires <= now }) {
             throw CommandError(

@@ -4,13 +4,10 @@ import SSH
 import Support
 
 extension Settings {
-    /// Throws if an entry under `nodes` in the settings names a node that is not in the cluster. The name is probably
-    /// misspelt, and the entry would have no effect.
-    ///
-    /// - Parameter file: the name of the settings file, for messages.
+    /// Throws if `nodes` in the settings names an unknown node, which is probably a typo. `file` is the settings file,
+    /// for the message.
     func checkNodes(against cluster: Cluster, file: String?) throws {
-        // The setting `nodes` may also name the hosts in `kubernetes.via`. Evenkeel reaches the API through these
-        // hosts, and they do not have to be nodes of the cluster.
+        // `nodes` may also name the jump hosts in `kubernetes.via`, which need not be nodes of the cluster.
         let gateways = Set(kubernetes.via.compactMap { SSHJumpHost($0)?.host })
         for entry in nodes {
             guard case .name(let pattern) = entry.match, !pattern.description.contains(where: { "*?".contains($0) })

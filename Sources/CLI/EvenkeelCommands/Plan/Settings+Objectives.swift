@@ -4,10 +4,8 @@ import Config
 import Reporting
 
 extension Settings {
-    /// Returns a warning for each availability objective in the settings that matches no workload. The cause is usually
-    /// a misspelt name. It is only a warning, because the workload may be created later.
-    ///
-    /// - Parameter file: the name of the settings file, for messages.
+    /// Returns a warning for each SLO that matches no workload. This is not an error, because the workload may be
+    /// created later.
     func notesOnObjectives(in cluster: Cluster, file: String?) -> [String] {
         if objectives.isEmpty { return [] }
         let labels = cluster.labelsOfWorkloads

@@ -51,26 +51,20 @@ struct TrialUpgrade {
     }
 }
 
-/// Creates the plan that either confirms a trial upgrade or rolls it back. In a trial upgrade (`--trial`), the control
-/// plane has the new version but still emulates the old one. The new plan uses the live cluster, and the same playbook
-/// and policy as the trial upgrade.
+/// Creates the plan that confirms or rolls back a reversible upgrade (`--trial`). Reuses the playbook and policy of
+/// that upgrade.
 struct TrialUpgradeCompletionPlanner {
     private let kind: TrialPhase.Kind
 
-    /// Creates a planner that ends an upgrade with `--trial`. Such an upgrade changes only the control plane, and can
-    /// still be rolled back.
-    ///
-    /// - Parameter kind: whether to confirm that upgrade or to roll it back.
+    /// - Parameter kind: whether to confirm the upgrade or to roll it back.
     init(kind: TrialPhase.Kind) { self.kind = kind }
 
     private var option: String { kind == .confirm ? "--finish-upgrade" : "--rollback" }
 
-    /// Creates the plan that confirms or rolls back an earlier upgrade with `--trial`. Such an upgrade changes only the
-    /// control plane, and can still be rolled back.
+    /// Creates the plan that confirms or rolls back the last upgrade with `--trial`.
     ///
-    /// - Parameter waivers: the findings that the user has accepted in the settings. The findings that were accepted
-    ///   for the earlier upgrade stay accepted too.
-    /// - Throws: ``CommandError`` if the last run did not use `--trial`, or a rollback is no longer possible.
+    /// - Parameter waivers: the findings that the user accepts, in addition to those accepted for that upgrade.
+    /// - Throws: ``CommandError`` if there is no such upgrade, or a rollback is no longer possible.
     func plan(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -78,7 +72,7 @@ struct TrialUpgradeCompletionPlanner {
         state: String?
     ) async throws -> PlanWithFileText {
         let name = await ClusterIdentity(of: backend, settings)
-        let file = try StateFolder.file(state: state, cluster: name)
+        let file = try StateFolder.journalPath(state: state, cluster: name)
         try StateFolder.require(file)
         let journal = try SQLiteJournal.open(path: file)
         guard let history = try await lastTrialRun(in: journal), let trial = history.plan.request.trialPhase,
@@ -94,8 +88,7 @@ struct TrialUpgradeCompletionPlanner {
         return try PlanWithFileText(text: plan.text(), named: "the plan for \(option)")
     }
 
-    /// Returns the most recent run, but skips aborted runs with `--finish-upgrade`. The caller expects this run to be
-    /// an upgrade with `--trial`, which can still be rolled back.
+    /// Returns the last run, which should be an upgrade with `--trial`. Skips aborted `--finish-upgrade` runs.
     private func lastTrialRun(in journal: SQLiteJournal) async throws -> RunHistory? {
         let runs = try await journal.runs()
         for record in runs {
@@ -105,9 +98,9 @@ struct TrialUpgradeCompletionPlanner {
         return nil
     }
 
-    /// Throws unless every API server still emulates the old version. An API server without emulation may store objects
-    /// in a newer form. After a rollback, the old version could not handle these objects.
-    private func requireOldBehaviour(of version: Version, on cluster: Cluster) throws {
+    /// Throws unless every API server still emulates the old version. Otherwise etcd may hold objects that the old
+    /// version cannot handle.
+    private func requireEmulation(of version: Version, on cluster: Cluster) throws {
         let others = cluster.effectiveServerVersions.filter { $0.value.minor != version.minor }
         let behaviour = cluster.emulatedVersion
         if others.isEmpty, behaviour?.minor == version.minor { return }
@@ -122,7 +115,7 @@ struct TrialUpgradeCompletionPlanner {
     }
 
     private func plan(after trial: TrialPhase, _ old: Plan, on cluster: Cluster) throws -> Plan {
-        if kind == .back { try requireOldBehaviour(of: trial.from, on: cluster) }
+        if kind == .back { try requireEmulation(of: trial.from, on: cluster) }
         var request = old.request
         if kind == .confirm {
             request.purpose = .upgrade(to: trial.to)
@@ -152,8 +145,8 @@ struct TrialUpgradeCompletionPlanner {
     }
 }
 
-/// Checks after a rollback that the API server still admits the pods of all workloads. The old version rejects pods
-/// that use features it does not know. Such pods could not be recreated after a drain.
+/// Checks after a rollback that the API server still admits every workload's pods. A pod that uses a newer feature
+/// could not be recreated after a drain.
 enum PodCreationDryRunCheck {
     /// Runs the check and prints the result.
     static func runAndPrint(_ backend: any ClusterBackend) async throws {
@@ -167,9 +160,12 @@ enum PodCreationDryRunCheck {
     }
 
     private static func text(_ trial: PodDryRunResult) -> String {
-        if trial.refused.isEmpty { return "all \(trial.tried.counted("workload")) can still make pods" }
-        let lines = trial.refused.sorted { $0.key < $1.key }.map { "  \($0.key): \($0.value)" }
-        return "\(trial.refused.count) of \(trial.tried.counted("workload")) cannot make new pods on this version. "
+        if trial.rejectionReasons.isEmpty {
+            return "all \(trial.testedWorkloadCount.counted("workload")) can still make pods"
+        }
+        let lines = trial.rejectionReasons.sorted { $0.key < $1.key }.map { "  \($0.key): \($0.value)" }
+        return
+            "\(trial.rejectionReasons.count) of \(trial.testedWorkloadCount.counted("workload")) cannot make new pods on this version. "
             + "Change them before you drain a node:\n" + lines.joined(separator: "\n")
     }
 }

@@ -17,8 +17,7 @@ struct UnmatchedNodeSelectorExplainer {
         (self.text, self.selector, self.cluster) = (text, selector, cluster)
     }
 
-    /// A message for the user if the selector matches no node. The message suggests labels that exist on the nodes. Nil
-    /// if the selector matches at least one node.
+    /// A message that suggests existing labels. Nil if the selector matches a node.
     var note: String? {
         if cluster.nodes.isEmpty || cluster.nodes.contains(where: { selector.matches($0.labels) }) { return nil }
         return "--selector \(text): matches no node, so the plan is empty: \(hint)"
@@ -48,12 +47,11 @@ struct UnmatchedNodeSelectorExplainer {
         return sorted.prefix(Self.maxSuggestions).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
     }
 
-    /// Returns the edit distance between a node label and a word that the user typed. The label is also compared
-    /// without its domain prefix, such as `kubernetes.io/`, and the smaller distance is returned.
+    /// Returns the edit distance between a label and a typed word. The word may omit a prefix such as `kubernetes.io/`.
     private func distance(_ label: String, _ word: String) -> Int {
         min(
-            SpellingSuggestion.distance(label, word),
-            SpellingSuggestion.distance(String(label.split(separator: "/").last ?? ""), word)
+            SpellingSuggestion.editDistance(label, word),
+            SpellingSuggestion.editDistance(String(label.split(separator: "/").last ?? ""), word)
         )
     }
 }

@@ -42,9 +42,9 @@ struct VerifiedPlanBuilder: Sendable {
         estimates.overlapsWaves = settings.policy.pace == .eager
         var planner = Planner(
             cluster: cluster,
-            policy: accepting(ownCordonsIn: request, policy, at: now),
+            policy: policyAccepting(ownCordonsIn: request, policy, at: now),
             request: request,
-            playbook: playbook?.attached,
+            playbook: playbook?.embeddedPlaybook,
             createdAt: now,
             estimates: estimates
         )
@@ -79,10 +79,9 @@ struct VerifiedPlanBuilder: Sendable {
         return PlanFileContent(plan: plan, notes: notes)
     }
 
-    /// Returns a policy that accepts the current user's own cordons. Normally a cordoned node causes a finding, and the
-    /// plan leaves the node out. The returned policy accepts that finding for each selected node that this user has
-    /// cordoned. These nodes are maintained, and stay cordoned after the run.
-    private func accepting(
+    /// Returns a policy that lets the plan include nodes that the current user has cordoned. Normally cordoned nodes
+    /// are left out. These nodes stay cordoned after the run.
+    private func policyAccepting(
         ownCordonsIn request: PlanRequest,
         _ policy: MaintenancePolicy,
         at now: Instant

@@ -104,7 +104,7 @@ struct RehearseCommand: AsyncParsableCommand {
                 try await snapshot.read(settings, at: clusterOptions)
             }
             try PlanSimulator.check(plan, on: cluster)
-            let measured = await DurationHistoryLoader(state: state, cluster: name, playbook: plan.playbook).measured()
+            let measured = await DurationHistoryLoader(state: state, cluster: name, playbook: plan.playbook).load()
             let rehearsal = PlanSimulator(
                 plan,
                 on: cluster,
@@ -138,7 +138,7 @@ struct RehearseCommand: AsyncParsableCommand {
     ) throws {
         let text = SimulationTextRenderer(
             report,
-            plan: ShellCommandText.quoted(plan),
+            planPath: ShellCommandText.quoted(plan),
             command: ShellCommandText.command(command),
             assumptions: assumptions,
             width: Console.screenWidth,

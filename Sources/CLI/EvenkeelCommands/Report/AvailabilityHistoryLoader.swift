@@ -11,22 +11,20 @@ import Support
 struct AvailabilityHistoryLoader: Sendable {
     private let location: JournalLocation
     private let now: Instant
-    private let series: PrometheusHistoryReader
+    private let prometheus: PrometheusHistoryReader
 
     /// Creates the loader for the records at `location`.
     ///
     /// - Parameter series: reads additional measurements from Prometheus.
-    init(_ location: JournalLocation, now: Instant, series: PrometheusHistoryReader = PrometheusHistoryReader()) {
-        (self.location, self.now, self.series) = (location, now, series)
+    init(_ location: JournalLocation, now: Instant, prometheus: PrometheusHistoryReader = PrometheusHistoryReader()) {
+        (self.location, self.now, self.prometheus) = (location, now, prometheus)
     }
 
-    /// Loads the availability history for a report, either on one run or on a time period.
+    /// Loads the availability history of one run or of a period.
     ///
     /// - Parameters:
-    ///   - run: the ID of the single run to report on. `.some(nil)` means the last run. Nil to report on `period`
-    ///     instead.
-    ///   - lookingBack: the length of history that the availability objectives (SLOs) need. It is counted back from the
-    ///     end of the period.
+    ///   - run: a run's ID, `.some(nil)` for the last run, or nil to use `period`.
+    ///   - lookingBack: how much history the SLOs need, counted back from the end of the period.
     func loadHistory(
         run: String??,
         in period: ReportPeriod?,
@@ -39,7 +37,7 @@ struct AvailabilityHistoryLoader: Sendable {
         var period = period
         if let journal {
             let records = try await journal.runs()
-            let hasProcess = RunLock.process(journal: journal.file) != nil
+            let hasProcess = RunLock.holderProcessID(journal: journal.file) != nil
             if let run {
                 let record = try JournalLocation.pick(run, of: records, in: journal.file)
                 var only = try await entry(record, journal)
@@ -55,7 +53,7 @@ struct AvailabilityHistoryLoader: Sendable {
         var time = horizon(of: period, lookingBack)
         time.start = AvailabilityHistory.earliestRelevantInstant(of: entries, reachingTo: time.start, now: now)
         if let journal { try await addSamples(to: &entries, journal, in: time) }
-        entries += try await drains(beside: file, in: time)
+        entries += try await manualDrains(beside: file, in: time)
         var watch = try await watchRecord(file, in: time)
         let name =
             entries.first?.run.cluster ?? location.clusterName
@@ -67,13 +65,13 @@ struct AvailabilityHistoryLoader: Sendable {
         )
         var history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
         if let journal {
-            let rest = OutageStartAndEndFinder(journal: journal, file: file, window: time, now: now)
+            let rest = OutageStartAndEndFinder(journal: journal, journalPath: file, window: time, now: now)
             if try await rest.add(to: &entries, &watch, of: history.crossingOutages(of: time)) {
                 history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
             }
         }
         if run != nil { history = history.showing(onlyRun: period.name) }
-        history.missingRuns = try await journal?.missingRuns() ?? 0
+        history.missingRuns = try await journal?.deletedRunCount() ?? 0
         return (history, period)
     }
 
@@ -90,10 +88,12 @@ struct AvailabilityHistoryLoader: Sendable {
         }
     }
 
-    /// Loads the drains that users started by hand, without a plan. Reports count these drains as maintenance, like
-    /// runs.
-    private func drains(beside file: String, in time: TimeRange) async throws -> [AvailabilityHistory.JournaledRun] {
-        let path = StateFolder.drains(beside: file)
+    /// Loads the manual drains. Reports count them as maintenance, like runs.
+    private func manualDrains(
+        beside file: String,
+        in time: TimeRange
+    ) async throws -> [AvailabilityHistory.JournaledRun] {
+        let path = StateFolder.manualDrainJournalPath(beside: file)
         guard FileManager.default.fileExists(atPath: path) else { return [] }
         let journal = try SQLiteJournal.openForReading(path: path)
         var entries: [AvailabilityHistory.JournaledRun] = []
@@ -131,7 +131,7 @@ struct AvailabilityHistoryLoader: Sendable {
     private func probeRecords(in window: TimeRange, beside file: String) async throws -> [ProbeMeasurements] {
         let path = HealthObservationDatabase.path(beside: file)
         let active = try await HealthObservationDatabase.openForReading(path: path)?.probes(in: window) ?? []
-        return active + (try await series.records(in: window))
+        return active + (try await prometheus.records(in: window))
     }
 
     private func watchRecord(_ file: String, in window: TimeRange) async throws -> RecordedClusterHealth {

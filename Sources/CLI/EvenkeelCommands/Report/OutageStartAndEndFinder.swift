@@ -8,13 +8,12 @@ import Storage
 /// to find that start or end.
 struct OutageStartAndEndFinder {
     let journal: SQLiteJournal
-    /// The path of the journal.
-    let file: String
+    let journalPath: String
     let window: TimeRange
     let now: Instant
 
-    /// Adds the health data of `workloads` from before and after the report's period. The data comes from runs and from
-    /// `evenkeel watch`. Returns false if no outage crosses the start or the end of the period.
+    /// Adds the health data of `workloads` from before and after the report's period. Returns false if no outage
+    /// extends beyond the period.
     func add(
         to entries: inout [AvailabilityHistory.JournaledRun],
         _ watch: inout RecordedClusterHealth,
@@ -23,7 +22,7 @@ struct OutageStartAndEndFinder {
         let all = workloads.start.union(workloads.end)
         if all.isEmpty { return false }
         let observations = try HealthObservationDatabase.openForReading(
-            path: HealthObservationDatabase.path(beside: file)
+            path: HealthObservationDatabase.path(beside: journalPath)
         )
         let seen = try await observations?.history(of: all) ?? [:]
         watch.workloads.merge(seen) { $1 }
@@ -37,8 +36,7 @@ struct OutageStartAndEndFinder {
         return true
     }
 
-    /// Searches the given runs for the start or the end of an outage. Reads the health samples of one run after
-    /// another. Stops when each workload has been seen available at least once.
+    /// Reads one run after another to find the start or end of an outage. Stops once each workload has been seen up.
     private func addSamples(
         of workloads: Set<WorkloadID>,
         to entries: inout [AvailabilityHistory.JournaledRun],

@@ -21,11 +21,11 @@ struct PrometheusOptions: ParsableArguments {
         if (prometheus == nil) != query.isEmpty { throw ValidationError("--prometheus and --query go together") }
     }
 
-    /// Returns the Prometheus queries from the settings and from the command line.
-    func series(_ settings: Settings) throws -> PrometheusHistoryReader {
+    /// Returns a reader for the Prometheus queries from the settings and the command line.
+    func historyReader(_ settings: Settings) throws -> PrometheusHistoryReader {
         var series = PrometheusHistoryReader(
-            configuredProbes: settings.probes.filter { !$0.isActive },
-            authorities: settings.ca
+            configuredProbes: settings.probes.filter { !$0.isSentByEvenkeel },
+            authorities: settings.caFile
         ) {
             Console.printNote("evenkeel: \($0)")
         }

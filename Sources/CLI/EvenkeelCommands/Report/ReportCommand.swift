@@ -90,7 +90,7 @@ struct ReportCommand: AsyncParsableCommand {
             from: journal,
             observationsBeside: file,
             at: now,
-            isAtWork: record.id == runs.first?.id && RunLock.process(journal: file) != nil
+            isAtWork: record.id == runs.first?.id && RunLock.holderProcessID(journal: file) != nil
         )
         try report.show(as: output == .json ? .json : .text)
     }
@@ -99,8 +99,8 @@ struct ReportCommand: AsyncParsableCommand {
         let requested = try period.period(zone, now: now)
         let settings = try await source.location.settings()
         let objectives = try await source.location.objectives(of: settings)
-        let series = try prometheus.series(settings)
-        var (history, chosen) = try await AvailabilityHistoryLoader(source.location, now: now, series: series)
+        let series = try prometheus.historyReader(settings)
+        var (history, chosen) = try await AvailabilityHistoryLoader(source.location, now: now, prometheus: series)
             .loadHistory(
                 run: requested == nil ? .some(runID) : nil,
                 in: requested,

@@ -15,9 +15,7 @@ struct ReportFilterValidator {
     /// The maximum number of names in an error message.
     private static let maxListedNames = 8
 
-    /// Collects the names of all recorded nodes and workloads.
-    ///
-    /// - Parameter now: the current time. All earlier records are used, even those from before the report's period.
+    /// Collects the names of all nodes and workloads recorded until `now`, even before the report's period.
     init(in history: AvailabilityHistory, upTo now: Instant) {
         let always = TimeRange(from: Instant(milliseconds: 0), to: now)
         let report = history.report(on: ReportPeriod(always, name: "always", zone: .current))
@@ -42,6 +40,9 @@ struct ReportFilterValidator {
         if known.isEmpty || known.contains(where: isMeant) { return }
         let names =
             known.prefix(Self.maxListedNames).joined(separator: ", ") + (known.count > Self.maxListedNames ? ", …" : "")
-        throw UserError("\(option): no such \(kind) is recorded: correct the name (there are \(names))", isUsage: true)
+        throw UserError(
+            "\(option): no such \(kind) is recorded: correct the name (there are \(names))",
+            isUsageError: true
+        )
     }
 }

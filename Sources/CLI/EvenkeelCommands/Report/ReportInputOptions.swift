@@ -19,5 +19,7 @@ struct ReportInputOptions: ParsableArguments {
     @Option(help: "The cluster's name, if runs on several clusters are recorded.")
     var clusterName: String?
 
-    var location: JournalLocation { JournalLocation(state: state, clusterName: clusterName, config: config) }
+    var location: JournalLocation {
+        JournalLocation(stateFolder: state, clusterName: clusterName, settingsPath: config)
+    }
 }

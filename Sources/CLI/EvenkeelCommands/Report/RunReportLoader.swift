@@ -8,10 +8,9 @@ import Storage
 
 /// Builds the report of a run from its journal.
 enum RunReportLoader {
-    /// Builds the report of a run from the events in its journal.
+    /// Builds the report of a run from its events.
     ///
-    /// - Parameter file: the path of the journal. The measurements of `evenkeel watch` and of availability probes are
-    ///   read from the same folder. If nil, the report omits those measurements.
+    /// - Parameter file: the journal's path, used to find the data of probes and `evenkeel watch`. Nil omits that data.
     static func report(
         on record: RunMetadata,
         _ plan: Plan,

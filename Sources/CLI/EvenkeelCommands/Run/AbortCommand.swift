@@ -19,9 +19,8 @@ struct AbortCommand: RunLifecycleCommand {
     @Flag(help: "Abort a run whose machine or pod is gone, using the copy of the run in the cluster.")
     var fromCluster = false
 
-    /// The name of an entry under `maintenance` in the settings. Only `evenkeel maintain` and `evenkeel agent` pass
-    /// this option. They start runs for such entries. If the entry changes while its run is waiting, they abort that
-    /// run.
+    /// The `maintenance` entry of the settings that started the run. `evenkeel maintain` and `evenkeel agent` pass it
+    /// to abort a waiting run whose entry has changed.
     @Option(help: .hidden)
     var maintenance: String?
 

@@ -14,12 +14,12 @@ struct AbortResult: Encodable {
     /// The nodes that stay cordoned.
     var cordonedNodes: [CordonedNode]
 
-    /// The command with which the user can uncordon the first node in `cordonedNodes`.
-    private let command: String
+    /// An example for the user, for the first of `cordonedNodes`.
+    private let uncordonCommand: String
 
     init(_ run: String, cordonedNodes: [(node: String, reason: String)], commands: SuggestedCommands) {
         self.run = run
-        command = commands.uncordon(cordonedNodes.first?.node ?? "", of: run)
+        uncordonCommand = commands.uncordon(cordonedNodes.first?.node ?? "", of: run)
         self.cordonedNodes = cordonedNodes.map { CordonedNode(node: $0.node, reason: $0.reason) }
     }
 
@@ -34,7 +34,7 @@ struct AbortResult: Encodable {
         if cordonedNodes.isEmpty { return }
         throw CommandError(
             "\(run) is aborted, but \(cordonedNodes.count) of its nodes stay cordoned: \(cordonedNodes.map(\.node).joined(separator: ", ")): "
-                + "check them, then uncordon each, for example with `\(command)`",
+                + "check them, then uncordon each, for example with `\(uncordonCommand)`",
             code: .halted
         )
     }

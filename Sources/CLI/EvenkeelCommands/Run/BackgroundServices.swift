@@ -19,7 +19,7 @@ struct BackgroundServices {
     init(_ launch: RunLauncher, run: String, at context: RunContext) async throws {
         let (settings, cluster, journal) = (launch.settings, context.cluster, context.journal.file)
         let path = HealthObservationDatabase.path(beside: journal)
-        let server = try launch.metrics.map(PrometheusMetricsEndpoint.init)
+        let server = try launch.metricsAddress.map(PrometheusMetricsEndpoint.init)
         probes = try await AvailabilityProbeMonitor.open(
             settings,
             launch.access,
@@ -31,20 +31,19 @@ struct BackgroundServices {
         }
         page = CachedAvailabilityMetrics(
             journal: journal,
-            cluster: context.name,
-            config: launch.config,
+            cluster: context.clusterName,
+            config: launch.settingsPath,
             time: MonotonicWallClock()
         )
         if let objectives = settings.reportSettingsYAML {
             let file = try HealthObservationDatabase.open(path: path)
             try await file.save(objectives: objectives, at: MonotonicWallClock().now)
-            try await file.note(labels: cluster.labelsOfWorkloads)
+            try await file.record(labels: cluster.labelsOfWorkloads)
             try file.close()
         }
-        // Open the socket of the metrics endpoint last, after all checks of the settings. Otherwise a failed check
-        // would leave an open socket that no server answers.
+        // Open the metrics socket last, so that invalid settings do not leave an open socket behind.
         listener = try await server?.listen()
-        board = launch.showsWebPage ? try await Self.board(run, journal, launch.state) : nil
+        board = launch.showsWebPage ? try await Self.board(run, journal, launch.stateFolder) : nil
         if let board { Console.printNote("evenkeel: see the run in a browser: \(board.link)") }
     }
 
@@ -52,7 +51,7 @@ struct BackgroundServices {
         let reader = try DashboardJournalReader(
             journal,
             run: run,
-            location: JournalLocation(state: state),
+            location: JournalLocation(stateFolder: state),
             time: MonotonicWallClock()
         )
         return try await .open(reader, at: nil)

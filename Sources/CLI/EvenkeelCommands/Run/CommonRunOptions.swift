@@ -6,8 +6,8 @@ import Support
 
 /// A command that starts, resumes or aborts a run.
 ///
-/// Do not nest its option groups: nesting slows down the start of a debug build. In such a build, ArgumentParser
-/// validates a nested group again for each enclosing group.
+/// Do not nest its option groups. A debug build would start slowly, because ArgumentParser validates nested groups
+/// repeatedly.
 protocol RunLifecycleCommand: AsyncParsableCommand, Sendable {
     var clusterOptions: ClusterOptions { get }
     var options: CommonRunOptions { get }
@@ -53,7 +53,7 @@ extension RunLifecycleCommand {
         try clusterOptions.requireEffect(of: systemOptions, settings)
         let providedInputs = inputs.providedInputs(settings: settings)
         // Report invalid options and inputs before prompting for any secret.
-        let runRules = try rules.rules(over: settings, from: MonotonicWallClock().now)
+        let runRules = try rules.executionSettings(over: settings, from: MonotonicWallClock().now)
         if case .execute(let source) = aim { _ = try PlaybookWithInputs(source.plan, providedInputs, ask: { _ in "" }) }
         let access = try SSHAccessResolver(settings, clusterOptions)
         let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
@@ -64,15 +64,19 @@ extension RunLifecycleCommand {
             sudoPassword: password,
             rules: runRules,
             origin: SavedRunOptions(self, rules),
-            release: ProgramVersion.version
+            evenkeelVersion: ProgramVersion.version
         )
-        (launch.state, launch.config, launch.inputs) = (options.state, clusterOptions.config, providedInputs)
-        (launch.powerOffProof, launch.metrics, launch.showsWebPage) = (
+        (launch.stateFolder, launch.settingsPath, launch.inputs) = (
+            options.state, clusterOptions.config, providedInputs
+        )
+        (launch.powerOffProof, launch.metricsAddress, launch.showsWebPage) = (
             off?.proof, serving?.metrics, serving?.board == true
         )
-        (launch.requiresAll, launch.verbosity, launch.output) = (rules.requireAll, verbosity.level, options.output)
-        let wait = await aim.serverWait(state: options.state, cluster: clusterOptions.localClusterName(settings))
-        launch.serverWait = wait
+        (launch.failsOnSkippedNodes, launch.verbosity, launch.output) = (
+            rules.requireAll, verbosity.level, options.output
+        )
+        let wait = await aim.apiServerWaiter(state: options.state, cluster: clusterOptions.localClusterName(settings))
+        launch.apiServerWaiter = wait
         try await clusterOptions.withBackend(settings, access: access, sudoPassword: password, serverWait: wait) {
             [launch] in
             try await launch.run(on: $0)

@@ -7,8 +7,7 @@ import Rollout
 import Storage
 import Support
 
-/// Checks how fast the error budgets of SLOs are being spent. A run can be configured to wait while this burn rate is
-/// too high. Uses the data that runs and `evenkeel watch` have recorded so far.
+/// Checks the burn rate of the SLOs' error budgets, so that a run can wait while it is too high.
 struct ErrorBudgetChecker: BurnRateChecker {
     private let objectives: [SLOSettings]
     private let file: String
@@ -21,7 +20,7 @@ struct ErrorBudgetChecker: BurnRateChecker {
         (self.objectives, self.file, self.time) = (objectives, file, time)
     }
 
-    func obstacle(
+    func failureReason(
         objective name: String,
         below limit: Double,
         over length: Duration,
@@ -31,10 +30,10 @@ struct ErrorBudgetChecker: BurnRateChecker {
             return "the settings have no objective \(name) any more"
         }
         let objective = WorkloadSLO(settings, labels: cluster?.labelsOfWorkloads ?? [:])
-        guard let burn = try await loadHistory(over: length).burn(of: objective, over: length) else {
+        guard let burn = try await loadHistory(over: length).recentBurnRate(of: objective, over: length) else {
             return "nobody has seen a workload of the objective \(name) in the last \(DurationSyntax.format(length))"
         }
-        return burn.excess(over: limit)
+        return burn.warningIfAtLeast(limit)
     }
 
     /// Loads the availability history of the period that ends now and lasts `length`. Reads only the runs that may

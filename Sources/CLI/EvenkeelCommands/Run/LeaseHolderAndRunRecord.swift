@@ -5,8 +5,8 @@ import LibCrypto
 import Rollout
 
 extension CurrentUser {
-    /// Returns the holder name that Evenkeel writes into its Lease (its lock on the cluster). The name is the user's
-    /// name, plus a short hash of this computer's host name and the journal path.
+    /// Returns the holder name for Evenkeel's Lease: the user's name, plus a short hash of the host name and the
+    /// journal path.
     static func holder(journal file: String) -> String {
         let path = URL(fileURLWithPath: file).standardizedFileURL.path
         let tail = SHA256.digest(of: "\(ProcessInfo.processInfo.hostName) \(path)".utf8).prefix(4).hexadecimal

@@ -33,16 +33,16 @@ struct PauseCommand: AsyncParsableCommand {
     @Flag(help: "Return once the run has halted.")
     var wait = false
 
-    /// The name that is recorded as the requester of the pause. A remote user can request a pause with an order (a
-    /// signed instruction). `evenkeel agent` then passes the name of that order.
+    /// The name to record as the requester of the pause. `evenkeel agent` passes the name of the remote user's work
+    /// order here.
     @Option(help: .hidden)
     var by: String?
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let file = try StateFolder.existing(state: state, cluster: clusterName)
+            let file = try StateFolder.existingJournalPath(state: state, cluster: clusterName)
             let files = MaintenanceStateFiles(in: StateFolder.folder(of: file))
-            guard let process = RunLock.process(journal: file) else {
+            guard let process = RunLock.holderProcessID(journal: file) else {
                 return try await pauseWaitingRun(in: file, files)
             }
             try files.requestPause(by: by ?? CurrentUser.name)
@@ -50,20 +50,20 @@ struct PauseCommand: AsyncParsableCommand {
                 throw CommandError("cannot signal process \(process): \(String(cString: strerror(errno)))")
             }
             Console.printResult("process \(process) comes to a safe halt: watch it with `evenkeel status`")
-            let location = JournalLocation(state: state, clusterName: clusterName)
+            let location = JournalLocation(stateFolder: state, clusterName: clusterName)
             let commands = SuggestedCommands(location: location, journal: file)
             let status = RunStatusFile.read(beside: file, of: process)
             for line in UnfinishedStepsMessage.lines(status, commands, at: MonotonicWallClock().now) {
                 Console.printResult("it \(line)")
             }
-            while wait, RunLock.process(journal: file) == process {
+            while wait, RunLock.holderProcessID(journal: file) == process {
                 try await ContinuousClock().sleep(for: .milliseconds(200))
             }
         }
     }
 
-    /// Records a user's pause request for a run that no process is executing at the moment. Without this record,
-    /// `evenkeel maintain` or `evenkeel agent` would resume the run automatically.
+    /// Records a pause for a run that is not executing right now. Otherwise `evenkeel maintain` or `evenkeel agent`
+    /// would resume it automatically.
     private func pauseWaitingRun(in file: String, _ files: MaintenanceStateFiles) async throws {
         let last = try await RunHistory.last(in: file)?.summary
         guard let last, case .stopped = last.state, try files.readRecord() != nil else {

@@ -4,9 +4,8 @@ import Synchronization
 
 /// Tracks which waves of the plan have started and ended.
 ///
-/// With the setting `policy.pace: eager`, a node does not wait for its wave: its maintenance starts as soon as that is
-/// safe. The run then treats all nodes as one long wave. Users still expect start and end events for the waves of the
-/// plan, so this class creates those events.
+/// With `policy.pace: eager`, the run treats all nodes as one long wave. Users still expect events for the planned
+/// waves, so this class creates them.
 final class PlannedWaveTracker: Sendable {
     fileprivate struct State {
         var open: [(number: Int, nodes: Set<String>, hasStarted: Bool)]
@@ -25,9 +24,8 @@ final class PlannedWaveTracker: Sendable {
         for entry in past { _ = translate(entry.event) }
     }
 
-    /// Converts one event of the run into the events that users see. The run may group nodes into other waves than the
-    /// plan does. So the run's own wave events are dropped. Instead, an event is added when a wave of the plan starts
-    /// or ends.
+    /// Replaces the run's own wave events with events for the planned waves, because the run may group the nodes
+    /// differently.
     func translate(_ event: RunEvent) -> [RunEvent] {
         state.withLock { state in
             switch event {

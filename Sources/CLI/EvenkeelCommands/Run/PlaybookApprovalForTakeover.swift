@@ -2,20 +2,16 @@ import Config
 import Planning
 import Support
 
-/// The user's approval of a playbook that is loaded from the cluster. Evenkeel loads a playbook from there when it
-/// continues a run from another computer. An attacker with write access could have changed the stored playbook. Without
-/// the approval, the attacker's scripts would run on the nodes.
+/// The user's approval of a playbook that is stored in the cluster, needed to continue a run from another computer.
+///
+/// An attacker with write access to the cluster could have changed the playbook's scripts.
 struct PlaybookApprovalForTakeover: Sendable {
     private let digest: String?
 
-    /// Creates the approval.
-    ///
-    /// - Parameter digest: the SHA-256 digest of the playbook that the user approves. If nil, the user is asked on the
-    ///   terminal, provided there is one.
+    /// - Parameter digest: the SHA-256 of the approved playbook. If nil, the user is asked on the terminal.
     init(digest: String?) { self.digest = digest }
 
-    /// Checks that the user approves this playbook. Throws if the playbook's digest differs from the approved digest,
-    /// or if the user declines at the prompt.
+    /// Throws unless the user approves this playbook, by its digest or at the prompt.
     func require(_ playbook: EmbeddedPlaybook) throws {
         if let digest {
             if digest.lowercased() == playbook.digest { return }

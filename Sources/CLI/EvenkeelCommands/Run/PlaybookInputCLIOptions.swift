@@ -17,6 +17,6 @@ struct PlaybookInputCLIOptions: ParsableArguments {
     var inputFile: String?
 
     func providedInputs(settings: Settings) -> UserProvidedPlaybookInputs {
-        UserProvidedPlaybookInputs(pairs: inputs, file: inputFile, secrets: settings.secrets)
+        UserProvidedPlaybookInputs(pairs: inputs, file: inputFile, secretsFile: settings.secretsFile)
     }
 }

@@ -11,15 +11,11 @@ struct PoweredOffNode {
     let proof: String?
     let control: PoweredOffNodeCleaner
 
-    /// Checks that the machine of the node to replace is powered off, and prepares the removal of its pods. Changes
-    /// nothing in the cluster.
+    /// Checks that the node to replace is powered off, and prepares the removal of its pods. Nil if no node is declared
+    /// powered off.
     ///
-    /// - Parameters:
-    ///   - events: the run's events so far. They may already contain evidence that the machine is off. That evidence is
-    ///     reused, unless the node has contacted the cluster since.
-    ///   - claim: the user's new evidence that the machine is off; nil if the run is being aborted.
-    /// - Returns: nil if no machine is declared powered off.
-    /// - Throws: `CommandError` if the machine is not proven to be off, or the node cannot be drained.
+    /// Evidence in the run's earlier `events` is reused, unless the node has contacted the cluster since. `claim` is
+    /// the user's new evidence.
     init?(
         of plan: Plan,
         after events: [RecordedEvent],

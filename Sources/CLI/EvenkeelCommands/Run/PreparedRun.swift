@@ -22,9 +22,8 @@ struct PreparedRun {
     private let gates: [HealthGateSettings]
     /// The nodes whose maintenance has started or is complete.
     let startedNodes: Set<String>
-    /// The nodes that have completed the playbook's checks and preparation steps. These run before the cordon. The set
-    /// also contains the nodes that need no maintenance.
-    let prepared: Set<String>
+    /// The nodes that have passed the playbook's steps before the cordon, or that need no maintenance.
+    let preparedNodes: Set<String>
     /// The files that the run has uploaded to nodes so far.
     let uploads: UploadedFileTracker
 
@@ -32,15 +31,14 @@ struct PreparedRun {
 
     init(_ choice: RunToExecute, at context: RunContext, _ launch: RunLauncher) async throws {
         let plan = choice.plan
-        // Gates are health checks from the settings, which must pass before a run continues. A rollback ignores them.
-        // The faulty new version may make a gate fail, and that must not block the rollback.
+        // A rollback ignores the user's health checks (gates), because the faulty new version may make them fail.
         let hasGates = plan.request.trialPhase?.kind != .back
         gates = hasGates ? launch.settings.gates : []
         let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.action.abortsRuns)
         let events = try await context.journal.events(of: choice.record.id)
-        var rules = try await Self.rules(of: launch, for: choice, at: context)
+        var rules = try await Self.executionSettings(of: launch, for: choice, at: context)
         if !hasGates { rules.gates = HealthGateNames() }
-        conditions = rules.conditions
+        conditions = rules.startSettings
         let offNode = try await PoweredOffNode(
             of: plan,
             after: events,
@@ -59,7 +57,7 @@ struct PreparedRun {
             offNode: offNode?.name,
             skipsMissing: !choice.isNew
         )
-        let measured = await DurationHistoryLoader(playbook: plan.playbook).measured { context.journal }
+        let measured = await DurationHistoryLoader(playbook: plan.playbook).load { context.journal }
         var outline = RunSpec(
             plan,
             machines.jobs,
@@ -75,14 +73,14 @@ struct PreparedRun {
         }
         uploads = UploadedFileTracker(events.map(\.event), steps: steps)
         startedNodes = Set(events.compactMap { $0.event.maintainedNode })
-        prepared = Set(events.compactMap { $0.event.preparedNode })
+        preparedNodes = Set(events.compactMap { $0.event.preparedNode })
         playbook = work.playbook
     }
 
-    /// Returns the settings that control how the run is executed. A resumed run keeps its earlier settings, such as its
-    /// maintenance windows. They are read from the journal. Older Evenkeel releases saved the windows in a file next to
-    /// the journal, so that file is the fallback.
-    private static func rules(
+    /// Returns the run's settings, such as its maintenance windows. A resumed run keeps those from its journal.
+    ///
+    /// Older Evenkeel releases saved the windows in a separate file, so that file is the fallback.
+    private static func executionSettings(
         of launch: RunLauncher,
         for choice: RunToExecute,
         at context: RunContext
@@ -98,10 +96,9 @@ struct PreparedRun {
         return try launch.rules.continuing(earlier, takesOver: launch.action.takesOver, at: MonotonicWallClock().now)
     }
 
-    /// Logs in to all nodes, checks them and uploads the playbook's files, so that problems are detected before the
-    /// first cordon.
+    /// Checks all nodes over SSH and uploads the playbook's files, to find problems before the first cordon.
     ///
-    /// - Returns: the uploaded files with their digests, and the nodes that must be skipped, each with the reason.
+    /// - Returns: the digests of the files, and the nodes to skip with their reasons.
     func prepareMachines(
         through shell: SSHNodeShell,
         in cluster: Cluster,
@@ -115,7 +112,7 @@ struct PreparedRun {
         let failed = try await preflight(through: shell, in: cluster, without: Set(unreached.keys), isQuiet: isQuiet)
         unreached.merge(failed) { $1 }
         let done = startedNodes.union(unreached.keys)
-        return (try await machines.stageEverything(through: shell, but: done, isQuiet: isQuiet), unreached)
+        return (try await machines.uploadAllFiles(through: shell, skipping: done, isQuiet: isQuiet), unreached)
     }
 
     func setup(
@@ -128,8 +125,8 @@ struct PreparedRun {
             on: run,
             steps: spec.steps,
             inputs: inputs,
-            files: uploads.record(of: files),
-            release: launch.release
+            files: uploads.digestsToStore(of: files),
+            release: launch.evenkeelVersion
         )
         session.conditions = conditions
         return RunSetup(

@@ -66,7 +66,7 @@ struct RunCommand: RunLifecycleCommand {
             try await TrialUpgradeCompletionPlanner(kind: finishUpgrade ? .confirm : .back).plan(
                 on: backend,
                 settings,
-                waivers: try MaintenancePolicy(settings.policy, file: clusterOptions.file).waivers,
+                waivers: try MaintenancePolicy(settings.policy, file: clusterOptions.settingsFileName).waivers,
                 state: options.state
             )
         }
@@ -87,10 +87,10 @@ struct RunCommand: RunLifecycleCommand {
         )
     }
 
-    /// Throws if a plan with `--trial` omits a control-plane node. Such a plan upgrades only the control plane, and can
-    /// be rolled back. It must upgrade all API servers, so that they behave alike.
+    /// Throws if a `--trial` upgrade omits a control-plane node. All API servers must be upgraded, so that they behave
+    /// alike.
     private func requireWholeControlPlane(_ trial: Plan) throws {
-        guard let missing = trial.missingServer else { return }
+        guard let missing = trial.missingControlPlaneNode else { return }
         throw CommandError(
             "the plan skips \(missing), and a trial needs the whole control plane: remove the obstacles that "
                 + "`evenkeel plan` names, and plan again",

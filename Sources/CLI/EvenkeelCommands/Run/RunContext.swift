@@ -10,14 +10,13 @@ import Support
 struct RunContext {
     let backend: any ClusterBackend
     let cluster: Cluster
-    /// The cluster's name in records and reports.
-    let name: String
+    /// The name that records and reports use.
+    let clusterName: String
     let journal: SQLiteJournal
     /// Where the run's journal is stored, as the user specified it.
     private let location: JournalLocation
 
-    /// The holder name for Evenkeel's Lease (its lock on the cluster). The name identifies the user, this computer and
-    /// the journal.
+    /// The holder name for Evenkeel's Lease. It identifies the user, this computer and the journal.
     var holder: String { CurrentUser.holder(journal: journal.file) }
 
     var maintenanceFiles: MaintenanceStateFiles {
@@ -26,48 +25,52 @@ struct RunContext {
 
     init(_ launch: RunLauncher, _ backend: any ClusterBackend) async throws {
         let name = await ClusterIdentity(of: backend, launch.settings)
-        let file = try StateFolder.file(state: launch.state, cluster: name)
+        let file = try StateFolder.journalPath(state: launch.stateFolder, cluster: name)
         if launch.action.needsRecord { try StateFolder.require(file) }
         let progressNotice = ProgressNotice.forTerminal(MonotonicWallClock())
-        cluster = try await progressNotice.during("reading the cluster") { [wait = launch.serverWait] in
+        cluster = try await progressNotice.during("reading the cluster") { [wait = launch.apiServerWaiter] in
             try await wait.retrying { try await backend.snapshot() }
         }
-        try launch.settings.checkNodes(against: cluster, file: launch.config)
+        try launch.settings.checkNodes(against: cluster, file: launch.settingsPath)
         if case .execute(let source) = launch.action {
             try await Self.requireOwnNodes(source, in: cluster, record: file)
         }
         journal = try SQLiteJournal.open(path: file)
         try StateFolder.claim(file, for: name.identity)
-        (self.backend, self.name, location) = (backend, name.name, JournalLocation(state: launch.state))
+        (self.backend, self.clusterName, location) = (
+            backend, name.name, JournalLocation(stateFolder: launch.stateFolder)
+        )
     }
 
-    /// Checks that the plan was made for this cluster, by comparing the node UIDs. A playbook may reinstall nodes,
-    /// which changes their UIDs. So different UIDs are accepted if a run of this plan has already started.
+    /// Checks by the node UIDs that the plan was made for this cluster. Once its run has started, UIDs may differ,
+    /// because a playbook can reinstall nodes.
     private static func requireOwnNodes(
         _ source: PlanWithFileText,
         in cluster: Cluster,
         record file: String
     ) async throws {
-        do { try source.plan.requireOwnNodes(in: cluster) } catch {
+        do { try source.plan.requireSameCluster(as: cluster) } catch {
             let last = await tryOrLog { try await SQLiteJournal.openForReading(path: file).lastRun() }
             if last?.plan != source.text { throw error }
         }
     }
 
     /// Selects the run that the command acts on. Call this only while holding the journal's lock.
-    func choose(_ action: RunLaunchMode) async throws -> RunToExecute {
+    func selectRun(_ action: RunLaunchMode) async throws -> RunToExecute {
         let note: (String) -> Void = { Console.printNote("evenkeel: \($0)") }
         try await RunTakeover.releaseLeftoverLease(in: journal, of: backend, holder: holder)
         if let approval = action.approval {
-            guard let store = backend.store else {
-                throw UserError("\(backend.system) keeps no run that another machine could take over")
+            guard let store = backend.runStateStore else {
+                throw UserError("\(backend.orchestratorName) keeps no run that another machine could take over")
             }
-            try await RunTakeover.fetch(from: store, into: journal, note: note) { plan in
+            try await RunTakeover.importRun(from: store, into: journal, note: note) { plan in
                 if let playbook = plan.playbook { try approval.require(playbook) }
             }
         }
         var last = try await LastRun.read(from: journal)
-        if let store = backend.store, try await RunTakeover.hasEnded(last, from: store, in: journal, note: note) {
+        if let store = backend.runStateStore,
+            try await RunTakeover.hasEndedElsewhere(last, from: store, in: journal, note: note)
+        {
             last?.hasEndedElsewhere = true
         }
         guard case .execute(let source) = action else { return try RunToExecute(resuming: last, note: note) }
@@ -76,7 +79,7 @@ struct RunContext {
             executing: source,
             after: last,
             commands: (commands.resume, commands.abort),
-            new: { RunMetadata(of: source, cluster: name, at: MonotonicWallClock().now) },
+            new: { RunMetadata(of: source, cluster: clusterName, at: MonotonicWallClock().now) },
             note: note
         )
         if choice.isNew { try await RunTakeover.requireNoAbandonedRun(in: cluster, backend) }

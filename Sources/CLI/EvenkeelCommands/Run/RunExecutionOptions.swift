@@ -28,19 +28,19 @@ struct RunExecutionOptions: ParsableArguments {
     @Option(help: .hidden)
     var maintenance: String?
 
-    /// The serial number of the order (a signed instruction for `evenkeel agent`) that has scheduled this run.
+    /// The serial number of the work order that made `evenkeel agent` start this run.
     @Option(help: .hidden)
     var order: Int?
 
-    /// If set, the run starts no new wave. It only finishes the maintenance of the nodes that are already out of
-    /// service. Passed by `evenkeel maintain` and `evenkeel agent`.
+    /// Starts no new wave, and only finishes the nodes that are already out of service. Passed by `evenkeel maintain`
+    /// and `evenkeel agent`.
     @Flag(help: .hidden)
     var startNoWave = false
 }
 
 extension RunExecutionOptions {
-    /// Returns the settings that control how the run is executed, overridden by the command-line options.
-    func rules(over settings: Settings, from now: Instant) throws -> RunExecutionSettings {
+    /// Returns the run's settings, overridden by the command-line options.
+    func executionSettings(over settings: Settings, from now: Instant) throws -> RunExecutionSettings {
         let policy = try policy(over: settings.policy)
         let optionWindows = try windows.map { text in
             guard let window = MaintenanceWindowSettings(text) else {
@@ -57,7 +57,7 @@ extension RunExecutionOptions {
             throw CommandError("--until-wave \(untilWave): must be at least 1, the first wave", code: .usage)
         }
         rules.lastWave = untilWave
-        rules.conditions = RunStartSettings(
+        rules.startSettings = RunStartSettings(
             windows: (optionWindows.isEmpty ? settings.windows : optionWindows).map(\.text),
             followsSettings: optionWindows.isEmpty,
             maintenance: maintenance,

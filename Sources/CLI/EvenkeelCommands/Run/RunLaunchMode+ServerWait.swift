@@ -5,17 +5,12 @@ import Storage
 import Support
 
 extension RunLaunchMode {
-    /// Returns an object that waits until an unreachable API server is back. Waiting is only for a command that
-    /// continues a run recorded on this computer. The cluster may be down, so the run is looked up in local files only.
+    /// Lets a command that continues a run wait for an unreachable API server.
     ///
-    /// Returns nil if no such run is recorded. A connection error then more likely means a wrong address, so waiting
-    /// would not help.
-    ///
-    /// - Parameters:
-    ///   - state: the folder from `--state-dir`.
-    ///   - cluster: the cluster's name; nil if the name can only be read from the cluster.
-    func serverWait(state: String?, cluster: String?) async -> APIServerWaiter? {
-        for file in StateFolder.journals(state: state) {
+    /// Nil if this computer has no record of such a run. A connection error then more likely means a wrong address.
+    /// Only local files are read, because the cluster may be down.
+    func apiServerWaiter(state: String?, cluster: String?) async -> APIServerWaiter? {
+        for file in StateFolder.journalPaths(state: state) {
             // Ignore an unreadable journal here. The error is reported later, when the run opens the journal.
             guard let history = await tryOrLog({ try await Self.lastRun(in: file) }), history.isStopped else {
                 continue

@@ -13,8 +13,7 @@ enum RunLaunchMode: Sendable {
     /// Abort a run using the copy of its state that is stored in the cluster, instead of a local journal.
     case abortFromCluster(PlaybookApprovalForTakeover)
 
-    /// The user's permission to execute the run's playbook. Needed if the run is loaded from a copy in the cluster, and
-    /// not from a local journal. Otherwise nil.
+    /// The user's approval of the playbook. Set only if the run is loaded from the cluster instead of a local journal.
     var approval: PlaybookApprovalForTakeover? {
         switch self {
         case .takeOver(let approval), .abortFromCluster(let approval): approval

@@ -18,34 +18,28 @@ struct RunLauncher: Sendable {
     let sudoPassword: String?
     let rules: RunExecutionSettings
     let origin: SavedRunOptions
-    /// The version of Evenkeel.
-    let release: String
+    let evenkeelVersion: String
     /// The folder in which runs are recorded. Nil for the cluster's default folder.
-    var state: String?
+    var stateFolder: String?
     /// The path of the settings file, as the user gave it.
-    var config: String?
+    var settingsPath: String?
     var inputs = UserProvidedPlaybookInputs()
-    /// A plan can replace a powered-off node. This is the user's evidence that the node is really off. Nil if the run
-    /// is being aborted.
+    /// The user's evidence that the node to replace is powered off. Nil for an abort.
     var powerOffProof: PowerOffProof?
     /// The address on which the run's metrics are served as OpenMetrics.
-    var metrics: String?
+    var metricsAddress: String?
     /// True to show the run in a browser.
     var showsWebPage = false
-    /// True if the command fails when the run skips any node.
-    var requiresAll = false
+    var failsOnSkippedNodes = false
     /// Lets the command wait for an unreachable API server. Only set when the command continues a run that is recorded
     /// on this computer.
-    var serverWait: APIServerWaiter?
+    var apiServerWaiter: APIServerWaiter?
     var verbosity = Verbosity.normal
     var output = OutputFormat.text
 
-    /// Creates the launcher, without starting the run.
-    ///
     /// - Parameters:
     ///   - sudoPassword: nil if sudo needs no password.
-    ///   - rules: the settings for how the run executes its plan.
-    ///   - origin: the command-line options, which are saved for a later `resume` or `abort`.
+    ///   - origin: the command-line options, saved for a later `resume` or `abort`.
     ///   - release: the version of Evenkeel.
     init(
         _ action: RunLaunchMode,
@@ -54,10 +48,10 @@ struct RunLauncher: Sendable {
         sudoPassword: String?,
         rules: RunExecutionSettings,
         origin: SavedRunOptions,
-        release: String
+        evenkeelVersion: String
     ) {
         (self.action, self.settings, self.access, self.sudoPassword) = (action, settings, access, sudoPassword)
-        (self.rules, self.origin, self.release) = (rules, origin, release)
+        (self.rules, self.origin, self.evenkeelVersion) = (rules, origin, evenkeelVersion)
     }
 
     /// Executes the run, and prints how it ended.
@@ -66,8 +60,8 @@ struct RunLauncher: Sendable {
     func run(on backend: any ClusterBackend) async throws {
         let context = try await RunContext(self, backend)
         let lock = try lock(context.journal.file)
-        try takePauseRequest(at: context)
-        let choice = try await context.choose(action)
+        try handlePauseRequest(at: context)
+        let choice = try await context.selectRun(action)
         if choice.isOver { return try await RunResultPrinter(choice, context, self).printReport() }
         let abortCommand = choice.isNew || action.abortsRuns ? nil : commands.abort
         if let note = choice.plan.playbook?.changeWarning(abortCommand: abortCommand) {
@@ -79,20 +73,20 @@ struct RunLauncher: Sendable {
         try await RunResultPrinter(choice, context, self).printResult(conclusion, of: executor)
     }
 
-    /// Checks for a stored request from `evenkeel pause`. Only a user may end a pause. So if a user starts or resumes
-    /// the run, the request is deleted. If unattended maintenance starts the run, the request causes an error.
-    private func takePauseRequest(at context: RunContext) throws {
-        guard rules.conditions.maintenance != nil else { return try context.maintenanceFiles.clearPauseRequest() }
+    /// Clears an earlier `evenkeel pause` if a user starts the run. Throws if the run starts unattended, because only a
+    /// user may end a pause.
+    private func handlePauseRequest(at context: RunContext) throws {
+        guard rules.startSettings.maintenance != nil else { return try context.maintenanceFiles.clearPauseRequest() }
         if let who = context.maintenanceFiles.pauseRequest { throw UserError("the maintenance was paused by \(who)") }
     }
 
-    /// Acquires the lock on the journal, so that only one process executes a run.
-    ///
-    /// - Throws: if another process holds the lock. Before throwing, prints which playbook steps that process is
-    ///   waiting for, and how to end them.
+    /// Locks the journal, so that only one process executes a run. If another process holds the lock, prints what it
+    /// waits for, and throws.
     private func lock(_ journal: String) throws -> RunLock {
         do { return try RunLock(journal: journal) } catch let error as UserError {
-            let status = RunLock.process(journal: journal).flatMap { RunStatusFile.read(beside: journal, of: $0) }
+            let status = RunLock.holderProcessID(journal: journal).flatMap {
+                RunStatusFile.read(beside: journal, of: $0)
+            }
             for line in UnfinishedStepsMessage.lines(status, commands, at: MonotonicWallClock().now) {
                 Console.printNote("evenkeel: \(line)")
             }
@@ -117,8 +111,8 @@ struct RunLauncher: Sendable {
             run: run.run,
             waves: PlannedWaveTracker(run.choice.plan.waves, after: try await context.journal.events(of: run.run.id)),
             time: MonotonicWallClock(),
-            authorities: settings.ca,
-            ending: { isOver in await ending(of: run, at: context, isOver: isOver) },
+            authorities: settings.caFile,
+            ending: { isOver in await resultForHooks(of: run, at: context, isOver: isOver) },
             note: { progress.note($0) },
             waitForStop: { await RunSignalHandler.wait(for: "hooks to take the last messages") { progress.note($0) } }
         )
@@ -128,8 +122,10 @@ struct RunLauncher: Sendable {
             setsConditions: settings.kubernetes.nodeConditions,
             time: MonotonicWallClock()
         )
-        let (pulls, puller) = imagePulls(for: run, at: context) { progress.note("evenkeel: \($0)") }
-        let quorum = run.machines.jobs.jobsWithWork.isEmpty ? nil : try await quorum(for: run, at: context, progress)
+        let (pulls, puller) = makeImagePuller(for: run, at: context) { progress.note("evenkeel: \($0)") }
+        let quorum =
+            run.machines.jobs.jobsWithWork.isEmpty
+            ? nil : try await makeEtcdQuorumCheck(for: run, at: context, progress)
         let (statuses, live) = AsyncStream.makeStream(of: RunStatus.self, bufferingPolicy: .bufferingNewest(1))
         let executor = makeExecutor(run, with: files, without: unreached, at: context, shell, gates, quorum) {
             [journal = context.journal.file] update in
@@ -144,8 +140,12 @@ struct RunLauncher: Sendable {
         let conclusion = try await services.during {
             try await notices.during {
                 try await serveLocalCommands(for: executor, statuses: statuses, at: context) {
-                    guard let pulls else { return try await conclude(executor, run, context, progress, hooks) }
-                    return try await pulls.during { try await conclude(executor, run, context, progress, hooks) }
+                    guard let pulls else {
+                        return try await executeWithProgress(executor, run, context, progress, hooks)
+                    }
+                    return try await pulls.during {
+                        try await executeWithProgress(executor, run, context, progress, hooks)
+                    }
                 }
             }
         }
@@ -155,8 +155,7 @@ struct RunLauncher: Sendable {
         return (executor, conclusion)
     }
 
-    /// While `body` runs, makes the run's status available to other Evenkeel commands on this computer, and handles
-    /// requests from `evenkeel skip`.
+    /// Serves other Evenkeel commands on this computer, such as `status` and `skip`, while `body` runs.
     private func serveLocalCommands<Value: Sendable>(
         for executor: RunExecutor,
         statuses: AsyncStream<RunStatus>,
@@ -167,7 +166,7 @@ struct RunLauncher: Sendable {
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { await RunStatusFile.publish(statuses, beside: journal, time: MonotonicWallClock()) }
             group.addTask {
-                await SkipNodeRequest.follow(beside: journal, time: MonotonicWallClock()) {
+                await SkipNodeRequest.poll(beside: journal, time: MonotonicWallClock()) {
                     executor.skip($0.node, by: $0.user)
                 }
             }
@@ -176,8 +175,12 @@ struct RunLauncher: Sendable {
         }
     }
 
-    /// Returns the result of an ended or halted run. The result is sent to the user's hooks (webhooks or commands).
-    private func ending(of run: PreparedRun, at context: RunContext, isOver: Bool) async -> HookRunner.RunResult? {
+    /// Returns the result of an ended or halted run, for the user's hooks (webhooks or commands).
+    private func resultForHooks(
+        of run: PreparedRun,
+        at context: RunContext,
+        isOver: Bool
+    ) async -> HookRunner.RunResult? {
         let report = await tryOrLog {
             try await RunReportLoader.report(
                 on: run.choice.record,
@@ -192,7 +195,7 @@ struct RunLauncher: Sendable {
                 nodesDone: report.totals.returned,
                 nodesTotal: report.totals.nodes,
                 secondsDown: report.totals.secondsDown,
-                next: isOver ? nil : commands.resume
+                nextCommand: isOver ? nil : commands.resume
             )
         }
     }
@@ -205,12 +208,12 @@ struct RunLauncher: Sendable {
                 file: context.journal.file,
                 time: MonotonicWallClock()
             ),
-            authorities: settings.ca
+            authorities: settings.caFile
         )
     }
 
-    /// Saves the command's options for a later `resume`, once the run has really started or resumed. Saving is delayed
-    /// because the command may fail early. A failed command must not overwrite the saved options of the last run.
+    /// Saves the command's options for a later `resume`. Waits until the run has really started, so that a failed
+    /// command does not overwrite the old options.
     private func saveOptions(at update: RunUpdate, beside journal: String) {
         guard !action.abortsRuns, case .event(.sessionStarted, _) = update else { return }
         origin.save(beside: journal)
@@ -222,21 +225,25 @@ struct RunLauncher: Sendable {
         BackgroundProcess.detach(logTo: log)
     }
 
-    /// Creates the object that pulls container images onto nodes ahead of time. It has its own SSH connections, so that
-    /// a slow pull delays no playbook step. Nil if there is nothing to pull.
-    private func imagePulls(
+    /// Nil if there are no images to pre-pull. The puller has its own SSH connections, so that a slow pull delays no
+    /// playbook step.
+    private func makeImagePuller(
         for run: PreparedRun,
         at context: RunContext,
         note: @escaping @Sendable (String) -> Void
     ) -> (ImagePrePuller?, SSHNodeShell) {
         let puller = run.machines.shell()
         let hasWork = !run.machines.jobs.jobsWithWork.isEmpty
-        guard settings.policy.pullImages, !action.abortsRuns, hasWork, let images = context.backend.images else {
+        guard settings.policy.pullImages, !action.abortsRuns, hasWork, let images = context.backend.imageLookup else {
             return (nil, puller)
         }
         var access = access
         let pulls = ImagePrePuller(
-            for: run.choice.plan.withMoves(in: context.cluster, but: run.startedNodes, at: MonotonicWallClock().now),
+            for: run.choice.plan.withMoves(
+                in: context.cluster,
+                excluding: run.startedNodes,
+                at: MonotonicWallClock().now
+            ),
             in: context.cluster,
             by: images,
             on: puller,
@@ -272,7 +279,7 @@ struct RunLauncher: Sendable {
                 drainLimit: run.spec.timeouts.drain,
                 drainAhead: run.spec.drainAhead
             ),
-            store: context.backend.store,
+            store: context.backend.runStateStore,
             gates: gates,
             nodeReplacement: context.backend.nodeReplacement,
             deadNodes: run.poweredOffNode?.control,
@@ -283,9 +290,8 @@ struct RunLauncher: Sendable {
         )
     }
 
-    /// Creates the etcd quorum check. Nil if the cluster does not use etcd; the backend then checks the quorum of the
-    /// cluster's datastore itself.
-    private func quorum(
+    /// Nil if the cluster does not use etcd. The backend then checks its datastore's quorum itself.
+    private func makeEtcdQuorumCheck(
         for run: PreparedRun,
         at context: RunContext,
         _ progress: RunProgressDisplay
@@ -307,7 +313,7 @@ struct RunLauncher: Sendable {
     }
 
     /// Executes the run. If it throws, the error names the nodes that stay cordoned.
-    private func conclude(
+    private func executeWithProgress(
         _ executor: RunExecutor,
         _ run: PreparedRun,
         _ context: RunContext,
@@ -320,7 +326,7 @@ struct RunLauncher: Sendable {
                     try await RunSignalHandler.run(
                         executor,
                         commands,
-                        serverWait: serverWait,
+                        serverWait: apiServerWaiter,
                         files: context.maintenanceFiles
                     ) { progress.note($0) }
                 }
@@ -328,10 +334,10 @@ struct RunLauncher: Sendable {
         } catch is CancellationError {
             throw CancellationError()
         } catch {
-            if serverWait?.wasInterrupted == true { throw CommandError("\(error)", code: .interrupted) }
+            if apiServerWaiter?.wasInterrupted == true { throw CommandError("\(error)", code: .interrupted) }
             let left = await executor.cordonedNodes
             if left.isEmpty { throw error }
-            if let holderName = await newHolder(in: run, at: context, after: error) {
+            if let holderName = await userWhoTookOver(in: run, at: context, after: error) {
                 let names = left.joined(separator: ", ")
                 throw CommandError("\(error); \(holderName) has resumed it, and is now responsible for \(names)")
             }
@@ -339,18 +345,17 @@ struct RunLauncher: Sendable {
         }
     }
 
-    /// Returns the user who has taken this run over, to continue it on another computer. Nil if there was no takeover.
-    private func newHolder(in run: PreparedRun, at context: RunContext, after error: any Error) async -> String? {
+    /// Returns the user who has continued this run on another computer, if any.
+    private func userWhoTookOver(in run: PreparedRun, at context: RunContext, after error: any Error) async -> String? {
         // If the API server is unreachable, do not ask it who has taken the run over.
         if case ClusterAPIError.unreachable = error { return nil }
         let lock = await tryOrLog { try await context.backend.lock() }
-        var stored = await tryOrLog { try await context.backend.store?.loadRunState() }
+        var stored = await tryOrLog { try await context.backend.runStateStore?.loadRunState() }
         if let kept = stored.flatMap({ stored in tryOrLog { try SharedRunState(text: stored.text) } }),
             await tryOrLog({ try await kept.isLatest(in: context.journal) }) == true
         {
-            // Ignore the copy of the run state that is stored in the cluster. The copy was written from this computer's
-            // journal, so no other computer has taken the run over. The lock holder's name in the copy can mislead,
-            // because that name changes when the state folder is moved.
+            // This computer wrote the run's copy in the cluster, so no other computer has taken over. Ignore the holder
+            // name in the copy: it changes when the state folder is moved.
             stored = nil
         }
         let holder = "\(run.run.id) \(context.holder)"

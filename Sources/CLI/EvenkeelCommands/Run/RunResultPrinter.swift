@@ -50,7 +50,7 @@ struct RunResultPrinter {
                 try await PodCreationDryRunCheck.runAndPrint(context.backend)
             }
             let leftOut = SkippedNodeEntry.all(of: choice.plan, try await context.journal.events(of: choice.record.id))
-            guard launch.requiresAll, !leftOut.isEmpty else { return }
+            guard launch.failsOnSkippedNodes, !leftOut.isEmpty else { return }
             throw CommandError("finished, but not with all nodes; \(leftOut.summaryText ?? "")", code: .incomplete)
         }
         if await run.awaitsWindow {
@@ -67,12 +67,11 @@ struct RunResultPrinter {
         )
     }
 
-    /// Warns that `evenkeel maintain` will use the aborted run's playbook again in the next maintenance window. The
-    /// user may have aborted the run because the playbook did harm. But an abort does not prevent new runs; only a
-    /// halted run prevents them.
+    /// Warns that `evenkeel maintain` will use the aborted run's playbook again in the next window. The user may have
+    /// aborted because the playbook does harm.
     private func warnOfNextWindow() {
         func name(_ file: String) -> String { URL(filePath: file).deletingPathExtension().lastPathComponent }
-        guard launch.rules.conditions.maintenance == nil, let playbook = choice.plan.playbook.map({ name($0.file) })
+        guard launch.rules.startSettings.maintenance == nil, let playbook = choice.plan.playbook.map({ name($0.file) })
         else {
             return
         }
@@ -85,8 +84,8 @@ struct RunResultPrinter {
         }
     }
 
-    /// Checks the nodes that the run has left cordoned, and returns those that are still cordoned. A user may have
-    /// uncordoned a node by hand. For such a node, prints why the run had left it cordoned.
+    /// Returns those of the run's cordoned nodes that are still cordoned. If a user has uncordoned one by hand, prints
+    /// why the run had left it cordoned.
     private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
         var cordoned: [(node: String, reason: String)] = []
         for (node, reason) in left {

@@ -6,20 +6,15 @@ import Rollout
 import Support
 import UnixSignals
 
-/// Handles signals during a run. The first Ctrl-C, SIGTERM or loss of the terminal halts the run safely, and a second
-/// Ctrl-C halts it sooner.
+/// Halts a run safely on Ctrl-C, SIGTERM or loss of the terminal. A second Ctrl-C halts it sooner.
 ///
-/// `evenkeel maintain` and `evenkeel agent` use a different signal, SIGUSR1, to stop a run that they have started. So
-/// the journal can show whether a user or one of these commands stopped the run.
+/// `evenkeel maintain` and `evenkeel agent` send SIGUSR1 instead, so that the journal can tell them from a user.
 enum RunSignalHandler {
-    /// Executes the run, and halts it safely if a termination signal arrives.
+    /// Executes the run, and halts it safely if a signal arrives.
     ///
     /// - Parameters:
-    ///   - commands: the commands to suggest to the user.
-    ///   - serverWait: waits for an unreachable API server. A signal interrupts the waiting, because the run could not
-    ///     stop otherwise.
-    ///   - files: the files in which `evenkeel pause` records who has paused the run.
-    ///   - note: prints that the signal has arrived.
+    ///   - serverWait: waits for an unreachable API server. A signal interrupts it, or the run could not stop.
+    ///   - files: show who has paused the run.
     static func run(
         _ executor: RunExecutor,
         _ commands: SuggestedCommands,
@@ -81,9 +76,8 @@ enum RunSignalHandler {
         for await signal in signals {
             defer { stage += 1 }
             let who = files?.pauseRequest
-            // Record who asked the run to stop. Do not record a SIGINT that follows an earlier signal, because it may
-            // not come from a user. For example, unattended maintenance sends a SIGINT when the run takes too long to
-            // stop.
+            // Record who stopped the run. Skip a SIGINT that follows another signal: unattended maintenance sends one
+            // if the run stops too slowly.
             if who != nil || signal != .sigint || stage == 0 {
                 executor.recordStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)
             }

@@ -11,20 +11,17 @@ import Support
 struct SSHAccessForPlan: Sendable {
     let jobs: PlaybookStepsByNode
     let requires: PlaybookRequirements
-    /// The options for SSH connections to the nodes. If the playbook runs nothing on any node, the options need no keys
-    /// or known hosts.
+    /// The SSH options. They need no keys or known hosts if the playbook runs nothing on the nodes.
     var options: SSHNodeShell.Options
 
     /// The maximum number of concurrent logins.
     private static let maxConcurrentLogins = 32
 
-    /// Determines the playbook steps and the SSH address for each node of the plan.
+    /// Determines the playbook steps and SSH address of each node.
     ///
     /// - Parameters:
-    ///   - offNode: a node whose machine is powered off. No playbook steps run on this node.
-    ///   - skipsMissing: if true, nodes that are no longer in the cluster are left out. Otherwise such a node is an
-    ///     error.
-    ///   - sudoPassword: nil if sudo needs no password.
+    ///   - offNode: a powered-off node, on which no steps run.
+    ///   - skipsMissing: true to leave out deleted nodes instead of throwing.
     init(
         _ plan: Plan,
         _ work: PlaybookWithInputs,
@@ -58,11 +55,8 @@ struct SSHAccessForPlan: Sendable {
         SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
-    /// Tests the SSH login on every node, and also sudo where needed. So a wrong key or password is detected before the
-    /// first cordon.
-    ///
-    /// - Returns: the reason of each failed test, by node.
-    /// - Throws: ``UserError`` if the test fails on every node.
+    /// Tests SSH and sudo on every node, to find a wrong key or password before the first cordon. Returns the failures
+    /// by node, or throws if all nodes fail.
     func checkAllLogins(through shell: SSHNodeShell) async throws -> [String: String] {
         let failures = try await loginFailures(through: shell)
         if failures.count == jobs.jobsWithWork.count, let first = failures.min(by: { $0.key < $1.key }) {

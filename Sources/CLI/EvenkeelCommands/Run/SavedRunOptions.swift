@@ -9,8 +9,8 @@ struct SavedRunOptions: Codable, Hashable, Sendable {
     var folder: String
     /// The command-line options to repeat for both `evenkeel resume` and `evenkeel abort`.
     var options: [String]
-    /// The command-line options that control how the run is executed. They are repeated for `evenkeel resume`, but not
-    /// for `evenkeel abort`.
+    /// Options for executing the run, such as `--window`. `evenkeel resume` repeats them, but `evenkeel abort` does
+    /// not.
     var rules: [String]
     /// The options that select the cluster, the settings and the state folder. Nil if an older Evenkeel release has
     /// saved the options.
@@ -24,10 +24,7 @@ struct SavedRunOptions: Codable, Hashable, Sendable {
         (self.options, self.rules, self.clusterOptions) = (options, rules, clusterOptions)
     }
 
-    /// Reads the saved options from the folder of the run's journal. Returns nil if an older Evenkeel release started
-    /// the run, and did not save its options.
-    ///
-    /// - Parameter journal: the path of the run's journal.
+    /// Reads the options that are saved next to the journal. Nil if an older Evenkeel release started the run.
     static func read(beside journal: String) -> SavedRunOptions? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
         return data.flatMap { data in tryOrLog { try JSONDecoder().decode(SavedRunOptions.self, from: data) } }
@@ -53,11 +50,9 @@ struct SuggestedCommands: Hashable, Sendable {
     private let origin: SavedRunOptions?
     private let folder: String
 
-    /// Creates the builder of suggested commands.
-    ///
     /// - Parameters:
-    ///   - locationOptions: the options that locate the run's journal, such as `--state-dir`.
-    ///   - origin: the command-line options from the start of the run.
+    ///   - locationOptions: options such as `--state-dir`.
+    ///   - origin: the options with which the run was started.
     ///   - folder: the working folder.
     init(locationOptions: [String] = [], origin: SavedRunOptions? = nil, folder: String = "") {
         (self.locationOptions, self.origin, self.folder) = (locationOptions, origin, folder)
@@ -79,12 +74,9 @@ struct SuggestedCommands: Hashable, Sendable {
     var report: String { ShellCommandText.command(["report"] + locationOptions) }
     var resume: String { launch("resume", (origin?.options ?? locationOptions) + (origin?.rules ?? [])) }
 
-    /// Returns the `evenkeel run` command that makes a control-plane upgrade final or rolls it back. The command is for
-    /// an upgrade that was started with `--trial`.
-    ///
-    /// - Parameter part: `--finish-upgrade` or `--rollback`.
-    func run(_ part: String) -> String {
-        launch("run", [part] + (origin?.options ?? locationOptions) + (origin?.rules ?? []))
+    /// Returns the command that ends an upgrade with `--trial`. `flag` is `--finish-upgrade` or `--rollback`.
+    func endTrialUpgrade(_ flag: String) -> String {
+        launch("run", [flag] + (origin?.options ?? locationOptions) + (origin?.rules ?? []))
     }
 
     var abort: String { launch("abort", origin?.options ?? locationOptions) }

@@ -24,16 +24,16 @@ struct SkipNodeRequest: Codable, Hashable, Sendable {
         return "\(StateFolder.folder(of: journal))/\(name)"
     }
 
-    /// Polls for new requests to skip a node, until the task is cancelled. Passes each request to the closure `take`.
-    /// Requests from before the polling began are dropped, because they were meant for an earlier process.
-    static func follow(
+    /// Polls for skip requests until the task is cancelled. Drops older requests, because they were meant for an
+    /// earlier process.
+    static func poll(
         beside journal: String,
         time: any WallClock,
-        _ take: @Sendable (SkipNodeRequest) -> Void
+        _ handleRequest: @Sendable (SkipNodeRequest) -> Void
     ) async {
         _ = consumeRequests(from: StateFolder.folder(of: journal))
         while (try? await time.sleep(until: time.now + pollInterval)) != nil {
-            for request in consumeRequests(from: StateFolder.folder(of: journal)) { take(request) }
+            for request in consumeRequests(from: StateFolder.folder(of: journal)) { handleRequest(request) }
         }
     }
 

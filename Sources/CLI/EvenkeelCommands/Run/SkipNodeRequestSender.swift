@@ -22,7 +22,7 @@ struct SkipNodeRequestSender {
             throw CommandError("no run is recorded: there is nothing to skip")
         }
         let history = try await RunHistory.read(record, from: journal, isLast: true)
-        guard history.process != nil else {
+        guard history.processID != nil else {
             let commands = SuggestedCommands(location: location, journal: journal.file)
             throw CommandError("no run is active: see `evenkeel status`, and continue with `\(commands.resume)`")
         }

@@ -1,32 +1,30 @@
 import Rollout
 
-/// Tracks the files that a run has uploaded to nodes, to detect if a file changes during the run. The plan does not
-/// contain the files. So if a user edits a file during the run, nodes get different versions of it.
+/// Detects if a user edits an uploaded file during a run. The plan does not contain the files, so nodes would get
+/// different versions.
 struct UploadedFileTracker: Sendable {
-    /// The maximum number of uploaded files whose digests are stored in the run's record. A copy of that record is
-    /// stored in the cluster, where space is limited.
+    /// The maximum number of file digests in the run's record. The record is copied to the cluster, where space is
+    /// limited.
     private static let maxFiles = 100
 
     /// The digest of the last uploaded version of each file, by path.
     private var digests: [String: String] = [:]
 
-    /// The indices of the completed upload steps, for each node that is still cordoned. A resumed run does not repeat
-    /// these steps. So the node keeps its version of a file, even if the user has edited the file since.
-    private var done: [String: Set<Int>] = [:]
+    /// The step indices, for each node that is still cordoned. A resumed run skips these steps, so the node keeps its
+    /// version of an edited file.
+    private var completedUploadSteps: [String: Set<Int>] = [:]
 
-    /// Finds out from the run's events which files have been uploaded so far.
-    ///
-    /// - Parameters:
-    ///   - events: the events of the run so far.
-    ///   - steps: the indices of the playbook steps that upload files, by node.
+    /// Reads from the run's events which files were uploaded so far. `steps` has the indices of each node's upload
+    /// steps.
     init(_ events: [RunEvent], steps: [String: Set<Int>] = [:]) {
         for event in events {
             switch event {
             case .sessionStarted(let session): digests.merge(session.files ?? [:]) { $1 }
             case .stepFinished(let node, let step, let report) where report.outcome != .failed:
-                if steps[node]?.contains(step) == true { done[node, default: []].insert(step) }
-            case .undone(let node, let step, let report) where report.outcome != .failed: done[node]?.remove(step)
-            case .uncordoned(let node), .retired(let node): done[node] = nil
+                if steps[node]?.contains(step) == true { completedUploadSteps[node, default: []].insert(step) }
+            case .undone(let node, let step, let report) where report.outcome != .failed:
+                completedUploadSteps[node]?.remove(step)
+            case .uncordoned(let node), .retired(let node): completedUploadSteps[node] = nil
             default: break
             }
         }
@@ -36,7 +34,7 @@ struct UploadedFileTracker: Sendable {
     ///
     /// - Parameter abort: the command that aborts the run.
     func changes(in files: [String: String], abort: String) -> [String] {
-        let late = done.filter { !$0.value.isEmpty }.keys.sorted().joined(separator: ", ")
+        let late = completedUploadSteps.filter { !$0.value.isEmpty }.keys.sorted().joined(separator: ", ")
         let rest =
             late.isEmpty
             ? "the nodes that are left get the new one"
@@ -47,9 +45,8 @@ struct UploadedFileTracker: Sendable {
         }
     }
 
-    /// Returns the digests of the uploaded files, to store in the run's record. Nil if there are no files, or more than
-    /// `maxFiles`.
-    func record(of files: [String: String]) -> [String: String]? {
+    /// Returns the digests for the run's record. Nil if there are no files, or more than `maxFiles`.
+    func digestsToStore(of files: [String: String]) -> [String: String]? {
         let all = digests.merging(files) { $1 }
         return all.isEmpty || all.count > Self.maxFiles ? nil : all
     }

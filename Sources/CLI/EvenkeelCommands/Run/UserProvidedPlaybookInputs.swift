@@ -11,10 +11,10 @@ struct UserProvidedPlaybookInputs: Hashable, Sendable {
     /// A file with lines of `NAME=VALUE`, which may include secrets.
     var file: String?
     /// The `secrets` file from the settings, used for secrets that the user does not pass.
-    var secrets: String?
+    var secretsFile: String?
 
-    init(pairs: [String] = [], file: String? = nil, secrets: String? = nil) {
-        (self.pairs, self.file, self.secrets) = (pairs, file, secrets)
+    init(pairs: [String] = [], file: String? = nil, secretsFile: String? = nil) {
+        (self.pairs, self.file, self.secretsFile) = (pairs, file, secretsFile)
     }
 }
 
@@ -49,12 +49,10 @@ extension PlaybookWithInputs {
         }
         let missing = playbook.inputs.filter { $0.secret && values[$0.name] == nil }
         if abortsRun, !playbook.distinctSteps.contains(where: { $0.undo != nil }) {
-            // Use empty values for the missing secrets, so that a user without the secrets can still abort the run. An
-            // abort runs only the playbook's undo scripts, and this playbook has none. So no script will need the
-            // secrets.
+            // Let a user abort without the secrets. An abort runs only undo scripts, and this playbook has none.
             for input in missing { values[input.name] = "" }
         } else {
-            values.merge(try Self.values(of: missing, keptIn: inputs.secrets, ask: ask)) { $1 }
+            values.merge(try Self.values(of: missing, keptIn: inputs.secretsFile, ask: ask)) { $1 }
         }
         self.init(playbook: playbook, inputs: try playbook.resolveInputs(provided: values))
     }

@@ -5,11 +5,9 @@ import Support
 
 extension OutputFormat: ExpressibleByArgument {}
 
-/// Command-line options for the settings file, the cluster's API and SSH access to the nodes. Missing SSH options come
-/// from the settings, then from the user's SSH configuration.
+/// Command-line options for the settings file, the cluster's API and SSH.
 ///
-/// The options are deliberately not split into nested groups, for speed. In a debug build, ArgumentParser validates a
-/// nested group once more for each enclosing group.
+/// They are not split into nested groups, because ArgumentParser validates those slowly in a debug build.
 struct ClusterOptions: ParsableArguments {
     @Option(
         help: "The settings file; by default evenkeel.yaml in the working folder, if it exists.",
@@ -78,7 +76,7 @@ struct ClusterOptions: ParsableArguments {
         let settings = try Settings.load(file: path, text: text)
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
         let resolved = settings.resolvingPaths(folder: folder, home: home)
-        if let authorities = resolved.ca, !FileManager.default.isReadableFile(atPath: authorities) {
+        if let authorities = resolved.caFile, !FileManager.default.isReadableFile(atPath: authorities) {
             throw CommandError("\(path): ca: \(authorities) cannot be read: correct the path")
         }
         return resolved

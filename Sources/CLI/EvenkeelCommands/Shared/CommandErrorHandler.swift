@@ -15,7 +15,7 @@ enum CommandErrorHandler {
             throw ExitCode(failure.code.rawValue)
         } catch let userError as UserError {
             Console.printNote("evenkeel: \(userError)")
-            throw ExitCode((userError.isUsage ? ExitStatus.usage : .failed).rawValue)
+            throw ExitCode((userError.isUsageError ? ExitStatus.usage : .failed).rawValue)
         } catch is CancellationError {
             throw ExitCode(ExitStatus.interrupted.rawValue)
         } catch {
@@ -25,8 +25,7 @@ enum CommandErrorHandler {
         }
     }
 
-    /// Returns the message to print for an error. An error that has its own description, or comes from the operating
-    /// system, is printed as it is. Any other error is unexpected, so the message asks the user to report a bug.
+    /// Returns the message to print for an error. For an unexpected kind of error, it asks the user to report a bug.
     static func message(for error: any Error) -> String {
         let isFromSystem = error is CocoaError || error is POSIXError
         let isFromCoding = error is DecodingError || error is EncodingError

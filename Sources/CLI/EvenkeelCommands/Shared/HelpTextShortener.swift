@@ -7,10 +7,7 @@ enum HelpTextShortener {
     /// The column at which descriptions begin, and their line width on an 80-column terminal.
     private static let (column, width) = (26, 54)
 
-    /// Returns the help text with the explanations of the cluster options replaced by a reference to `evenkeel init
-    /// --help`.
-    ///
-    /// - Parameter help: the help text that ArgumentParser generated.
+    /// Replaces the cluster options in a help text with a reference to `evenkeel init --help`.
     static func shortened(_ help: String) -> String {
         guard help.contains("\nUSAGE: "), !help.contains("USAGE: \(reference) "),
             let start = help.firstRange(of: "\n  --kubeconfig ")?.lowerBound

@@ -14,17 +14,16 @@ extension JournalLocation {
         return settings.objectives.map { WorkloadSLO($0, labels: labels) }
     }
 
-    /// Loads the settings file. If the user named no file, `evenkeel.yaml` is used. That default file may have no
-    /// availability objectives (SLOs). The objectives are then taken from the records of earlier runs and of `evenkeel
-    /// watch`.
+    /// Loads the settings file. If the default `evenkeel.yaml` has no SLOs, uses those that earlier runs and `evenkeel
+    /// watch` have recorded.
     func settings() async throws -> Settings {
-        let path = config ?? "evenkeel.yaml"
+        let path = settingsPath ?? "evenkeel.yaml"
         let data = try UserInputFile.contents(of: path)
-        if data == nil, config != nil { throw UserError("\(path): there is no such settings file") }
+        if data == nil, settingsPath != nil { throw UserError("\(path): there is no such settings file") }
         var settings =
             try data.map { try Settings.load(file: path, text: try TextFileDecoder.decode($0, of: path)) }
             ?? .default
-        guard config == nil, settings.reportSettingsYAML == nil, let text = try await observations()?.objectives()
+        guard settingsPath == nil, settings.reportSettingsYAML == nil, let text = try await observations()?.objectives()
         else {
             return settings
         }
@@ -39,10 +38,8 @@ extension JournalLocation {
 }
 
 extension WorkloadSLO {
-    /// Creates an availability objective (SLO) from its entry in the settings.
-    ///
-    /// - Parameter labels: the labels that the pods of each workload have in common. They decide which workloads the
-    ///   objective selects.
+    /// Creates an SLO from its settings. `labels` are the common pod labels of each workload, used to select the SLO's
+    /// workloads.
     init(_ settings: SLOSettings, labels: [WorkloadID: Labels]) {
         self.init(
             name: settings.name,

@@ -3,23 +3,22 @@ import Rollout
 import Storage
 import Support
 
-/// Says where two things are on this computer: the recorded runs, and the settings file with the availability
-/// objectives (SLOs).
+/// Where the recorded runs and the settings file are on this computer.
 struct JournalLocation: Hashable, Sendable {
-    /// The state folder that the user has named, if any.
-    var state: String?
+    /// The folder from `--state-dir`, if given.
+    var stateFolder: String?
     /// The name of the cluster whose runs are read. Needed if the state folder has runs of several clusters.
     var clusterName: String?
-    /// The path of the settings file. If nil, `evenkeel.yaml` in the working folder is used, if it exists.
-    var config: String?
+    /// If nil, `evenkeel.yaml` in the working folder is used, if it exists.
+    var settingsPath: String?
 
-    init(state: String? = nil, clusterName: String? = nil, config: String? = nil) {
-        (self.state, self.clusterName, self.config) = (state, clusterName, config)
+    init(stateFolder: String? = nil, clusterName: String? = nil, settingsPath: String? = nil) {
+        (self.stateFolder, self.clusterName, self.settingsPath) = (stateFolder, clusterName, settingsPath)
     }
 
     /// The command-line options that select the same location in another command.
     var arguments: [String] {
-        [("--state-dir", state), ("--cluster-name", clusterName)].flatMap { option, value in
+        [("--state-dir", stateFolder), ("--cluster-name", clusterName)].flatMap { option, value in
             value.map { [option, $0] } ?? []
         }
     }
@@ -27,7 +26,7 @@ struct JournalLocation: Hashable, Sendable {
     /// Returns the path of the journal.
     ///
     /// - Throws: ``UserError`` if nothing was ever recorded in the state folder.
-    func file() throws -> String { try StateFolder.existing(state: state, cluster: clusterName) }
+    func file() throws -> String { try StateFolder.existingJournalPath(state: stateFolder, cluster: clusterName) }
 
     /// Opens the journal of runs read-only.
     func journal() throws -> SQLiteJournal { try SQLiteJournal.openForReading(path: try file()) }
@@ -35,7 +34,9 @@ struct JournalLocation: Hashable, Sendable {
     /// Opens the journal of runs and the journal of manual drains, if they exist.
     func journals() throws -> [SQLiteJournal] {
         let runs = try file()
-        let files = [runs, StateFolder.drains(beside: runs)].filter { FileManager.default.fileExists(atPath: $0) }
+        let files = [runs, StateFolder.manualDrainJournalPath(beside: runs)].filter {
+            FileManager.default.fileExists(atPath: $0)
+        }
         return try (files.isEmpty ? [runs] : files).map { try SQLiteJournal.openForReading(path: $0) }
     }
 

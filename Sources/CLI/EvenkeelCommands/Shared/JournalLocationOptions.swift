@@ -13,5 +13,5 @@ struct JournalLocationOptions: ParsableArguments {
     @Option(help: "The cluster's name, if runs on several clusters are recorded.")
     var clusterName: String?
 
-    var location: JournalLocation { JournalLocation(state: state, clusterName: clusterName) }
+    var location: JournalLocation { JournalLocation(stateFolder: state, clusterName: clusterName) }
 }

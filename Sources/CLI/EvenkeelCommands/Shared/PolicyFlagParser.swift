@@ -2,8 +2,7 @@ import ArgumentParser
 import Config
 import Support
 
-/// Selects which policy flags a `PolicyFlagParser` contains. A policy flag is a command-line option that overrides one
-/// of the policy settings. Different commands accept different flags.
+/// The policy flags that one command accepts. Each flag overrides a key under `policy` in the settings.
 protocol PolicyFlagSet: Sendable {
     static var commands: PolicyOption.SupportedCommand { get }
 }
@@ -12,11 +11,10 @@ enum PlanCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.Supp
 enum DrainCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.drain }
 enum RunCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.run }
 
-/// Parses the command-line flags that override the policy settings. The flags are defined in `PolicyOption.table`,
-/// instead of by one Swift property for each flag.
+/// Parses the flags in `PolicyOption.table`, which override the policy settings.
 ///
-/// ArgumentParser normally finds a command's flags by reflection (`Mirror`), and sets their values through `Decodable`.
-/// Reflection cannot see the table, so this type builds the mirror and decodes the values itself.
+/// ArgumentParser finds flags by reflection, which cannot see a table. So this type implements `Mirror` and `Decodable`
+/// itself.
 struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflectable {
     private struct Key: CodingKey {
         var stringValue: String
@@ -89,8 +87,7 @@ struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflecta
         }
     }
 
-    /// Some flags work only with certain orchestrators, such as Kubernetes. These are the flags of that kind that the
-    /// user has passed.
+    /// The given flags that only some orchestrators support.
     var systemOptions: [OrchestratorSpecificOption] {
         let policy = tryOrLog { try self.policy(over: PolicySettings()) } ?? PolicySettings()
         return providedFlags.compactMap { row, _ in

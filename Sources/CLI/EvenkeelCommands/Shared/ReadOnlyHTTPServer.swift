@@ -49,9 +49,8 @@ struct ReadOnlyHTTPServer: Sendable {
         }
     }
 
-    /// Wraps the channel of a connection in async streams. The streams must be closed, and only the code that serves
-    /// the connection closes them. So do not call this method earlier: a connection that arrives during shutdown is
-    /// never served.
+    /// Wraps a connection in async streams. Call this only when serving the connection. Otherwise, a connection that
+    /// arrives during shutdown would never get its streams closed.
     private static func open(_ channel: any Channel) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)

@@ -21,10 +21,9 @@ struct SnapshotInputOptions: ParsableArguments {
     )
     var serverVersion: String?
 
-    /// Returns the cluster, and the name under which its runs are recorded. If the cluster is read from snapshot files,
-    /// the name comes from the settings, and may be nil.
+    /// Returns the cluster, and its name if known.
     ///
-    /// - Parameter forUpgrade: whether to also fetch the data that only the upgrade checks need.
+    /// - Parameter forUpgrade: true to also fetch the data for the upgrade checks.
     func read(
         _ settings: Settings,
         at clusterOptions: ClusterOptions,
@@ -59,6 +58,6 @@ struct SnapshotInputOptions: ParsableArguments {
 }
 
 extension ClusterOptions {
-    /// The name of the settings file, for messages.
-    var file: String { config ?? "evenkeel.yaml" }
+    /// For use in messages.
+    var settingsFileName: String { config ?? "evenkeel.yaml" }
 }

@@ -2,8 +2,7 @@ import ArgumentParser
 import RemoteAgent
 import Storage
 
-/// Options and helpers for the unattended commands `maintain` and `agent`. They cover the state folder, and how these
-/// commands start Evenkeel as a subprocess.
+/// Command-line options that `evenkeel maintain` and `evenkeel agent` share.
 struct UnattendedCommandOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),
@@ -17,20 +16,19 @@ struct UnattendedCommandOptions: ParsableArguments {
 
     func selfUpdate(at clusterOptions: ClusterOptions) -> SelfUpdate {
         SelfUpdate(
-            in: StateFolder.programs(state: state, settings: clusterOptions.file),
+            in: StateFolder.receivedExecutablesFolder(state: state, settings: clusterOptions.settingsFileName),
             release: ProgramVersion.version
         )
     }
 
     /// Returns the folder in which the cluster's runs are recorded.
     func stateFolder(on cluster: ClusterIdentity) throws -> String {
-        StateFolder.folder(of: try StateFolder.file(state: state, cluster: cluster))
+        StateFolder.folder(of: try StateFolder.journalPath(state: state, cluster: cluster))
     }
 
-    /// Returns the object that `maintain` and `agent` use to start other Evenkeel commands as subprocesses.
-    ///
-    /// - Parameter arguments: the command-line arguments for restarting Evenkeel after a self-update.
-    func program(
+    /// Returns the runner that starts other Evenkeel commands. `arguments` are used to restart Evenkeel after a
+    /// self-update.
+    func subprocessRunner(
         on cluster: ClusterIdentity,
         at clusterOptions: ClusterOptions,
         arguments: [String] = []

@@ -63,8 +63,8 @@ struct SnapshotCommand: AsyncParsableCommand {
             if anonymous {
                 let (other, names) = try taken.anonymized()
                 let now = MonotonicWallClock().now
-                (taken, taken.namesReplacedAt) = (other, now)
-                try key?.write(Data(AnonymizedNameMap(names, at: now).text.utf8), isSecret: true)
+                (taken, taken.anonymizedAt) = (other, now)
+                try key?.write(Data(AnonymizedNameMap(names, anonymizedAt: now).text.utf8), isSecret: true)
             }
             let data = try taken.file(serverVersion: version)
             try file.write(data)
@@ -89,15 +89,15 @@ extension SnapshotInputOptions {
     func take(_ settings: Settings, at clusterOptions: ClusterOptions) async throws -> any ExportableClusterSnapshot {
         if !cluster.isEmpty { return try portableSnapshot(of: cluster) }
         return try await clusterOptions.withBackend(settings) { backend in
-            guard let source = backend.snapshots else {
+            guard let source = backend.snapshotSource else {
                 throw CommandError(
-                    "evenkeel snapshot is only for Kubernetes, and this is \(backend.system): plan on the live cluster",
+                    "evenkeel snapshot is only for Kubernetes, and this is \(backend.orchestratorName): plan on the live cluster",
                     code: .usage
                 )
             }
             var taken = try await source.portableSnapshot()
-            if let found = try await backend.health?.preUpgradeFacts() { taken.evidence.merge(found) }
-            for missed in taken.evidence.missedChecks { Console.printNote("evenkeel: \(missed.message)") }
+            if let found = try await backend.health?.preUpgradeFacts() { taken.preUpgradeFacts.merge(found) }
+            for missed in taken.preUpgradeFacts.missedChecks { Console.printNote("evenkeel: \(missed.message)") }
             return taken
         }
     }

@@ -21,12 +21,8 @@ struct PlaybookFileUploader: Sendable {
         try Self.refuseRunID(in: work.playbook)
     }
 
-    /// Uploads the files to every node, and returns the results sorted by node name.
-    ///
-    /// - Parameters:
-    ///   - parallel: the maximum number of nodes at the same time.
-    ///   - bytesPerSecond: the bandwidth limit over all nodes; nil for no limit.
-    ///   - note: prints the progress; nil for no progress output.
+    /// Uploads the files to `parallel` nodes at a time, and returns the results sorted by node name. `bytesPerSecond`
+    /// limits the total bandwidth.
     func stage(
         in cluster: Cluster,
         _ access: SSHAccessResolver,

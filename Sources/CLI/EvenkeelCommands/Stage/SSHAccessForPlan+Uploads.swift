@@ -14,8 +14,8 @@ final class UploadProgressPrinter: Sendable {
     init(write: @escaping @Sendable (String) -> Void) { self.write = write }
 
     func update(_ node: String, _ file: String, _ progress: SSHUploadProgress) {
-        guard progress.total > 0 else { return }
-        let tenth = progress.done * 10 / progress.total
+        guard progress.totalBytes > 0 else { return }
+        let tenth = progress.confirmedBytes * 10 / progress.totalBytes
         let isNewTenth = printedTenths.withLock { printed in
             let key = "\(node)\n\(file)"
             defer { printed[key] = max(tenth, printed[key] ?? 0) }
@@ -23,15 +23,15 @@ final class UploadProgressPrinter: Sendable {
         }
         guard isNewTenth else { return }
         let name = file.split(separator: "/").last.map(String.init) ?? file
-        write("\(node): \(name): \(ByteCount.text(progress.done)) of \(ByteCount.text(progress.total))")
+        write("\(node): \(name): \(ByteCount.text(progress.confirmedBytes)) of \(ByteCount.text(progress.totalBytes))")
     }
 }
 
 extension SSHAccessForPlan {
-    /// Uploads the files to the nodes, `parallel` nodes at a time. Returns the results sorted by node name.
+    /// Uploads the files to `parallel` nodes at a time. Returns the results sorted by node name.
     ///
-    /// - Parameter withPreparations: if true, also uploads the files of the playbook's preparation steps, which run
-    ///   before the cordon. During a run this is not needed, because each preparation step uploads its own files.
+    /// - Parameter withPreparations: true to include the files of the steps before the cordon. In a run, those steps
+    ///   upload their own files.
     func stage(
         through shell: SSHNodeShell,
         parallel: Int,
@@ -76,14 +76,12 @@ extension SSHAccessForPlan {
         return line
     }
 
-    /// Uploads the playbook's files to all nodes before the first node is cordoned.
+    /// Uploads the playbook's files before the first cordon, and returns their digests.
     ///
-    /// - Parameter done: the nodes to skip, because their maintenance has started or is complete. If such a node lacks
-    ///   a file, the playbook's own upload step sends the file later.
-    /// - Returns: the files, each with its digest.
-    func stageEverything(
+    /// Skips nodes whose maintenance has started. If such a node lacks a file, its upload step sends the file later.
+    func uploadAllFiles(
         through shell: SSHNodeShell,
-        but done: Set<String>,
+        skipping done: Set<String>,
         isQuiet: Bool
     ) async throws -> [String: String] {
         guard jobs.hasUploads else { return [:] }
@@ -99,7 +97,7 @@ extension SSHAccessForPlan {
 }
 
 extension RunEvent {
-    /// If this event shows that a node's maintenance has started: the name of that node. Otherwise nil.
+    /// The node whose maintenance has started, if this event shows that.
     var maintainedNode: String? {
         switch self {
         case .stepFinished(let node, _, _), .rebooting(let node, _, _), .verified(let node), .retired(let node),
@@ -109,8 +107,7 @@ extension RunEvent {
         }
     }
 
-    /// The name of the node, if this event reports that the node has completed the playbook's preparation steps. An
-    /// event that skips a node with nothing to do counts too. Nil for other events.
+    /// The node that this event reports as ready for its cordon, or as needing no maintenance. Nil for other events.
     var preparedNode: String? {
         switch self {
         case .prepared(let node, _): node

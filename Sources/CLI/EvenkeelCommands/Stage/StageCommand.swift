@@ -62,7 +62,7 @@ struct StageCommand: AsyncParsableCommand {
             let cluster = try await clusterOptions.withBackend(settings, access: access, sudoPassword: password) {
                 try await $0.snapshot()
             }
-            try source.plan.requireOwnNodes(in: cluster)
+            try source.plan.requireSameCluster(as: cluster)
             let lines = try await files.stage(
                 in: cluster,
                 access,

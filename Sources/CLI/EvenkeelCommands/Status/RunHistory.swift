@@ -14,8 +14,7 @@ struct RunHistory: Sendable {
         case running
         /// A process is executing the run, and is bringing it to a halt.
         case stopping
-        /// The run has stopped without a problem: a user has stopped it, or its process has exited early as planned.
-        /// `resume` continues the run.
+        /// A user has stopped the run, or its process has exited early as planned. `resume` continues the run.
         case paused
         /// The run stopped by itself because of a problem. `resume` continues the run once the problem is solved.
         case halted
@@ -32,8 +31,8 @@ struct RunHistory: Sendable {
     var plan: Plan
     var events: [RecordedEvent]
     var stateMachine: RunStateMachine
-    /// The ID of the local process that is executing the run. Nil if there is none.
-    private(set) var process: Int?
+    /// The local process that is executing the run, if any.
+    private(set) var processID: Int?
     /// The run's live status, written by the process that executes the run. Nil if that process has not written a
     /// status yet.
     private(set) var status: RunStatus?
@@ -44,7 +43,7 @@ struct RunHistory: Sendable {
     static func read(_ record: RunMetadata, from journal: SQLiteJournal, isLast: Bool) async throws -> RunHistory {
         var history = RunHistory(record, try PlanWithFileText(of: record).plan)
         history.add(try await journal.events(of: record.id))
-        history.loadStatus(for: isLast ? RunLock.process(journal: journal.file) : nil, beside: journal.file)
+        history.loadStatus(for: isLast ? RunLock.holderProcessID(journal: journal.file) : nil, beside: journal.file)
         return history
     }
 
@@ -61,11 +60,9 @@ struct RunHistory: Sendable {
         }
     }
 
-    /// Loads the run's live status. The process that executes the run writes this status to a file.
-    ///
-    /// - Parameter process: the ID of that process; nil if there is none.
+    /// Loads the status file of the process that is executing the run. `process` is its PID, or nil if there is none.
     mutating func loadStatus(for process: Int?, beside journal: String) {
-        self.process = process
+        self.processID = process
         status = process.flatMap { RunStatusFile.read(beside: journal, of: $0) }
     }
 
@@ -91,11 +88,10 @@ struct RunHistory: Sendable {
     /// A summary of the run, such as why it has stopped. `evenkeel maintain` uses the summary to decide whether to
     /// resume the run.
     var summary: UnattendedRunSummary {
-        UnattendedRunSummary(id: record.id, events, stateMachine, isRunning: process != nil)
+        UnattendedRunSummary(id: record.id, events, stateMachine, isRunning: processID != nil)
     }
 
-    /// True if the run is paused until the next maintenance window. The run's process has exited, and `evenkeel
-    /// maintain` resumes the run when the window opens.
+    /// True if the run is paused until the next maintenance window. `evenkeel maintain` resumes it then.
     var awaitsWindow: Bool { state == .paused && summary.state == .stopped(.window) }
 
     var state: State {
@@ -105,7 +101,7 @@ struct RunHistory: Sendable {
         case .halted: return wasInterrupted || stateMachine.isDoneForNow ? .paused : .halted
         case nil: break
         }
-        guard process != nil else { return .crashed }
+        guard processID != nil else { return .crashed }
         if stateMachine.isAborting { return .aborting }
         return stateMachine.stopReason == nil ? .running : .stopping
     }
@@ -122,7 +118,7 @@ struct RunHistory: Sendable {
     }
 
     /// Describes the state of each node.
-    var nodeStatusText: NodeStatusText { NodeStatusText(stateMachine, reason: reason, isRunning: process != nil) }
+    var nodeStatusText: NodeStatusText { NodeStatusText(stateMachine, reason: reason, isRunning: processID != nil) }
 
     /// SHA-256 of the plan.
     var planDigest: String { PlanWithFileText.digest(of: record.plan) }
@@ -133,7 +129,7 @@ struct RunHistory: Sendable {
     }
 
     /// Returns the command that the user should run next. Nil if there is none.
-    func next(_ commands: SuggestedCommands) -> String? {
+    func nextCommand(_ commands: SuggestedCommands) -> String? {
         switch state {
         case .running: commands.pause
         case .stopping, .aborting, .aborted, .finished: nil
@@ -172,7 +168,7 @@ extension RunHistory {
 }
 
 extension RunHistory {
-    /// The descriptions of the plan's waivers (findings that the user has accepted), with their expiry dates.
+    /// Describes each finding that the user has accepted for this plan, with the expiry date.
     var waivers: [String] {
         plan.policy.waivers.map(\.text)
     }

@@ -13,12 +13,7 @@ struct RunStatusFile: Codable {
     private var process: Int
     private var status: RunStatus
 
-    /// Reads the status that a run's process has written. Returns nil if there is no status, or if an earlier process
-    /// wrote it.
-    ///
-    /// - Parameters:
-    ///   - journal: the path of the run's journal. The status file is in the same folder.
-    ///   - process: the ID of the process that is executing the run.
+    /// Reads the status file next to the journal. Nil unless the process with the PID `process` has written it.
     static func read(beside journal: String, of process: Int) -> RunStatus? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
         let live = data.flatMap { data in tryOrLog { try JSONDecoder().decode(RunStatusFile.self, from: data) } }

@@ -14,12 +14,9 @@ struct RunStatusRenderer {
     /// The run's progress at the moment when its process started or resumed it.
     var start: RunStatus.SessionStart?
 
-    /// Creates the renderer for the status of one run.
-    ///
     /// - Parameters:
-    ///   - commands: the commands that the user may need next.
-    ///   - start: the run's progress when the current process began to execute the run. Nil if no process is executing
-    ///     the run.
+    ///   - commands: the commands to suggest to the user.
+    ///   - start: the run's progress when the current process began. Nil if no process is executing the run.
     init(
         report: RunStatusReport,
         plan: Plan,
@@ -59,8 +56,7 @@ struct RunStatusRenderer {
         return lines
     }
 
-    /// The reason why the run has stopped, without the failure messages of nodes. The status output shows those
-    /// messages in a later section.
+    /// Why the run has stopped, without the nodes' failure messages. Those are shown further down.
     private var shortReason: String? {
         report.nodes.reduce(report.reason) { reason, node in
             guard let failure = node.failure else { return reason }
@@ -138,7 +134,7 @@ struct RunStatusRenderer {
                 ["    \(commands.uncordon(drained.node))"]
             )
         }
-        return needs + slowSteps
+        return needs + slowStepLines
     }
 
     /// The failed nodes, grouped by identical reason and output.
@@ -147,8 +143,7 @@ struct RunStatusRenderer {
         var all: [(nodes: [String], why: String, output: [String])] = []
         for node in report.nodes where node.phase == .failed {
             let output = node.output ?? []
-            // The failure message of a node may end with the last output line of the failed playbook step. Remove that
-            // line from the message, because the step's output is printed separately.
+            // Remove the step's last output line from the failure message, because the output is printed separately.
             let last = output.last.map { ": \($0)" } ?? ""
             let why = last.isEmpty ? node.explanation : node.explanation.replacing(last, with: "")
             if let index = all.firstIndex(where: { $0.why == why && $0.output == output }) {
@@ -177,9 +172,8 @@ struct RunStatusRenderer {
         output.map { "    | \(TerminalText.truncated(TerminalText.sanitized($0), to: style.textWidth - 6))" }
     }
 
-    /// The status lines for playbook steps that take far longer than on other nodes. The lines show each step's output,
-    /// and the command to skip its node.
-    private var slowSteps: [[String]] {
+    /// Shows each playbook step that takes far longer than on other nodes, with the command to skip its node.
+    private var slowStepLines: [[String]] {
         report.nodes.compactMap { node -> [String]? in
             guard let work = node.runningStep, work.isSlow || report.state == .stopping else { return nil }
             let text = "\(node.node) is still at work: \(node.explanation)"
@@ -196,40 +190,40 @@ struct RunStatusRenderer {
         case .crashed where report.next == commands.abort:
             ["Finish the abort:   \(commands.abort)", "Or resume the run:  \(commands.resume)"]
         case .paused, .halted, .crashed: ["Resume it:  \(commands.resume)", "Or abort:   \(commands.abort)"]
-        case .finished: afterTrial + ["See the downtime:  \(commands.report)"]
+        case .finished: hintsAfterTrial + ["See the downtime:  \(commands.report)"]
         case .aborted:
-            (cordoned.isEmpty ? ["Nothing to do: its nodes are back in service."] : cordoned) + afterAbortedFinish
+            (cordonedNodeLines.isEmpty ? ["Nothing to do: its nodes are back in service."] : cordonedNodeLines)
+                + hintsAfterAbortedFinish
         }
     }
 
-    /// The lines that suggest the next commands after a control-plane upgrade with `--trial`. Such an upgrade can still
-    /// be rolled back. The user can either make it final or roll it back.
-    private var afterTrial: [String] {
+    /// Suggests the commands that finish or roll back an upgrade with `--trial`.
+    private var hintsAfterTrial: [String] {
         guard let step = plan.request.trialPhase else { return [] }
         switch step.kind {
         case .trial:
             let text =
                 "The control plane has \(step.to) and behaves as v\(step.from.major).\(step.from.minor). Watch it for as long as you like."
             return TextWrapper.lines(text, width: style.textWidth) + [
-                "Upgrade everything:  \(commands.run("--finish-upgrade"))   (no rollback after that)",
-                "Or go back:          \(commands.run("--rollback"))",
+                "Upgrade everything:  \(commands.endTrialUpgrade("--finish-upgrade"))   (no rollback after that)",
+                "Or go back:          \(commands.endTrialUpgrade("--rollback"))",
             ]
         case .back: return ["The control plane has \(step.to) again."]
         case .confirm: return []
         }
     }
 
-    /// The commands to suggest after the user has aborted `evenkeel run --finish-upgrade`. That command makes a
-    /// reversible upgrade final. So a rollback is suggested only if the aborted run has not changed any node.
-    private var afterAbortedFinish: [String] {
+    /// Suggests what to do after an aborted `evenkeel run --finish-upgrade`. A rollback is offered only if no node was
+    /// changed yet.
+    private var hintsAfterAbortedFinish: [String] {
         guard plan.request.trialPhase?.kind == .confirm else { return [] }
-        let confirm = "Upgrade everything:  \(commands.run("--finish-upgrade"))"
+        let confirm = "Upgrade everything:  \(commands.endTrialUpgrade("--finish-upgrade"))"
         let isUntouched = report.nodes.allSatisfy { $0.stepsDone == 0 && $0.phase != .failed }
-        return isUntouched ? [confirm, "Or go back:          \(commands.run("--rollback"))"] : [confirm]
+        return isUntouched ? [confirm, "Or go back:          \(commands.endTrialUpgrade("--rollback"))"] : [confirm]
     }
 
     /// One line for each node that an aborted run has left cordoned, with the command that uncordons the node.
-    private var cordoned: [String] {
+    private var cordonedNodeLines: [String] {
         folded(
             report.nodes.filter(\.cordoned).map {
                 ["\($0.node) was left cordoned. When it is healthy:  \(commands.uncordon($0.node, of: report.run))"]
@@ -239,8 +233,7 @@ struct RunStatusRenderer {
     }
 }
 
-/// A coarse grouping of the phases of a node's maintenance, such as waiting or done. If the status table has no room
-/// for all nodes, it shows the number of nodes in each group.
+/// A group of node phases, such as waiting or done. A table that cannot list all nodes shows a count for each group.
 private enum NodePhaseCategory: String, CaseIterable {
     case failed, skipped
     case inMaintenance = "in maintenance"

@@ -17,8 +17,7 @@ struct RunStatusReport: Encodable {
         var explanation: String
         /// The reason why the node is still cordoned although the run has finished with it. Otherwise nil.
         var leftCordoned: String?
-        /// What the node is waiting for before its maintenance can continue. Nil if the node is not waiting, or if no
-        /// process is executing the run.
+        /// What the node is waiting for. Set only while a process is executing the run.
         var wait: WaitEntry?
         /// The playbook step that is running on the node.
         var runningStep: RunningStepEntry?
@@ -107,9 +106,8 @@ struct RunStatusReport: Encodable {
     var next: String?
     /// The reason why no process is executing the run, although the run is not finished.
     var stoppedBy: UnattendedRunSummary.StopCause?
-    /// The settings from the start of the run, such as its maintenance windows. For an unattended run, they also say
-    /// what started the run. That is either a `maintenance` entry in the settings file, or a signed instruction for
-    /// `evenkeel agent`.
+    /// The settings with which the run started, such as its maintenance windows. For an unattended run, they also say
+    /// what triggered it.
     var terms: RunStartSettings?
     /// The status of unattended maintenance. Nil if unattended maintenance has never run on the local computer.
     var maintenance: UnattendedMaintenanceStatus?
@@ -120,7 +118,7 @@ struct RunStatusReport: Encodable {
         _ drained: [ManualDrainHistory.CordonedNode] = []
     ) {
         manuallyDrained = drained.map {
-            ManuallyDrainedNode(node: $0.node, who: $0.who, at: "\($0.at)", wasDrained: $0.wasDrained)
+            ManuallyDrainedNode(node: $0.node, who: $0.user, at: "\($0.at)", wasDrained: $0.wasDrained)
         }
         let stateMachine = history.stateMachine
         run = history.record.id
@@ -128,7 +126,7 @@ struct RunStatusReport: Encodable {
         state = history.state
         reason = history.reason
         wait = history.status?.wait.map(WaitEntry.init)
-        process = history.process
+        process = history.processID
         startedAt = "\(history.record.startedAt)"
         startedBy = history.record.startedBy
         plan = history.planDigest
@@ -150,10 +148,10 @@ struct RunStatusReport: Encodable {
             )
         }
         waivers = history.waivers
-        next = history.next(commands)
+        next = history.nextCommand(commands)
         let summary = history.summary
         if case .stopped(let stop) = summary.state { stoppedBy = stop }
-        terms = summary.conditions.flatMap { $0.windows.isEmpty && $0.maintenance == nil ? nil : $0 }
+        terms = summary.startSettings.flatMap { $0.windows.isEmpty && $0.maintenance == nil ? nil : $0 }
     }
 
     /// Returns an entry for each node, in the order of the waves.
@@ -170,9 +168,8 @@ struct RunStatusReport: Encodable {
         return history.stateMachine.spec.waves.flatMap { wave in
             wave.nodes.filter { seen.insert($0).inserted }.compactMap { node in
                 guard let progress = history.stateMachine.nodes[node] else { return nil }
-                // A node's status has two sources: the journal, and the live status from the process that executes the
-                // run. Use the live status only if both show the same phase. If the phases differ, the live status may
-                // be outdated.
+                // Use the node's live status only if its phase matches the journal. Otherwise the live status may be
+                // outdated.
                 let present = live[node].flatMap { $0.phase == progress.phase ? $0 : nil }
                 return NodeEntry(
                     node: node,
@@ -181,7 +178,7 @@ struct RunStatusReport: Encodable {
                     stepsDone: progress.stepsDone,
                     steps: history.stateMachine.spec.steps[node, default: []].count,
                     cordoned: progress.isCordoned,
-                    since: progress.since.milliseconds == 0 ? nil : "\(progress.since)",
+                    since: progress.phaseStartedAt.milliseconds == 0 ? nil : "\(progress.phaseStartedAt)",
                     explanation: present?.runningStep?.text(at: now) ?? present?.wait?.reason
                         ?? explanation.text(of: node),
                     leftCordoned: [.returned, .recovered].contains(progress.phase) ? left[node] : nil,
@@ -203,8 +200,8 @@ struct RunStatusReport: Encodable {
         }
     }
 
-    /// Returns the reason why each node stays cordoned. Nodes that were cordoned before the run are included. The user
-    /// may let a run maintain such a node, but the run does not uncordon it.
+    /// Returns why each node stays cordoned. Includes nodes that were cordoned before the run, because a run does not
+    /// uncordon those.
     private static func leftCordoned(_ events: [RecordedEvent]) -> [String: String] {
         events.reduce(into: [:]) { left, entry in
             switch entry.event {

@@ -56,12 +56,12 @@ struct StatusCommand: AsyncParsableCommand {
             var display = LiveStatusDisplay()
             while true {
                 history = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
-                guard watch || wait, history.process != nil else { break }
+                guard watch || wait, history.processID != nil else { break }
                 if watch { display.draw(screen(history, commands)) }
                 try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + .seconds(1))
             }
             display.erase()
-            let drained = await ManualDrainHistory.cordoned(beside: journal.file)
+            let drained = await ManualDrainHistory.cordonedNodes(beside: journal.file)
             switch output {
             case .json:
                 var report = RunStatusReport(history, commands, drained)
@@ -76,15 +76,16 @@ struct StatusCommand: AsyncParsableCommand {
         }
     }
 
-    /// Returns the path of the journal. The file need not exist.
-    ///
-    /// If the user has named a state folder or a cluster, that choice decides the path. Otherwise this computer must
-    /// have exactly one journal, or the result is nil.
+    /// Returns the journal's path; the file need not exist. Nil if the user named no state folder or cluster, unless
+    /// this computer has exactly one journal.
     private func journalFile() throws -> String? {
         if records.state != nil || records.clusterName != nil {
-            return try StateFolder.file(state: records.state, cluster: ClusterIdentity(records.clusterName ?? ""))
+            return try StateFolder.journalPath(
+                state: records.state,
+                cluster: ClusterIdentity(records.clusterName ?? "")
+            )
         }
-        let all = StateFolder.journals(state: nil)
+        let all = StateFolder.journalPaths(state: nil)
         return all.count == 1 ? all[0] : nil
     }
 
@@ -101,8 +102,7 @@ struct StatusCommand: AsyncParsableCommand {
         return try await RunHistory.last(in: file) == nil
     }
 
-    /// Shows only the status of unattended maintenance. Used if no run is recorded. The status may explain why
-    /// `evenkeel maintain` has never managed to start a run.
+    /// Shows the status of unattended maintenance when no run is recorded. It may explain why no run has started.
     private func show(only maintenance: UnattendedMaintenanceStatus) throws {
         switch output {
         case .json: Console.printResult(try Console.json(["maintenance": maintenance]))

@@ -17,22 +17,20 @@ struct UnattendedMaintenanceStatus: Encodable {
 
     /// When `evenkeel maintain` or Evenkeel's agent last checked whether maintenance is due.
     let lastCheck: String?
-    /// True if `evenkeel maintain` or `evenkeel agent` has probably stopped. The sign is that neither has checked for a
-    /// long time whether maintenance is due.
+    /// True if `evenkeel maintain` or `evenkeel agent` has made no check for a long time, and so has probably stopped.
     let isStale: Bool
     /// For each entry under `maintenance` in the settings: the outcome of its last maintenance window.
     let entries: [Entry]
-    /// Why no maintenance could be done, for each maintenance window that is open now. The key is the name of the
-    /// window's entry under `maintenance` in the settings.
+    /// Why nothing could be done in each open maintenance window. The key is the name of the `maintenance` entry in the
+    /// settings.
     let problems: [String: String]
     let undeliveredNotices: Int
     /// The user who has paused unattended maintenance. No run starts until a user runs `evenkeel resume` or `evenkeel
     /// abort`.
     let pausedBy: String?
 
-    /// Unattended maintenance regularly checks whether a run is due. After this time without a check, its process has
-    /// probably stopped. Normally `evenkeel maintain` checks every minute, and `evenkeel agent` checks at the interval
-    /// in the setting `orders.every`.
+    /// After this long without a check, unattended maintenance has probably stopped. `evenkeel maintain` checks every
+    /// minute, and `evenkeel agent` as set in `orders.every`.
     private static let staleAfter: Duration = .seconds(3600)
 
     /// Returns nil if unattended maintenance has never run on the local computer.

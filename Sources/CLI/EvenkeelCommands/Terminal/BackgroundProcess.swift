@@ -4,8 +4,8 @@ import Foundation
 ///
 /// The program starts itself again as a child process. The parent exits when the child has detached from the terminal.
 enum BackgroundProcess {
-    /// The name of the environment variable that passes the file descriptor of a pipe to the child process. The child
-    /// uses the pipe to tell its parent that it has detached from the terminal.
+    /// The environment variable that passes a pipe's file descriptor to the child. The child reports through the pipe
+    /// that it has detached.
     private static let pipeVariable = "EVENKEEL_BACKGROUND"
 
     /// True in the child process.
@@ -15,16 +15,14 @@ enum BackgroundProcess {
         guard let text = ProcessInfo.processInfo.environment[pipeVariable], let descriptor = Int32(text) else {
             return nil
         }
-        // Remove the environment variable with the pipe's file descriptor. Programs that this process starts must
-        // inherit neither the variable nor the pipe.
+        // Programs that this process starts must not inherit the variable or the pipe.
         unsetenv(pipeVariable)
         return fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 ? descriptor : nil
     }()
 
-    /// Starts the program again with the same arguments, and waits until the child has detached.
+    /// Starts this program again as a child, and waits until the child has left the terminal.
     ///
-    /// - Throws: ``CommandError`` if the child cannot be started.
-    /// - Returns: the child's exit code if it exited before detaching. Nil if it runs in the background.
+    /// - Returns: nil if the child now runs in the background, otherwise its exit code.
     static func start() throws -> Int32? {
         var pipeEnds: [Int32] = [0, 0]
         guard pipe(&pipeEnds) == 0 else { throw failure(errno) }

@@ -43,8 +43,7 @@ enum Console {
 
     /// The size of the terminal on standard error. Nil if there is none, or if control sequences are disabled.
     @Sendable static func liveTerminal() -> TerminalSize? {
-        // Report no terminal if the debug log is also printed to the terminal. The log lines would break a table that
-        // is redrawn in place.
+        // Disable the live table if the debug log goes to the terminal, because log lines would break the table.
         LogDestination.current?.isTerminal == true ? nil : errorTerminalSize
     }
 
@@ -80,8 +79,8 @@ enum Console {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let text = String(decoding: try encoder.encode(value), as: UTF8.self)
-        // Check whether the JSON has control characters, which a terminal would interpret. They can only occur inside
-        // JSON strings, so they can safely be replaced by `\u` escapes.
+        // Look for control characters, which a terminal would interpret. They occur only inside JSON strings, so `\u`
+        // escapes can safely replace them.
         let isPlain = text.unicodeScalars.allSatisfy { $0 == "\n" || !TerminalSafeText.isControl($0) }
         return isPlain ? text : text.unicodeScalars.map(escaped).joined()
     }

@@ -1,7 +1,6 @@
 import Foundation
 
-/// The user who runs the command. If this user cordons a node with Evenkeel outside a run, the user's name is stored in
-/// the node's `evenkeel.io/cordoned-by` annotation.
+/// The user who runs the command. A manual cordon stores this name in the `evenkeel.io/cordoned-by` annotation.
 enum CurrentUser {
     /// The name in the form `USER@HOST`.
     static var name: String {

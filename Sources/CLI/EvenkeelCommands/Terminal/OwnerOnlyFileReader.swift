@@ -7,8 +7,8 @@ enum OwnerOnlyFileReader {
     ///
     /// - Parameter what: a description of the content, for error messages.
     static func text(of file: String, what: String) throws -> String {
-        // `stat` follows symbolic links. For example, the shell's `<(command)` gives a link such as `/dev/fd/63`, which
-        // points to a pipe. Only this user can access the pipe, so the path passes the permission check.
+        // `stat` follows symbolic links. So the shell's `<(command)` passes the check: it links to a pipe that only
+        // this user can access.
         var status = stat()
         guard stat(file, &status) == 0 else {
             throw UserError("\(file): there is no such file: write the \(what) there, and chmod 600 \(file)")

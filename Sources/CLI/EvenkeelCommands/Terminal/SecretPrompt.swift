@@ -19,8 +19,8 @@ enum SecretPrompt {
     /// - Parameter what: the name of the secret in the prompt.
     static func ask(_ what: String) throws -> String {
         try withEchoDisabled {
-            // Print the prompt only after the terminal's echo is off and earlier input is discarded. Otherwise a user
-            // who types quickly could see the secret on the screen, or lose its first characters.
+            // Print the prompt only after echo is off and old input is discarded. Otherwise a fast typist could reveal
+            // the secret, or lose its start.
             Console.writeError("\(what), not shown: ")
             defer { Console.writeError("\n") }
             var line = SecretLineEditor()
@@ -33,8 +33,8 @@ enum SecretPrompt {
         }
     }
 
-    /// Runs `body` with the terminal's echo off. Also disables the terminal's signal keys, so that Ctrl-C arrives as a
-    /// normal character. Otherwise Ctrl-C would end the program and leave the echo off.
+    /// Runs `body` with the terminal's echo off. Ctrl-C arrives as a normal character, because a signal would end the
+    /// program and leave echo off.
     private static func withEchoDisabled<Value>(_ body: () throws -> Value) throws -> Value {
         var before = termios()
         guard tcgetattr(0, &before) == 0 else { throw CommandError("the terminal cannot be set: use --input-file") }

@@ -1,8 +1,8 @@
 import Foundation
 import Support
 
-/// Reads a settings file after checking its permissions. The file can name commands that Evenkeel runs. So another user
-/// who can write to the file could run code as the current user.
+/// Reads a settings file, unless another user can write to it. The file can name commands to run, so that user could
+/// run code as the current user.
 enum SettingsFile {
     /// Returns the text of a settings file. Nil if the file does not exist.
     ///
@@ -38,8 +38,8 @@ enum SettingsFile {
         return Set([0, geteuid()] + (caller.map { [$0] } ?? []))
     }
 
-    /// True if the group is the private group of the file's owner. Many systems give each user such a group, and make
-    /// new files writable for it. So write permission for this group does not let other users edit the file.
+    /// True if the group contains only the file's owner. Many systems give each user such a group, so write permission
+    /// for it is harmless.
     private static func isPrivateGroup(_ group: gid_t, _ owner: uid_t) -> Bool {
         guard let entry = getgrgid(group)?.pointee else { return group == owner }
         let name = name(of: owner)

@@ -2,7 +2,7 @@ import Foundation
 import Support
 import SystemPackage
 
-/// The output file for a cluster snapshot, or for another file that is written together with the snapshot.
+/// An output file of `evenkeel snapshot`.
 struct SnapshotOutputFile: Sendable {
     let path: String
 

@@ -1,10 +1,9 @@
 import Foundation
 import UnixSignals
 
-/// The signals that ask a command to stop: SIGINT (Ctrl-C), SIGTERM and SIGHUP.
+/// The signals that ask a command to stop. SIGHUP is left out under `nohup`.
 ///
-/// SIGHUP is left out if the process ignores it, as under `nohup`. Read this constant before any signal handler is
-/// installed. Afterwards it is no longer possible to see whether SIGHUP was ignored.
+/// Read this constant before installing any signal handler, because a handler hides whether SIGHUP was ignored.
 let terminationSignals: [UnixSignal] = isIgnored(SIGHUP) ? [.sigint, .sigterm] : [.sigint, .sigterm, .sighup]
 
 private func isIgnored(_ number: Int32) -> Bool {

@@ -1,9 +1,8 @@
 import UnixSignals
 
-/// Runs the tasks until one ends or a termination signal arrives. The signal ends the work without an error.
+/// Runs the tasks until one ends or a termination signal arrives. A signal is not an error.
 ///
-/// - Parameter onListening: called when the signal handlers are installed, for example to print how to stop the
-///   command.
+/// - Parameter onListening: called once the signal handlers are installed.
 func untilSignalled(
     _ work: [@Sendable () async throws -> Void],
     onListening: () -> Void = {}

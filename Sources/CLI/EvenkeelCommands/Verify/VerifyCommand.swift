@@ -52,8 +52,8 @@ struct VerifyCommand: AsyncParsableCommand {
         }
     }
 
-    /// Reads the plan. With `--names`, restores the real names in a plan that was made from an anonymous snapshot.
-    private func source() throws -> PlanWithFileText {
+    /// With `--names`, also restores the real names in a plan from an anonymized snapshot.
+    private func readPlan() throws -> PlanWithFileText {
         guard let names else {
             return snapshot.cluster.isEmpty ? try PlanWithFileText.readForRun(plan) : try PlanWithFileText.read(plan)
         }
@@ -64,7 +64,7 @@ struct VerifyCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let plan = try source().plan
+            let plan = try readPlan().plan
             let cluster = try await snapshot.read(try clusterOptions.settings(), at: clusterOptions).cluster
             let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, request: plan.request)
             let violations = verifier.violations(of: plan, at: MonotonicWallClock().now)

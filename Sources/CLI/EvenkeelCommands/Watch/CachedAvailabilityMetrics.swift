@@ -14,14 +14,12 @@ actor CachedAvailabilityMetrics {
     private let time: any WallClock
     private var latest: (text: String, until: Instant)?
 
-    /// Creates the cache of one cluster's availability metrics.
-    ///
     /// - Parameters:
-    ///   - journal: the path of the run journal. The recorded health observations are in the same folder.
-    ///   - config: the settings file, from which the service level objectives are read.
+    ///   - journal: the journal's path. The health data is in the same folder.
+    ///   - config: the settings file with the SLOs.
     init(journal: String, cluster: String, config: String?, time: some WallClock) {
         let folder = URL(fileURLWithPath: journal).deletingLastPathComponent().path
-        location = JournalLocation(state: folder, clusterName: cluster, config: config)
+        location = JournalLocation(stateFolder: folder, clusterName: cluster, settingsPath: config)
         self.time = time
     }
 

@@ -60,7 +60,7 @@ struct WatchCommand: AsyncParsableCommand {
             let settings = try clusterOptions.settings()
             try await clusterOptions.withBackend(settings) { backend in
                 let cluster = await ClusterIdentity(of: backend, settings)
-                let journal = try StateFolder.file(state: state, cluster: cluster)
+                let journal = try StateFolder.journalPath(state: state, cluster: cluster)
                 let page = CachedAvailabilityMetrics(
                     journal: journal,
                     cluster: cluster.name,
@@ -86,7 +86,7 @@ struct WatchCommand: AsyncParsableCommand {
         _ backend: any ClusterBackend,
         _ path: String
     ) async throws -> AvailabilityProbeMonitor {
-        let needsCluster = settings.probes.contains(where: \.isActive)
+        let needsCluster = settings.probes.contains(where: \.isSentByEvenkeel)
         let cluster = needsCluster ? try await backend.snapshot() : Cluster(nodes: [])
         return try await AvailabilityProbeMonitor.open(
             settings,
@@ -115,7 +115,7 @@ struct WatchCommand: AsyncParsableCommand {
         let watcher = HealthWatcher(
             control: backend,
             checkLiveness: { try await backend.confirmLiveState() },
-            clockShift: { MonotonicWallClock.shift },
+            clockShift: { MonotonicWallClock.systemTimeAdjustment },
             log: file,
             time: MonotonicWallClock(),
             retention: retention
@@ -151,8 +151,8 @@ struct WatchCommand: AsyncParsableCommand {
     }
 }
 
-/// A file lock that lets only one `evenkeel watch` process write to a file of health observations. The kernel releases
-/// the lock when that process ends.
+/// A file lock, so that only one `evenkeel watch` writes to the health database. The kernel releases it when the
+/// process ends.
 private struct HealthDatabaseLock: ~Copyable {
     private let lock: RunLock
 

@@ -1,16 +1,14 @@
 extension Cluster {
-    /// Returns a smaller copy of the cluster for checking a drain of the given nodes. Every safety check gives the same
-    /// result as on the full cluster, as long as only pods on these nodes move.
+    /// Returns a smaller copy of the cluster that gives the same safety results for a drain of these nodes.
     ///
-    /// Unrelated pods on other nodes are removed. Their requests are subtracted from the allocatable resources of their
-    /// nodes.
-    package func relevantPart(forDraining leaving: Set<String>) -> Cluster {
-        let dependencies = DrainRelevantPodFilter(to: leaving, in: self)
+    /// Unrelated pods are removed, and their requests are subtracted from their nodes' allocatable resources.
+    package func relevantPart(forDraining drainedNodes: Set<String>) -> Cluster {
+        let dependencies = DrainRelevantPodFilter(to: drainedNodes, in: self)
         let areRelevant = mapByTemplate(dependencies.isRelevant)
         var taken: [String: ResourceAmounts] = [:]
         var kept: [Pod] = []
         for index in pods.indices {
-            guard !areRelevant[index], let node = pods[index].node, !leaving.contains(node),
+            guard !areRelevant[index], let node = pods[index].node, !drainedNodes.contains(node),
                 !pods[index].hasDifferentReplacement, devices.claims[pods[index].id] == nil
             else {
                 kept.append(pods[index])
@@ -23,7 +21,7 @@ extension Cluster {
         other.cachedNodeBoundServices = allNodeBoundServices
         other.cachedExceededQuotas = exceededQuotas
         other.cachedUnavailableComponents = unavailableComponents
-        other.hasMachineBudgets = guardsMachinesByBudgets
+        other.cachedHasKubeVirtPDBs = kubeVirtCreatesPDBs
         return other
     }
 }
@@ -37,8 +35,8 @@ private struct DrainRelevantPodFilter {
         var evicted: [Pod] = []
         /// The PDBs that select a pod to evict.
         var budgets: [DisruptionBudget] = []
-        /// Label selectors for other pods that affect the evictions. Some selectors come from the topology spread
-        /// constraints of the evicted pods. Others select the pods that a Kubernetes operator needs for a failover.
+        /// Selectors for other pods that affect the evictions: from topology spread constraints, and for an operator's
+        /// failover.
         var selectors: [LabelSelector] = []
         var terms: Set<PodAffinityTerm> = []
     }
@@ -71,7 +69,7 @@ private struct DrainRelevantPodFilter {
                 continue
             }
             rulesByNamespace[budget.id.namespace]?.budgets.append(budget)
-            if let peers = budget.managingOperator?.peers {
+            if let peers = budget.managingOperator?.failoverPeers {
                 rulesByNamespace[budget.id.namespace]?.selectors.append(peers)
             }
         }
@@ -98,14 +96,13 @@ private struct DrainRelevantPodFilter {
         haveVolumes = haveVolumes || pod.mountsVolumes
     }
 
-    /// True if the pod affects the planned evictions, even if it runs on a node that is not drained. An example is a
-    /// pod that shares a PDB with an evicted pod. Reads only fields that are equal for all pods of a pod template.
+    /// True if the pod affects the planned evictions, for example by sharing a PDB with an evicted pod. Pods of the
+    /// same template get the same result.
     func isRelevant(_ pod: Pod) -> Bool {
-        if pod.describesItsNode || pod.workload.map(workloads.contains) == true { return true }
+        if pod.revealsNodeRoleOrMaintenance || pod.workload.map(workloads.contains) == true { return true }
         if bindPorts && !pod.hostPorts.isEmpty || haveVolumes && pod.mountsVolumes { return true }
-        // Keep each pod that requests devices, such as GPUs, in the reduced copy of the cluster. Other pods can be
-        // dropped, because their requests are then subtracted from the node's `allocatable`. But a device may be
-        // missing from `allocatable`, because its driver reports it instead of the kubelet.
+        // Keep pods that request devices, such as GPUs. Their requests cannot always be subtracted from `allocatable`,
+        // because a driver may report the device instead of the kubelet.
         if haveDevices, !pod.requests.extended.isEmpty { return true }
         if webhooks.contains(where: { $0.isServed(by: pod) }) { return true }
         if let rules = rulesByNamespace[pod.id.namespace] {

@@ -13,7 +13,7 @@ package struct Cluster: Hashable, Sendable {
     /// no entry.
     package private(set) var volumeLimits: [String: [String: Int]]
     /// The node labels that volumes and CSI drivers use as topology keys.
-    package var storageKeys: Set<String> = []
+    package var storageTopologyKeys: Set<String> = []
     /// The storage capacity for ephemeral volumes, by node and resource name. Includes the capacity in use, so it stays
     /// constant while pods move.
     package var storageCapacity: [String: [String: Int64]] = [:]
@@ -28,17 +28,13 @@ package struct Cluster: Hashable, Sendable {
     package var webhooks: [AdmissionWebhook] = []
     /// The ResourceQuotas that limit pods. Empty if the snapshot contains none.
     package var quotas: [PodResourceQuota] = []
-    /// Groups of workloads that together form one application. Maps each member to the sorted list of its whole group.
-    /// Empty in most clusters.
+    /// Maps a workload to all workloads of the same application, sorted. Without a PDB, they share one eviction limit.
     ///
-    /// Evenkeel applies its own disruption limit to workloads without a PDB. The members of a group share one such
-    /// limit. There are three kinds of groups: single-pod workloads behind one Service, the workloads of one custom
-    /// resource, and a LeaderWorkerSet.
+    /// Examples: single-pod workloads behind one Service, the workloads of one custom resource, or a LeaderWorkerSet.
     package var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
-    /// The leader StatefulSets of LeaderWorkerSets. In a LeaderWorkerSet, one StatefulSet has all leader pods, and each
-    /// leader pod has its own StatefulSet of workers. The property `serviceGroups` lists all these StatefulSets as one
-    /// group.
-    package var groupLeaders: Set<WorkloadID> = []
+    /// The StatefulSets that run the leader pods of LeaderWorkerSets. `serviceGroups` groups each with its worker
+    /// StatefulSets.
+    package var leaderStatefulSets: Set<WorkloadID> = []
     /// DaemonSets whose pods are selected by a Service.
     package var daemonSetsWithService: Set<WorkloadID> = []
     /// DaemonSets that can be reached from outside of the cluster through a Service.
@@ -49,11 +45,10 @@ package struct Cluster: Hashable, Sendable {
     package var serverVersion: Version?
     /// The oldest `--emulated-version` of any API server. Nil if no API server sets it.
     package var emulatedVersion: Version?
-    /// For each control-plane node: the Kubernetes version that its API server behaves as, read from the API server's
-    /// pod. With `--emulated-version`, this is the emulated version.
+    /// The version that each node's API server behaves as, read from its pod. `--emulated-version` takes precedence.
     package var effectiveServerVersions: [String: Version] = [:]
     /// The version of each etcd member, by node, as read from its pod.
-    package var memberVersions: [String: Version] = [:]
+    package var etcdVersions: [String: Version] = [:]
     /// The known addresses and host names of the API servers.
     package var apiHosts: Set<String> = []
     /// The addresses and host names of external datastore servers, such as etcd, that the API servers are configured to
@@ -68,27 +63,23 @@ package struct Cluster: Hashable, Sendable {
     /// The words that this orchestrator uses for nodes, pods and other objects.
     package var wording = OrchestratorWording()
     package var upgradeCheckData = PreUpgradeClusterFacts()
-    /// The time of the latest kubelet heartbeat on any node. The snapshot was taken at most a few minutes later. Nil if
-    /// no node has a heartbeat.
-    package var lastReport: Instant?
+    /// The latest kubelet heartbeat of any node. The snapshot was taken at most a few minutes later.
+    package var lastHeartbeat: Instant?
     /// The time when the snapshot was anonymized. Nil if it has the real names.
     package var anonymizedAt: Instant?
-    /// The value of `allNodeBoundServices`, computed on the full cluster. Set only in a reduced copy of the cluster.
-    /// Such a copy lacks some pods, so it cannot compute the value itself.
+    /// The full cluster's `allNodeBoundServices`. Set only in a reduced copy, which lacks the pods to compute it.
     var cachedNodeBoundServices: [NonEvictedWorkload]?
-    /// The value of `exceededQuotas`, computed on the full cluster. Set only in a reduced copy of the cluster. Such a
-    /// copy lacks some pods, so it cannot compute the value itself.
+    /// The full cluster's `exceededQuotas`. Set only in a reduced copy, which lacks the pods to compute it.
     var cachedExceededQuotas: [String: [QuotaUsage]]?
-    /// The value of `unavailableComponents`, computed on the full cluster. Set only in a reduced copy of the cluster.
-    /// Such a copy lacks some pods, so it cannot compute the value itself.
+    /// The full cluster's `unavailableComponents`. Set only in a reduced copy, which lacks the pods to compute it.
     var cachedUnavailableComponents: [UnavailableRequiredComponent]?
     /// The name of each workload's HorizontalPodAutoscaler.
     package var autoscalers: [WorkloadID: String] = [:]
-    /// The volumes and Services that refer to a node's address or host name, keyed by that address or name.
-    package var dependents: [String: Set<String>] = [:]
-    /// Whether KubeVirt protects its virtual machines with PDBs, computed on the full cluster. Set only in a reduced
-    /// copy of the cluster. Such a copy lacks some PDBs or pods, so it cannot compute the value itself.
-    var hasMachineBudgets: Bool?
+    /// The volumes and Services that refer to each node address or host name.
+    package var dependentsByAddress: [String: Set<String>] = [:]
+    /// Whether KubeVirt protects its VMs with PDBs. Set only in a reduced copy of the cluster, which lacks the data to
+    /// compute it.
+    var cachedHasKubeVirtPDBs: Bool?
 
     package init(
         nodes: [Node],
@@ -173,13 +164,13 @@ package struct Cluster: Hashable, Sendable {
     /// A copy without PDBs, for checks of capacity only.
     package var withoutBudgets: Cluster {
         var other = self
-        other.hasMachineBudgets = guardsMachinesByBudgets
+        other.cachedHasKubeVirtPDBs = kubeVirtCreatesPDBs
         other.budgets = []
         return other
     }
 
-    /// The expected pod count of a PDB, as the disruption controller computes it. Sums the desired replicas of the
-    /// selected workloads. For a workload without a replica count, the number of its selected pods is added instead.
+    /// A PDB's `expectedPods`: the sum of its workloads' desired replicas, as in the disruption controller. A workload
+    /// without a replica count adds its selected pods.
     package func expectedPods(of budget: DisruptionBudget) -> Int {
         let selected = pods.filter { budget.selects($0) && !$0.isFinished }
         let counted = Set(selected.compactMap(\.workload)).compactMap { workloads[$0]?.replicas }
@@ -222,10 +213,8 @@ extension Cluster {
 
 /// Binary search in an array that is sorted by a key.
 extension Array {
-    /// Finds by binary search the index at which an element with this key belongs in the sorted array.
-    ///
-    /// - Parameter keyOf: Returns the key of an element. It is a closure, because a key path would copy the whole
-    ///   element on each access.
+    /// Finds by binary search where `key` belongs. `keyOf` is a closure, because a key path would copy the whole
+    /// element on each access.
     @inline(__always)
     fileprivate func insertionIndex<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int {
         var low = startIndex

@@ -6,8 +6,7 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     package var budget = "PDB"
     /// This orchestrator's word for a node that accepts no new pods, whatever the cause.
     package var cordoned = "cordoned"
-    /// The word in messages for a node that stays out of service after a drain. It is "cordoned" in Kubernetes, and
-    /// "closed" in ECS and Compose.
+    /// The word for a node that stays out of service after a drain. ECS and Compose say "closed".
     package var closed = "cordoned"
     /// The word for removing a pod from its node.
     package var eviction = "eviction"
@@ -28,13 +27,11 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     /// The text that describes nodes that the pod's node affinity excludes.
     package var excludedNodesText: LocalizableMessage = "outside its node affinity"
     package var nodeAffinityFix: LocalizableMessage = "widen the pod's node affinity, or add a node that it matches"
-    /// An extra suggestion that is appended to the advice for an anti-affinity conflict. Empty if this orchestrator has
-    /// no such option.
+    /// Extra advice for an anti-affinity conflict. Empty if this orchestrator has no such option.
     package var antiAffinityFix: LocalizableMessage = ", or make the anti-affinity a preferred one"
     /// The advice on how to change a PDB so that it allows one eviction at a time.
     package var maxUnavailableFix: LocalizableMessage = "set maxUnavailable to 1"
-    /// An extra suggestion that is appended to the advice for unhealthy pods that block a drain. Empty if this
-    /// orchestrator has no such option.
+    /// Extra advice for unhealthy pods that block a drain. Empty if this orchestrator has no such option.
     package var unhealthyPodFix: LocalizableMessage = ", or set unhealthyPodEvictionPolicy to AlwaysAllow"
     /// The text that describes a pod without a controller.
     package var barePodText: LocalizableMessage = "has no controller: once evicted, it will not be recreated"
@@ -42,8 +39,7 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
 
     package init() {}
 
-    /// The general word for a disruption limit. It covers both a PDB and the limit that Evenkeel applies to workloads
-    /// without a PDB.
+    /// The word that covers both a PDB and Evenkeel's own eviction limit for workloads without a PDB.
     package var limit: String { budget == OrchestratorWording().budget ? "budget" : budget }
 
     /// Replaces Kubernetes words such as "pod" with this orchestrator's words. The text must not contain object names,
@@ -63,8 +59,8 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     /// Translates a message into this orchestrator's words, and keeps its arguments unchanged.
     package func translate(_ message: LocalizableMessage) -> LocalizableMessage { message.mapLiterals(translate) }
 
-    /// The properties that are stored in a plan file. Only the words for displaying the plan are stored. The other
-    /// words occur only in findings, and the plan file already has the complete text of each finding.
+    /// A plan file stores only the words needed to display the plan. The other words appear only in findings, which are
+    /// stored as full text.
     private enum CodingKeys: String, CodingKey, CaseIterable {
         case pod, budget, cordoned, server, scratch, eviction, evicted
 

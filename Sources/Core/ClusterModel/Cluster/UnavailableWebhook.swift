@@ -1,5 +1,5 @@
-/// The Service of an admission webhook that has no Ready pod. The webhook has `failurePolicy: Fail`, so the API server
-/// rejects each pod creation or eviction that the webhook matches.
+/// An admission webhook that has `failurePolicy: Fail` and no Ready pod. The API server rejects every pod creation or
+/// eviction that it matches.
 struct UnavailableWebhook: Sendable {
     fileprivate enum Cause {
         case serviceMissing
@@ -69,9 +69,8 @@ extension Cluster {
         if let first = backends.first {
             return backends.contains { pods[$0].isHealthy } ? nil : .noReadyPod(pods[first].id)
         }
-        // The snapshot has no pods of the webhook. That alone does not prove that the webhook is down, because the
-        // snapshot may be incomplete. So report the webhook as down only if its Service selects a workload that is
-        // scaled to zero.
+        // The snapshot has no pods of the webhook, but it may be incomplete. So report the webhook as down only if its
+        // workload is scaled to zero.
         let scaledToZero = workloads.values.filter { workload in
             workload.scaledToZeroLabels.map { webhook.selects($0, in: workload.id.namespace) } ?? false
         }

@@ -11,14 +11,12 @@ package struct WatchedClusterCache: Sendable {
     /// The number of healthy pods of each workload, without batch pods. No entry means zero.
     package private(set) var healthyPods: [WorkloadID: Int] = [:]
     /// The number of unfinished pods of each workload, including terminating ones.
-    package private(set) var presentPods: [WorkloadID: Int] = [:]
+    package private(set) var unfinishedPods: [WorkloadID: Int] = [:]
     /// The number of terminating pods of each workload.
     private var terminatingPods: [WorkloadID: Int] = [:]
-    /// For each workload: its pods that are not Ready or are terminating. Only pods with an ordinal in their name, as
-    /// in a StatefulSet, are listed.
-    private var unready: [WorkloadID: Set<PodID>] = [:]
-    /// For each workload with `minReadySeconds`: the Ready pods that are not known to be available yet. A pod becomes
-    /// available when it has been Ready for `minReadySeconds`.
+    /// The unready or terminating pods of each workload. Lists only pods with an ordinal, such as `db-0`.
+    private var unreadyOrdinalPods: [WorkloadID: Set<PodID>] = [:]
+    /// For each workload: the pods that are Ready, but are still waiting for `minReadySeconds` to pass.
     private var minReadyWaits: [WorkloadID: [PodID: MinReadySecondsTimer]] = [:]
 
     private struct MinReadySecondsTimer: Sendable {
@@ -140,36 +138,35 @@ extension WatchedClusterCache {
         }
     }
 
-    /// Returns the number of pods of the PDB's workloads, minus their desired replicas. Terminating pods are not
-    /// counted. Negative if pods are missing.
+    /// Returns how many more pods the PDB's workloads have than they want. Negative if pods are missing.
     ///
-    /// A PDB may select only one pod of a workload, such as a database primary. All pods of the workload are still
-    /// counted.
+    /// Counts all non-terminating pods of these workloads, even if the PDB selects only one, such as a database
+    /// primary.
     package func surplus(under budget: DisruptionBudget) -> Int {
         let selection = selections[budget.id, default: PDBPodCounts()]
         return selection.pods.keys.reduce(0) { sum, key in
             guard let id = key, let replicas = workloads[id]?.replicas else {
                 return sum - selection.terminating[key, default: 0]
             }
-            return sum + stayingPods(of: id) - replicas
+            return sum + nonTerminatingPods(of: id) - replicas
         }
     }
 
     /// The number of the workload's pods that are neither finished nor terminating.
-    package func stayingPods(of workload: WorkloadID) -> Int {
-        presentPods[workload, default: 0] - terminatingPods[workload, default: 0]
+    package func nonTerminatingPods(of workload: WorkloadID) -> Int {
+        unfinishedPods[workload, default: 0] - terminatingPods[workload, default: 0]
     }
 
     /// Whether the pod's StatefulSet would not recreate it now, because a pod with a lower ordinal is not Ready.
     package func isBlockedByEarlierOrdinal(_ pod: Pod) -> Bool {
         guard let id = pod.workload, let own = pod.id.ordinal, workloads[id]?.isOrdered == true else { return false }
-        let earlier = unready[id, default: []].filter { other in other.ordinal.map { $0 < own } ?? false }
+        let earlier = unreadyOrdinalPods[id, default: []].filter { other in other.ordinal.map { $0 < own } ?? false }
         return earlier.contains { self.pod($0).map { !$0.terminating || snapshot.isStuck($0) } ?? false }
     }
 
     /// The workload's replica count. If that is unknown, the number of its pods, including terminating ones.
     package func expectedPods(of workload: WorkloadID) -> Int {
-        workloads[workload]?.replicas ?? presentPods[workload, default: 0]
+        workloads[workload]?.replicas ?? unfinishedPods[workload, default: 0]
     }
 }
 
@@ -195,9 +192,8 @@ extension WatchedClusterCache {
     }
 
     private mutating func count(_ pod: Pod, by sign: Int) {
-        // Do not count batch pods among the healthy pods of their workload. A run uses the count to wait until a
-        // workload has recovered, and must not wait for batch pods. One workload can have both server pods and batch
-        // pods, for example a custom resource of a Kubernetes operator.
+        // Do not count batch pods as healthy, because a run must not wait for them to recover. An operator's custom
+        // resource can own both server and batch pods.
         let workload = pod.isBatch ? nil : pod.workload
         if pod.isHealthy, let workload {
             let healthy = healthyPods[workload, default: 0] + sign
@@ -206,8 +202,8 @@ extension WatchedClusterCache {
         }
         if pod.isFinished { return }
         if let workload {
-            let present = presentPods[workload, default: 0] + sign
-            presentPods[workload] = present == 0 ? nil : present
+            let present = unfinishedPods[workload, default: 0] + sign
+            unfinishedPods[workload] = present == 0 ? nil : present
             if pod.terminating {
                 let ending = terminatingPods[workload, default: 0] + sign
                 terminatingPods[workload] = ending == 0 ? nil : ending
@@ -221,10 +217,10 @@ extension WatchedClusterCache {
 
     private mutating func trackUnready(_ pod: PodID, of workload: WorkloadID, isThere: Bool) {
         if isThere {
-            unready[workload, default: []].insert(pod)
+            unreadyOrdinalPods[workload, default: []].insert(pod)
         } else {
-            unready[workload]?.remove(pod)
-            if unready[workload]?.isEmpty == true { unready[workload] = nil }
+            unreadyOrdinalPods[workload]?.remove(pod)
+            if unreadyOrdinalPods[workload]?.isEmpty == true { unreadyOrdinalPods[workload] = nil }
         }
     }
 

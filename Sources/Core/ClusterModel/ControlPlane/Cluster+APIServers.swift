@@ -20,8 +20,7 @@ extension Cluster {
         node.kubeletVersion?.reaches(target) == true && !hasOlderServer(on: node, than: target)
     }
 
-    /// True if the node has the version `target`. The kubelet's version must match `target`. If the node has an API
-    /// server of a known version, that version must not be older than `target`.
+    /// True if the node's kubelet matches `target`, and its API server (if any) is not known to be older.
     package func satisfies(_ target: Version, on node: Node) -> Bool {
         node.kubeletVersion?.satisfies(target) == true && !hasOlderServer(on: node, than: target)
     }
@@ -31,12 +30,10 @@ extension Cluster {
         apiVersionFromPod(on: node)?.isBehind(version) ?? false
     }
 
-    /// Records the version of the API server on one node. Also updates the cluster's `serverVersion` once all API
-    /// server pods show a newer version.
+    /// Records the API server version of one node. Raises `serverVersion` once all API servers are newer.
     ///
-    /// `serverVersion` normally comes from `/version`. Evenkeel reads that endpoint again only when a watch is lost and
-    /// the whole cluster must be listed. But a watch can survive the restart of every API server. So without this
-    /// update, `serverVersion` could stay outdated after an upgrade.
+    /// Otherwise `serverVersion` could stay outdated after an upgrade, because `/version` is only read again when a
+    /// watch is lost.
     mutating func setEffectiveServerVersion(_ version: Version, on name: String) {
         effectiveServerVersions[name] = version
         let servers = controlPlane.servers.keys
@@ -46,11 +43,9 @@ extension Cluster {
         serverVersion = oldest
     }
 
-    /// The version of the node's API server, read from its pod.
-    ///
-    /// Nil if the pod does not seem to show the real version. There are two signs. If the patch number is missing, the
-    /// version comes from `--emulated-version`. If the version is more than three minor versions behind the kubelet, it
-    /// comes from a custom image tag.
+    /// The API server's version, read from its pod. Nil if that is probably not the real version:
+    /// - It has no patch number, so it comes from `--emulated-version`.
+    /// - It is over three minor versions behind the kubelet, so it is a custom image tag.
     private func apiVersionFromPod(on node: Node) -> Version? {
         guard let server = effectiveServerVersions[node.name], server.patch != nil, let kubelet = node.kubeletVersion,
             let ahead = kubelet.minorsAhead(of: server), ahead <= 3

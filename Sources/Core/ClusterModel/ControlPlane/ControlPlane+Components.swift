@@ -23,16 +23,16 @@ extension ControlPlane.Components {
     /// Detects which control-plane components a pod runs, from the names of its containers, images or commands.
     package init(naming names: [String]) {
         self = []
-        if names.contains(where: Self.servers.contains) { insert(.apiServer) }
-        if names.contains(where: Self.members.contains) { insert(.etcdMember) }
-        if names.contains(where: Self.eventMembers.contains) { insert(.eventsEtcdMember) }
+        if names.contains(where: Self.apiServerNames.contains) { insert(.apiServer) }
+        if names.contains(where: Self.etcdNames.contains) { insert(.etcdMember) }
+        if names.contains(where: Self.eventsEtcdNames.contains) { insert(.eventsEtcdMember) }
     }
 
     /// Detects which control-plane components a pod runs, from its name, labels and host ports.
     ///
     /// - Parameter programs: The names and commands of the pod's containers, if known.
     package init(of pod: Pod, running programs: [String] = []) {
-        let names = pod.ownNames
+        let names = pod.possibleComponentNames
         self.init(naming: names + programs)
         // Accept the plain name "apiserver" as the Kubernetes API server only in a system namespace. In other
         // namespaces, any application could have this name.
@@ -44,16 +44,16 @@ extension ControlPlane.Components {
     }
 
     /// The names that installers and self-hosted control planes give to the API server.
-    private static let servers: Set<String> = ["kube-apiserver", "self-hosted-kube-apiserver"]
+    private static let apiServerNames: Set<String> = ["kube-apiserver", "self-hosted-kube-apiserver"]
 
     /// The current and former names of etcd in kubeadm, RKE2, OpenShift and kops.
-    private static let members: Set<String> = [
+    private static let etcdNames: Set<String> = [
         "etcd", "hardened-etcd", "etcd-member", "etcd-manager", "etcd-manager-main", "etcd-server", "etcd-main",
         "kube-etcd",
     ]
 
     /// The current and former names that kops gives to the separate etcd that stores Kubernetes Events.
-    private static let eventMembers: Set<String> = ["etcd-manager-events", "etcd-server-events"]
+    private static let eventsEtcdNames: Set<String> = ["etcd-manager-events", "etcd-server-events"]
 
     /// The port on which etcd members talk to each other.
     private static let peerPort = 2380
@@ -81,12 +81,11 @@ extension Pod {
     /// true only for static pods.
     var mayRunControlPlane: Bool { components.map { !$0.isEmpty } ?? (isMirror || owner?.kind == "Node") }
 
-    /// The names that Evenkeel uses to recognize a control-plane component. These are the pod's name without its node
-    /// suffix, and the values of labels such as `component`.
+    /// The names that may identify this pod as a control-plane component: its own name, and labels such as `component`.
     ///
-    /// For a DaemonSet pod, the labels are ignored, and only the DaemonSet's name is used. The reason is that a metrics
-    /// exporter often has the labels of the monitored component. The exporter must not be mistaken for that component.
-    fileprivate var ownNames: [String] {
+    /// A DaemonSet pod gives only the DaemonSet's name, because a metrics exporter often has the labels of the
+    /// component that it monitors.
+    fileprivate var possibleComponentNames: [String] {
         if isDaemon { return owner.map { [$0.name] } ?? [] }
         let end = node.map { "-\($0)" } ?? ""
         let name = id.name.hasSuffix(end) ? String(id.name.dropLast(end.count)) : id.name

@@ -5,8 +5,8 @@
 package struct ControlPlane: Hashable, Sendable {
     /// The health of an API server or etcd member, judged by its pod.
     package enum ComponentHealth: Hashable, Sendable {
-        /// The component's pod is Ready. Also used if no node shows a pod of this component, for example because it
-        /// runs as a system service.
+        /// The component's pod is Ready. Also used if the component has no pods at all, for example because it runs
+        /// under systemd.
         case healthy
         case notReady(PodID)
         /// Other nodes have a pod of this component, but this node has none.
@@ -44,7 +44,7 @@ extension ControlPlane {
             let isMember = roles.contains(.etcdMember) || node.isHost(in: cluster.datastoreHosts.withShortNames)
             if isMember { declaredMembers.insert(node.name) }
             if roles == .apiServer || node.labelsEtcdMembers { withoutEtcd.insert(node.name) }
-            if let problem = node.voteProblem { voteProblems[node.name] = problem }
+            if let problem = node.etcdMemberProblem { voteProblems[node.name] = problem }
         }
         var members = declaredMembers.union(pods.members.keys)
         if members.isEmpty { members = Set(pods.nonSystemMembers.keys) }
@@ -82,14 +82,15 @@ extension Set<String> {
 }
 
 extension Node {
-    /// True for a node of k3s or RKE2. These distributions put a label on each node that runs etcd. So a control-plane
-    /// node without that label runs no etcd, and uses an external database or a local file.
+    /// True for k3s and RKE2, which label every node that runs etcd. A node without the label runs no etcd.
     fileprivate var labelsEtcdMembers: Bool {
         let suffix = kubeletVersion?.suffix ?? ""
         return suffix.hasPrefix("+k3s") || suffix.hasPrefix("+rke2")
     }
 
-    fileprivate func isHost(in hosts: Set<String>) -> Bool { !hosts.isEmpty && !hosts.isDisjoint(with: names) }
+    fileprivate func isHost(in hosts: Set<String>) -> Bool {
+        !hosts.isEmpty && !hosts.isDisjoint(with: namesAndAddresses)
+    }
 }
 
 /// The pods of API servers and of etcd, by node.
@@ -119,19 +120,17 @@ private struct ControlPlanePods {
         }
     }
 
-    /// Returns the health of the cluster's own etcd pods, by node. `nodes` are the nodes that run an etcd member.
+    /// Returns the health of the etcd pods, by node. `nodes` are the nodes with an etcd member.
     ///
-    /// Normally these pods are in a system namespace. If no such pod exists, etcd pods in other namespaces are used,
-    /// but only if they run on a majority of `nodes`. The API server answers, so the cluster's own etcd must have a
-    /// majority running. A smaller set of pods therefore belongs to some other etcd.
+    /// Pods outside the system namespaces are only a fallback, and must run on a majority of `nodes`. The cluster's own
+    /// etcd has a quorum, so fewer pods must be some other etcd.
     func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.ComponentHealth] {
         if !members.isEmpty { return members }
         let strays = nonSystemMembers.filter { nodes.contains($0.key) }
         return strays.count * 2 > nodes.count ? strays : [:]
     }
 
-    /// Records the health of a control-plane pod. If a node has a healthy and an unhealthy pod of the same component,
-    /// the component counts as unhealthy.
+    /// Records a control-plane pod's health. If a node has two pods of one component, the unhealthy one wins.
     private static func record(
         _ health: ControlPlane.ComponentHealth,
         on node: String,

@@ -17,8 +17,7 @@ package struct KubernetesComponentSetting: Hashable, Sendable {
     /// The `name` of the setting for feature gates. The same name is used if the feature gates come from a
     /// configuration file.
     package static let featureGates = "--feature-gates"
-    /// Evenkeel stores a node's cgroup version like a setting of the kubelet. This constant is the name of that
-    /// setting.
+    /// The name of a pseudo setting of the kubelet that holds the node's cgroup version.
     package static let cgroupVersion = "cgroups"
     /// The kubelet setting that refuses cgroup v1.
     package static let failCgroupV1 = "failCgroupV1"

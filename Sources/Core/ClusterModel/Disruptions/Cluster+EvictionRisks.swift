@@ -2,24 +2,22 @@
 /// its workload.
 package struct EvictionRiskFinder: Sendable {
     private let uncountedDevices: [PodID: String]
-    /// For each StatefulSet with `OrderedReady`: the first pod that is not Ready or is stuck in Terminating. The
-    /// StatefulSet recreates no pod with a higher ordinal until this pod recovers. `fix` is the advice for the user.
+    /// The first unready or stuck pod of each `OrderedReady` StatefulSet, with advice for the user. No pod with a
+    /// higher ordinal is recreated until it recovers.
     private var blockingPods: [WorkloadID: (pod: PodID, fix: LocalizableMessage)] = [:]
     /// The local volumes that have no node affinity. Maps each claim to the name of its PersistentVolume.
     private let unpinnedLocalVolumes: [ClaimID: String]
-    /// The cluster's nodes. Only needed for local volumes without node affinity, so empty if `unpinnedLocalVolumes` is
-    /// empty.
+    /// The cluster's nodes. Filled only if there are `unpinnedLocalVolumes`.
     private let nodes: [Node]
     /// The volumes whose only storage replica is on the same node as their pod. Maps each claim to the name of its
     /// PersistentVolume.
-    private let onlyReplicas: [ClaimID: String]
+    private let volumesWithOnlyLocalReplica: [ClaimID: String]
     /// For each pod of a virtual machine that cannot be migrated: the claim that prevents the migration.
-    private let machineDisks: [PodID: ClaimID]
-    /// The revisions of some StatefulSets. A StatefulSet is listed if it may recreate an evicted pod from a different
-    /// revision, as in an unfinished rolling update.
+    private let claimsBlockingMigration: [PodID: ClaimID]
+    /// The revisions of each StatefulSet that may recreate a pod from another revision, as in an unfinished rolling
+    /// update.
     private let revisions: [WorkloadID: StatefulSetRevisions]
-    /// The StatefulSet revisions that have pods, but no Ready pod. The keys are the StatefulSet and the revision name.
-    /// The value is one pod of the revision, as an example for messages.
+    /// One example pod of each revision that has no Ready pod, by StatefulSet and revision name.
     private let brokenRevisions: [WorkloadID: [String: PodID]]
     /// The namespaces in which Pod Security admission would reject the replacement of an existing pod. The value is the
     /// enforced level.
@@ -28,20 +26,22 @@ package struct EvictionRiskFinder: Sendable {
     private let exceededQuotas: [String: [QuotaUsage]]
     private let unavailableWebhooks: [UnavailableWebhook]
     private let unavailableComponents: [UnavailableRequiredComponent]
-    /// The cluster's volumes, by claim. They are needed only to find the pods that depend on an unavailable component,
-    /// such as a CSI controller. So the dictionary is empty if `unavailableComponents` is empty.
+    /// The volumes by claim, to find pods that need an unavailable CSI controller. Filled only if there are
+    /// `unavailableComponents`.
     private let volumes: [ClaimID: Volume]
 
     package init(_ cluster: Cluster) {
-        strictNamespaces = cluster.strictNamespaces
+        strictNamespaces = cluster.namespacesRejectingReplacements
         exceededQuotas = cluster.exceededQuotas
         unavailableWebhooks = cluster.unavailableWebhooks
         unavailableComponents = cluster.unavailableComponents
         volumes = unavailableComponents.isEmpty ? [:] : cluster.volumes
         uncountedDevices = cluster.devices.uncounted
         unpinnedLocalVolumes = cluster.volumes.compactMapValues { $0.isUnpinnedLocal ? $0.boundName : nil }
-        onlyReplicas = cluster.volumes.compactMapValues { $0.onlyReplica == .onPodNode ? $0.boundName : nil }
-        machineDisks = cluster.disksOfUnmigratableMachines
+        volumesWithOnlyLocalReplica = cluster.volumes.compactMapValues {
+            $0.onlyReplica == .onPodNode ? $0.boundName : nil
+        }
+        claimsBlockingMigration = cluster.claimsBlockingLiveMigration
         nodes = unpinnedLocalVolumes.isEmpty ? [] : cluster.nodes
         let revisions = cluster.workloads.compactMapValues(\.revisions)
         self.revisions = revisions
@@ -60,10 +60,12 @@ package struct EvictionRiskFinder: Sendable {
         var caveats = pod.evictionRisks
         if let reason = uncountedDevices[pod.id] { caveats.append(.devices(reason)) }
         if !unpinnedLocalVolumes.isEmpty, let risk = unpinnedVolumeRisk(of: pod) { caveats.append(risk) }
-        if !onlyReplicas.isEmpty, let volume = pod.firstClaimedVolume(in: onlyReplicas) {
+        if !volumesWithOnlyLocalReplica.isEmpty, let volume = pod.firstClaimedVolume(in: volumesWithOnlyLocalReplica) {
             caveats.append(.onlyReplica(of: volume))
         }
-        if !machineDisks.isEmpty, let claim = machineDisks[pod.id] { caveats.append(.unmigratableMachine(with: claim)) }
+        if !claimsBlockingMigration.isEmpty, let claim = claimsBlockingMigration[pod.id] {
+            caveats.append(.unmigratableMachine(with: claim))
+        }
         if !revisions.isEmpty, let risk = revisionRisk(of: pod) { caveats.append(risk) }
         if !strictNamespaces.isEmpty, let level = strictNamespaces[pod.id.namespace],
             let risk = EvictionRisk.podSecurityRejection(of: pod, by: level)
@@ -101,7 +103,9 @@ package struct EvictionRiskFinder: Sendable {
     private func unpinnedVolumeRisk(of pod: Pod) -> EvictionRisk? {
         let requirements = SchedulingRequirements(of: pod)
         guard let volume = pod.firstClaimedVolume(in: unpinnedLocalVolumes),
-            nodes.contains(where: { $0.name != pod.node && requirements.mismatch(with: $0, isBack: true) == nil })
+            nodes.contains(where: {
+                $0.name != pod.node && requirements.mismatch(with: $0, afterMaintenance: true) == nil
+            })
         else { return nil }
         return .forbidden(
             why:
@@ -124,19 +128,20 @@ package struct EvictionRiskFinder: Sendable {
         )
     }
 
-    /// True if only a pod's own spec can make its eviction risky in this cluster. Other objects, such as volumes,
-    /// quotas or webhooks, cause no risk.
+    /// True if no other object in this cluster, such as a volume, quota or webhook, can make an eviction risky. Only
+    /// the pod's spec matters then.
     package var hasOnlySpecRisks: Bool {
-        uncountedDevices.isEmpty && blockingPods.isEmpty && unpinnedLocalVolumes.isEmpty && onlyReplicas.isEmpty
+        uncountedDevices.isEmpty && blockingPods.isEmpty && unpinnedLocalVolumes.isEmpty
+            && volumesWithOnlyLocalReplica.isEmpty
             && revisions.isEmpty
-            && machineDisks.isEmpty && strictNamespaces.isEmpty && exceededQuotas.isEmpty && unavailableWebhooks.isEmpty
+            && claimsBlockingMigration.isEmpty && strictNamespaces.isEmpty && exceededQuotas.isEmpty
+            && unavailableWebhooks.isEmpty
             && unavailableComponents.isEmpty
     }
 }
 
 extension Cluster {
-    /// An unhealthy pod can keep its StatefulSet from creating pods with higher ordinals. Returns advice for the user
-    /// on how to deal with such a pod.
+    /// Returns advice for an unhealthy pod that keeps its StatefulSet from creating pods with higher ordinals.
     fileprivate func unblockingFix(from pod: Pod) -> LocalizableMessage {
         guard pod.terminating, let podNode = pod.node.flatMap(node) else {
             return "wait until \(pod.id) is Ready; repair it if it does not get there"
@@ -197,8 +202,8 @@ extension EvictionRisk {
 }
 
 extension Volume {
-    /// True for a local volume without node affinity. False for a `ReadWriteMany` volume, which is assumed to be the
-    /// same folder on every node, such as a mounted share.
+    /// True for a local volume without node affinity. `ReadWriteMany` volumes are excluded, because they are assumed to
+    /// be shares mounted on every node.
     fileprivate var isUnpinnedLocal: Bool { isLocal && nodeAffinity.isEmpty && !isForManyNodes }
 
     /// The name of the bound PersistentVolume. Nil if the claim is not bound.

@@ -7,26 +7,24 @@ package enum EvictionBlockReason: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// Returns why the Kubernetes operator that manages the PDB allows no eviction. The operator may be down, may have
-    /// no healthy pod to fail over to, or may be repairing data. Nil if the operator allows evictions.
-    ///
-    /// - Parameter absent: The Kubernetes controllers and operators in the cluster that have no healthy pod.
+    /// Returns why the operator that manages the PDB blocks evictions, or nil if it allows them. For example, it has no
+    /// healthy pod to fail over to.
     package func operatorBlocker(
         of budget: DisruptionBudget,
-        without absent: [UnavailableRequiredComponent]
+        without unavailableComponents: [UnavailableRequiredComponent]
     ) -> EvictionBlockReason? {
         guard let manager = budget.managingOperator else { return nil }
-        if let program = absent.first(where: { $0.component.relaxes(budgetsOf: manager.name) }) {
+        if let program = unavailableComponents.first(where: { $0.component.relaxes(budgetsOf: manager.name) }) {
             return .component(program)
         }
-        guard manager.peers != nil || manager.requiredHealthyPods != nil else { return nil }
+        guard manager.failoverPeers != nil || manager.requiredHealthyPods != nil else { return nil }
         func others(_ selector: LabelSelector?) -> [Pod] {
             guard let selector else { return [] }
             return pods(in: budget.id.namespace).filter {
                 !$0.isFinished && selector.matches($0.labels) && !budget.selects($0)
             }
         }
-        let peers = others(manager.peers)
+        let peers = others(manager.failoverPeers)
         if !peers.isEmpty, !peers.contains(where: \.isHealthy) { return peers.first.map { .pod($0.id) } }
         return others(manager.requiredHealthyPods).first { !$0.isHealthy }.map { .pod($0.id) }
     }

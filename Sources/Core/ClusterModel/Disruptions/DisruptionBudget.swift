@@ -46,8 +46,9 @@ package struct DisruptionBudget: Hashable, Sendable {
             }
         }
 
-        /// True if the PDB's rule depends on the replica counts of the pods' controllers. False only for an integer
-        /// `minAvailable` (`getExpectedPodCount` in `pkg/controller/disruption/disruption.go`).
+        /// True if the rule needs the replica counts of the pods' controllers. Only an integer `minAvailable` does not.
+        ///
+        /// Source: `getExpectedPodCount` in `pkg/controller/disruption/disruption.go`.
         package var usesControllerScale: Bool { if case .minAvailable(.count) = self { false } else { true } }
 
         /// How many of `expected` pods must stay healthy.
@@ -91,35 +92,34 @@ package struct DisruptionBudget: Hashable, Sendable {
         }
     }
 
-    /// The Kubernetes operator that manages a PDB, for example CloudNativePG. Such a PDB may allow no eviction at
-    /// first. When the node is cordoned, the operator moves the workload or relaxes the PDB.
+    /// A Kubernetes operator that manages a PDB, such as CloudNativePG. After a cordon, it moves the workload or
+    /// relaxes the PDB.
     package struct ManagingOperator: Hashable, Sendable {
         package var name: String
         /// A sentence for the user that describes how the PDB's Kubernetes operator reacts when a node is cordoned.
         package var actionText: LocalizableMessage
-        /// Selects the pods that can take over from each other in a failover, such as the instances of a database. If
-        /// only one pod matches, no failover is possible. Nil if the Kubernetes operator needs no pod to fail over to.
-        package var peers: LabelSelector?
+        /// Selects the pods that can take over from each other, such as the instances of a database. Nil if the
+        /// operator needs no failover.
+        package var failoverPeers: LabelSelector?
         /// Selects pods on other nodes that must all be healthy before the Kubernetes operator allows a drain. Nil if
         /// there is no such condition.
         package var requiredHealthyPods: LabelSelector?
-        /// The advice for the user if the Kubernetes operator has no pod to fail over to. Editing the PDB does not help
-        /// then, because the operator reverts the change.
+        /// Advice for the user if no failover is possible. Editing the PDB does not help, because the operator reverts
+        /// the edit.
         package var fix: LocalizableMessage?
         /// True if the Kubernetes operator lets all pods of a node be evicted together, even if the PDB's numbers would
         /// allow fewer.
         package var releasesWholeNodes: Bool
-        /// A text for the user that says what must happen before the Kubernetes operator relaxes its PDB. Nil if
-        /// cordoning the node is enough.
+        /// Tells the user what must happen before the operator relaxes its PDB. Nil if a cordon is enough.
         package var condition: LocalizableMessage?
-        /// True if the Kubernetes operator live-migrates the workload, without downtime. During the migration, both the
-        /// old and the new node write to the workload's volumes for a moment.
+        /// True if the operator live-migrates the workload. For a moment, both the old and the new node write to its
+        /// volumes.
         package var migratesLive: Bool
 
         package init(
             name: String,
             actionText: LocalizableMessage,
-            peers: LabelSelector? = nil,
+            failoverPeers: LabelSelector? = nil,
             requiredHealthyPods: LabelSelector? = nil,
             fix: LocalizableMessage? = nil,
             releasesWholeNodes: Bool = false,
@@ -128,7 +128,7 @@ package struct DisruptionBudget: Hashable, Sendable {
         ) {
             self.name = name
             self.actionText = actionText
-            self.peers = peers
+            self.failoverPeers = failoverPeers
             self.requiredHealthyPods = requiredHealthyPods
             self.fix = fix
             self.releasesWholeNodes = releasesWholeNodes

@@ -1,7 +1,6 @@
-/// Counts the pods that one disruption limit covers, and computes how many of them may be evicted. The limit is a PDB,
-/// or the limit that Evenkeel applies to workloads without a PDB.
+/// Counts the pods of a PDB, or of a workload without a PDB, and computes how many may be evicted.
 ///
-/// The planner, the run and messages use this type. The plan verifier and the simulators count with their own code.
+/// The plan verifier and the simulators count with their own code.
 package struct DisruptionBudgetPodCounts: Hashable, Sendable {
     /// The number of replicas that the controllers want.
     package var desired: Int
@@ -16,10 +15,9 @@ package struct DisruptionBudgetPodCounts: Hashable, Sendable {
     /// How many more pods are healthy than the PDB's rule requires. Negative if too few are healthy.
     package func spare(under rule: DisruptionBudget.Rule) -> Int { healthy - rule.desiredHealthy(of: desired) }
 
-    /// The number of evictions that the PDB allows now, computed as in `pkg/controller/disruption/disruption.go`.
+    /// The number of evictions that the PDB allows now, as in `pkg/controller/disruption/disruption.go`.
     ///
-    /// The result is never higher than `disruptionsAllowed` in the PDB's status. The status may be outdated, but the
-    /// API server still uses it to admit or refuse an eviction.
+    /// Never more than the PDB's `disruptionsAllowed`, because the API server uses that value even if it is outdated.
     package func allowed(by budget: DisruptionBudget) -> Int {
         let allowed = desired > 0 ? spare(under: budget.rule) : 0
         guard let status = budget.status else { return allowed }
@@ -34,17 +32,16 @@ package struct DisruptionBudgetPodCounts: Hashable, Sendable {
         return desired > 0 && healthy >= desired
     }
 
-    /// Returns how many evictions Evenkeel allows for a workload without a PDB. Evenkeel applies its own disruption
-    /// limit, `share`, to such a workload. The result is negative if too many pods are already unavailable.
+    /// Returns how many evictions Evenkeel's own limit allows for a workload without a PDB. Negative if too many pods
+    /// are down.
     ///
-    /// - Parameter leavesBroken: If true, one eviction is allowed even if unhealthy pods have used up the limit. The
-    ///   workload's team did not choose this limit, so it must not block a drain forever. This extra eviction needs at
-    ///   least two healthy pods. Also, no pod may be missing, and at least half of the pods must be healthy.
-    package func allowed(byDefault share: CountOrPercent, leavesBroken: Bool) -> Int {
+    /// Optionally, a mostly healthy workload still gets one eviction when unhealthy pods have used up the limit. Its
+    /// team did not choose the limit, so the limit must not block a drain forever.
+    package func allowedWithoutPDB(limit share: CountOrPercent, toleratesUnhealthy: Bool) -> Int {
         let maxUnavailable = share.roundedUp(of: desired)
         let allowed = maxUnavailable - max(0, desired - healthy)
         let isMostlyHealthy = healthy > 1 && 2 * healthy >= desired
-        return allowed <= 0 && maxUnavailable > 0 && leavesBroken && isMostlyHealthy && nonTerminating >= desired
+        return allowed <= 0 && maxUnavailable > 0 && toleratesUnhealthy && isMostlyHealthy && nonTerminating >= desired
             ? 1 : allowed
     }
 }

@@ -12,8 +12,7 @@ package enum EvictionRisk: Hashable, Sendable {
     case group(PodID)
     /// The controller recreates the pod from another revision of its template.
     case revision(WorkloadID)
-    /// Evicting the pod now would do harm, so Evenkeel does not evict it unless the user explicitly accepts the risk.
-    /// `fix` is the advice for the user.
+    /// Evicting the pod now would do harm, so the user must first accept the risk. `fix` is the advice for the user.
     case forbidden(why: LocalizableMessage, fix: LocalizableMessage)
     /// The pod cannot be moved now, even if the user accepts the risk.
     case immovable(why: LocalizableMessage, fix: LocalizableMessage)

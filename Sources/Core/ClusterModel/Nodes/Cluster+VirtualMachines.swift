@@ -1,25 +1,24 @@
 /// KubeVirt virtual machines, and what happens to them when their pods are evicted.
 extension Cluster {
-    /// True if KubeVirt protects its VMs with PDBs. Until version 1.6, KubeVirt created a PDB for each VM that must not
-    /// be stopped. A leftover PDB of a deleted VM is ignored.
-    var guardsMachinesByBudgets: Bool { hasMachineBudgets ?? !guardedMachines.isEmpty }
+    /// True if KubeVirt protects its running VMs with PDBs, as it did until version 1.6.
+    var kubeVirtCreatesPDBs: Bool { cachedHasKubeVirtPDBs ?? !vmPodsWithPDB.isEmpty }
 
-    /// The pods of the VMs that KubeVirt restarts on eviction, instead of live-migrating them. Evenkeel recognizes such
-    /// a VM because it has no PDB, while other VMs have one. So the set is empty if no VM has a PDB.
-    package var restartingMachines: Set<PodID> {
-        if budgets.isEmpty || !guardsMachinesByBudgets { return [] }
-        return Set(virtualMachinePods.map(\.id)).subtracting(guardedMachines)
+    /// The pods of the VMs that KubeVirt restarts instead of live-migrating them. These VMs have no PDB, while other
+    /// VMs have one.
+    package var vmPodsRestartedOnEviction: Set<PodID> {
+        if budgets.isEmpty || !kubeVirtCreatesPDBs { return [] }
+        return Set(virtualMachinePods.map(\.id)).subtracting(vmPodsWithPDB)
     }
 
     /// The pods of running KubeVirt VMs that have their own PDB.
-    private var guardedMachines: Set<PodID> {
-        let guards = budgets.filter { $0.managingOperator?.migratesLive == true }
-        if guards.isEmpty { return [] }
+    private var vmPodsWithPDB: Set<PodID> {
+        let kubeVirtPDBs = budgets.filter { $0.managingOperator?.migratesLive == true }
+        if kubeVirtPDBs.isEmpty { return [] }
         // Index the PDBs by VM for speed: one namespace may have thousands.
-        let guardsByMachine = Dictionary(grouping: guards) { $0.selector?.matchLabels[Self.machineLabel] }
+        let pdbsByVM = Dictionary(grouping: kubeVirtPDBs) { $0.selector?.matchLabels[Self.virtualMachineLabel] }
         let guarded = virtualMachinePods.filter { pod in
-            let own = pod.labels[Self.machineLabel].flatMap { guardsByMachine[$0] } ?? []
-            return (own + guardsByMachine[nil, default: []]).contains { $0.selects(pod) }
+            let own = pod.labels[Self.virtualMachineLabel].flatMap { pdbsByVM[$0] } ?? []
+            return (own + pdbsByVM[nil, default: []]).contains { $0.selects(pod) }
         }
         return Set(guarded.map(\.id))
     }
@@ -30,13 +29,12 @@ extension Cluster {
     }
 
     /// The label that identifies the virtual machine of a pod.
-    private static let machineLabel = "kubevirt.io/created-by"
+    private static let virtualMachineLabel = "kubevirt.io/created-by"
 
-    /// The KubeVirt VM pods that have a disk without `ReadWriteMany`, each with the claim of that disk. Such a VM
-    /// cannot be live-migrated, so KubeVirt may refuse the eviction. Empty if this KubeVirt installation creates PDBs
-    /// for its VMs.
-    var disksOfUnmigratableMachines: [PodID: ClaimID] {
-        if guardsMachinesByBudgets { return [:] }
+    /// For each KubeVirt VM pod, a PVC without `ReadWriteMany`. Such a PVC prevents live migration, so KubeVirt may
+    /// refuse the eviction. Empty if KubeVirt creates PDBs for its VMs.
+    var claimsBlockingLiveMigration: [PodID: ClaimID] {
+        if kubeVirtCreatesPDBs { return [:] }
         var disks: [PodID: ClaimID] = [:]
         for pod in virtualMachinePods {
             disks[pod.id] = volumes(of: pod).first { !$0.isForManyNodes }?.claim

@@ -7,11 +7,10 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
     package var taints: [Taint]
     package var annotations: Labels
 
-    /// Keeps only the labels, taints and annotations that users have set. Drops those that Kubernetes or other tools
-    /// have set.
+    /// Keeps only the labels, taints and annotations that users have set.
     ///
-    /// - Parameter names: The node's name, host name and addresses. A label or annotation with one of these values is
-    ///   specific to this machine, and is dropped too.
+    /// - Parameter names: The node's name and addresses. Entries with such a value are dropped, because they fit only
+    ///   this machine.
     package init(labels: Labels, taints: [Taint], annotations: Labels = [:], of names: Set<String>) {
         func isCustom(_ entry: Labels.Element, _ keys: SystemMetadataKeys) -> Bool {
             !keys.contains(entry.key) && !ExternalMaintenance.isMarkerKey(entry.key) && !names.contains(entry.value)
@@ -35,9 +34,8 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
         return other
     }
 
-    /// Returns the labels, taints and annotations that must still be copied to `node`. An entry must be copied if the
-    /// node lacks it or has another value. Zone and region labels are an exception: the node's own values are never
-    /// overwritten.
+    /// Returns the labels, taints and annotations that must still be copied to `node`. The node's own zone and region
+    /// labels are never overwritten.
     package func missing(on node: Node, annotations present: Labels = [:]) -> CustomNodeMetadata {
         var missing = self
         missing.labels = labels.filter { key, value in
@@ -63,13 +61,15 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
 
 extension Node {
     /// The name, host name and addresses that identify the machine.
-    package var names: Set<String> {
+    package var namesAndAddresses: Set<String> {
         addresses.union([name, labels["kubernetes.io/hostname"], address].compactMap { $0 })
     }
 
     /// The labels and taints that users have set on the node. Annotations are not included, because a snapshot does not
     /// contain them.
-    package var customMetadata: CustomNodeMetadata { CustomNodeMetadata(labels: labels, taints: taints, of: names) }
+    package var customMetadata: CustomNodeMetadata {
+        CustomNodeMetadata(labels: labels, taints: taints, of: namesAndAddresses)
+    }
 
     /// A copy of the node with these labels and taints added.
     package func adding(_ metadata: CustomNodeMetadata) -> Node {
@@ -99,7 +99,7 @@ extension Cluster {
     /// The topology labels of storage drivers are not copied. They would tell the scheduler that the new node can reach
     /// the old node's volumes, which may be false.
     package func metadataToCopy(of node: Node) -> CustomNodeMetadata {
-        node.customMetadata.without(labels: storageKeys)
+        node.customMetadata.without(labels: storageTopologyKeys)
     }
 
     /// The cluster after the metadata of `node` was copied to its replacement node. Unchanged if either node is
@@ -109,17 +109,16 @@ extension Cluster {
         let next = new.adding(metadataToCopy(of: old))
         var cluster = self
         cluster.apply(.node(next))
-        for pod in daemons(followingFrom: node, to: next) { cluster.apply(.pod(pod)) }
+        for pod in expectedDaemonSetPods(from: node, on: next) { cluster.apply(.pod(pod)) }
         return cluster
     }
 
-    /// The DaemonSet pods that will start on the replacement node once it has the labels and taints of `node`. Only
-    /// DaemonSets that now run on `node` are considered.
-    private func daemons(followingFrom node: String, to replacementNode: Node) -> [Pod] {
+    /// The DaemonSet pods that will start on the replacement node, once it has the labels and taints of `node`.
+    private func expectedDaemonSetPods(from node: String, on replacementNode: Node) -> [Pod] {
         var known = Set(pods(on: replacementNode.name).filter { $0.isDaemon && !$0.isFinished }.compactMap(\.workload))
         var followers: [Pod] = []
         for pod in pods(on: node) where pod.isDaemon && !pod.isFinished {
-            let next = pod.replacement.daemon(on: replacementNode.name)
+            let next = pod.replacement.daemonSetPod(on: replacementNode.name)
             guard SchedulingRequirements(of: next).areMet(by: replacementNode), let workload = next.workload,
                 known.insert(workload).inserted
             else { continue }
@@ -132,7 +131,7 @@ extension Cluster {
 extension Pod {
     /// The pod that this pod's DaemonSet would create on another node. The DaemonSet controller puts that node's name
     /// into the pod's node affinity.
-    fileprivate func daemon(on node: String) -> Pod {
+    fileprivate func daemonSetPod(on node: String) -> Pod {
         var pod = self
         pod.id.name = "\(id.name)-\(node)"
         pod.uid = "\(uid)-\(node)"

@@ -1,18 +1,15 @@
 extension ExternalMaintenance {
-    /// The signs that another tool, such as an autoscaler, is working on a node. A sign is a label, annotation, taint
-    /// or condition. The list is taken from the source code and manuals of these tools.
+    /// The labels, annotations, taints and conditions which show that another tool is working on a node. They come from
+    /// the source code and manuals of these tools.
     ///
-    /// If a node matches several entries, the first one is used. So the weakest signs come last. They only show that
-    /// the node might be deleted.
+    /// The first match wins, so the weakest signs come last.
     static let markers: [NodeMarker] = updates + drivers + repairs + deletions + possibleDeletions
 
-    /// The name of kured, the Kubernetes reboot daemon. kured needs special handling, because it annotates a node
-    /// before it gets its cluster-wide reboot lock. So the annotation alone does not show that kured is rebooting the
-    /// node.
-    static let lockingAgent = "kured"
+    /// The name of kured, the Kubernetes reboot daemon. kured is a special case, because it annotates a node before it
+    /// gets the reboot lock.
+    static let kuredName = "kured"
 
-    /// The node markers (labels, annotations and the like) that show an OS or configuration update. The node returns to
-    /// service afterwards.
+    /// The signs of an OS or configuration update. The node returns to service afterwards.
     private static let updates: [NodeMarker] = [
         NodeMarker(
             .annotation,
@@ -20,7 +17,7 @@ extension ExternalMaintenance {
             by: "the machine-config operator",
             idleValues: ["Done", ""]
         ),
-        NodeMarker(.annotation, "weave.works/kured-reboot-in-progress", by: lockingAgent),
+        NodeMarker(.annotation, "weave.works/kured-reboot-in-progress", by: kuredName),
         NodeMarker(
             .annotation,
             "flatcar-linux-update.v1.flatcar-linux.net/reboot-in-progress",
@@ -33,8 +30,8 @@ extension ExternalMaintenance {
             by: "the Container Linux update operator",
             idleValues: ["false", ""]
         ),
-        // Deckhouse sets this annotation once a node's update is approved. Before the approval, the node has the
-        // annotation `waiting-for-approval`, which Evenkeel does not count as maintenance.
+        // Deckhouse sets this annotation once a node's update is approved. An update that still waits for approval is
+        // not maintenance.
         NodeMarker(.annotation, "update.node.deckhouse.io/approved", by: "Deckhouse"),
         NodeMarker(.annotation, "update.node.deckhouse.io/disruption-approved", by: "Deckhouse"),
         NodeMarker(.annotation, "update.node.deckhouse.io/drain", by: "Deckhouse"),
@@ -63,8 +60,7 @@ extension ExternalMaintenance {
         ),
     ]
 
-    /// The node markers (labels, annotations and the like) that show that a tool is reloading a device driver. Such a
-    /// reload evicts pods.
+    /// The signs that a tool is reloading a device driver, which evicts pods.
     private static let drivers: [NodeMarker] = [
         NodeMarker(
             .annotation,
@@ -91,7 +87,7 @@ extension ExternalMaintenance {
 
     private static let upToDate: Set<String> = ["upgrade-done", "upgrade-required", "unknown", ""]
 
-    /// The node markers (labels, annotations and the like) that show a machine repair or general maintenance.
+    /// The signs of a machine repair or of general maintenance.
     private static let repairs: [NodeMarker] = [
         // The standard node conditions with which any tool can announce maintenance, in Kubernetes 1.37 and later
         // (KEP-5683).
@@ -132,8 +128,7 @@ extension ExternalMaintenance {
         NodeMarker(.taint, "kops.k8s.io/scheduled-for-update", by: "kops", .deleting),
     ]
 
-    /// The node markers (labels, taints and the like) for a possible deletion. The marked node may be deleted later, or
-    /// may stay.
+    /// The signs that a tool might delete the node later.
     private static let possibleDeletions: [NodeMarker] = [
         NodeMarker(.taint, "DeletionCandidateOfClusterAutoscaler", by: "the cluster autoscaler", .maybeDeleting),
         NodeMarker(.taint, "node.cluster.x-k8s.io/outdated-revision", by: "Cluster API", .maybeDeleting),

@@ -27,14 +27,13 @@ extension ExternalMaintenance {
         }
     }
 
-    /// The positions in the table `markers`, grouped by the first byte of the label, annotation, taint or condition.
-    /// This lookup is for speed: thousands of nodes have dozens of labels each.
+    /// The indices of `markers`, grouped by the first byte of the key. This is for speed: thousands of nodes have
+    /// dozens of labels each.
     private static let markersByFirstByte = Dictionary(grouping: markers.indices) { markers[$0].key.utf8.first ?? 0 }
 
-    /// Detects from a node's metadata that another tool is working on the node. If several entries of the table
-    /// `markers` match, the first one is used.
+    /// Detects from a node's metadata that another tool is working on the node.
     ///
-    /// - Parameter conditions: The node's conditions whose status is True. Maps each condition's type to its reason.
+    /// - Parameter conditions: The reason of each node condition that is True, by condition type.
     package init?(labels: Labels, annotations: Labels, taints: [Taint], conditions: [String: String] = [:]) {
         var first: (sign: Int, key: String, value: String)?
         func check(_ key: String, _ value: String, _ markerKind: NodeMarker.Kind) {
@@ -58,8 +57,8 @@ extension ExternalMaintenance {
         self.init(by: "the machine-config operator", marker: "annotation \(markerIndex)")
     }
 
-    /// Checks whether OpenShift's machine-config operator has unfinished work on the node. Returns the node's
-    /// `desiredDrain` or `desiredConfig` annotation if its value has not been applied yet. Otherwise nil.
+    /// Returns the `desiredDrain` or `desiredConfig` annotation that OpenShift's machine-config operator has not
+    /// applied yet.
     private static func unfinishedConfiguration(_ annotations: Labels) -> String? {
         for (wanted, present) in configurations {
             guard let desired = annotations[wanted], let state = annotations[present] else { continue }

@@ -1,5 +1,5 @@
-/// Work on a node by another controller or user, such as an update or a deletion. Also covers a hold: a user's request
-/// (`evenkeel.io/hold`) to keep the node in service.
+/// Work on a node by another tool or user, such as an update or a deletion. Also used for a request to keep the node in
+/// service (`evenkeel.io/hold`).
 package struct ExternalMaintenance: Hashable, Sendable {
     package enum State: Hashable, Sendable {
         /// Another tool or user has taken the node out of service, and the node will return afterwards.
@@ -36,8 +36,7 @@ package struct ExternalMaintenance: Hashable, Sendable {
         "Degraded", "Unreconcilable", "upgrade-failed", "drain-failed", "remediation-failed",
     ]
 
-    /// True if a run must not touch the node until the other tool or user is done with it. False if the only sign is
-    /// that another tool might delete the node.
+    /// True if a run must leave the node alone for now. False if another tool only might delete the node.
     package var isCertain: Bool { state != .maybeDeleting }
 
     /// True if the external maintenance makes the node unavailable. False for an `evenkeel.io/hold` annotation, which
@@ -52,11 +51,8 @@ package struct ExternalMaintenance: Hashable, Sendable {
         return until <= moment
     }
 
-    /// Decides whether a node keeps this entry, instead of the entry `other`. Only matters if `other` is a hold. A hold
-    /// is the annotation `evenkeel.io/hold`, which asks to keep the node in service.
-    ///
-    /// True in two cases: this entry makes the node unavailable, or this entry is a longer hold. Always false if
-    /// `other` is not a hold.
+    /// Whether this entry overrides `other`, a request to keep the node in service (`evenkeel.io/hold`). An unavailable
+    /// node or a longer request overrides it. False for any other kind of `other`.
     func takesPrecedence(_ other: ExternalMaintenance) -> Bool {
         guard other.state == .holding else { return false }
         guard state == .holding else { return takesNodeOut }

@@ -1,8 +1,8 @@
 /// A machine of the cluster, as its API reports it.
 package struct Node: Hashable, Sendable {
-    /// The node's fields. The array always has exactly one element, and is used only to get copy-on-write behavior.
-    /// Planning copies nodes very often, so a copy must be cheap.
-    private var storage: [NodeStoredProperties]
+    /// The node's fields, in a one-element array to get copy-on-write. Planning copies nodes very often, so a copy must
+    /// be cheap.
+    private var storage: [NodeFields]
 
     package var name: String {
         get { storage[0].name }
@@ -30,8 +30,8 @@ package struct Node: Hashable, Sendable {
         get { storage[0].unschedulable }
         _modify { yield &storage[0].unschedulable }
     }
-    /// The run or user that has cordoned the node with Evenkeel, from the annotation `evenkeel.io/cordoned-by`. Nil if
-    /// another tool has cordoned the node. An old annotation is ignored in that case.
+    /// The run or user that has cordoned the node with Evenkeel (`evenkeel.io/cordoned-by`). Nil if another tool has
+    /// set the cordon.
     package var cordonOwner: String? {
         get { storage[0].cordonOwner }
         _modify { yield &storage[0].cordonOwner }
@@ -116,9 +116,9 @@ package struct Node: Hashable, Sendable {
         _modify { yield &storage[0].hasMaintenanceConditions }
     }
     /// Why the node's etcd member does not count toward the quorum, according to the node's conditions.
-    package var voteProblem: EtcdMemberProblem? {
-        get { storage[0].voteProblem }
-        _modify { yield &storage[0].voteProblem }
+    package var etcdMemberProblem: EtcdMemberProblem? {
+        get { storage[0].etcdMemberProblem }
+        _modify { yield &storage[0].etcdMemberProblem }
     }
     /// How many volumes the cluster has attached to the machine.
     package var attachedVolumes: Int {
@@ -130,11 +130,10 @@ package struct Node: Hashable, Sendable {
         get { storage[0].features }
         _modify { yield &storage[0].features }
     }
-    /// The names of the node's extended resources that are only counters, and do not stand for real devices. A node
-    /// offers these resources without a device plugin.
-    package var limits: Set<String> {
-        get { storage[0].limits }
-        _modify { yield &storage[0].limits }
+    /// The node's extended resources that are only counters: no device plugin provides them.
+    package var counterResourceNames: Set<String> {
+        get { storage[0].counterResourceNames }
+        _modify { yield &storage[0].counterResourceNames }
     }
     /// The images that are missing on this node. Lists only images that some pod uses with `imagePullPolicy: Never`.
     package var missingImages: Set<String> {
@@ -157,7 +156,7 @@ package struct Node: Hashable, Sendable {
         address: String? = nil
     ) {
         storage = [
-            NodeStoredProperties(
+            NodeFields(
                 name: name,
                 uid: uid,
                 resourceVersion: resourceVersion,
@@ -190,8 +189,8 @@ package struct Node: Hashable, Sendable {
     }
 }
 
-/// The stored properties of a `Node`.
-private struct NodeStoredProperties: Hashable, Sendable {
+/// The data of a `Node`. It is a separate struct so that copies of a node can share it.
+private struct NodeFields: Hashable, Sendable {
     var name: String
     var uid: String
     var resourceVersion: String
@@ -215,10 +214,10 @@ private struct NodeStoredProperties: Hashable, Sendable {
     var externalMaintenance: ExternalMaintenance?
     var isKeptFromScaleDown: Bool = false
     var hasMaintenanceConditions: Bool = false
-    var voteProblem: EtcdMemberProblem?
+    var etcdMemberProblem: EtcdMemberProblem?
     var attachedVolumes: Int = 0
     var features: Set<String> = []
-    var limits: Set<String> = []
+    var counterResourceNames: Set<String> = []
     var missingImages: Set<String> = []
 }
 

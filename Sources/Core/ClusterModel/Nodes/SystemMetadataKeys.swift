@@ -7,8 +7,7 @@ struct SystemMetadataKeys {
     /// Domains such as `karpenter.sh`. Every key in one of these domains, or in a subdomain, counts as set by the
     /// system and not by a user.
     private var domains: [String] = []
-    /// Words to look for in the domain of a label, taint or annotation key. The domain is split at its dots. If one
-    /// part is in this set, the key counts as set by the system and not by a user.
+    /// Words that mark a key as set by the system, if they are a dot-separated part of the key's domain.
     private var domainParts: Set<Substring> = []
 
     func contains(_ key: String) -> Bool {

@@ -25,8 +25,8 @@ package enum WellKnownMetadataKeys {
             "libopenstorage.org",
         ]
 
-    /// Well-known key domains in which users choose the subdomain and the name themselves, as in
-    /// `example.com.node-restriction.kubernetes.io/fips`. Such a key may reveal something about the user.
+    /// Well-known domains in which users invent their own keys, such as
+    /// `example.com.node-restriction.kubernetes.io/fips`. Such a key may reveal private information.
     package static let userNamedDomains: Set<String> = [
         "node-role.kubernetes.io", "node-restriction.kubernetes.io", "plan.upgrade.cattle.io",
         "feature.node.kubernetes.io", "node.cluster.x-k8s.io", "tree.hnc.x-k8s.io",

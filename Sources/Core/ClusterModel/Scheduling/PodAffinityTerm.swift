@@ -1,8 +1,7 @@
-/// A term of required pod affinity or anti-affinity. Selects pods that must, or must not, run in the same topology
-/// domain.
+/// A term of required pod affinity or anti-affinity.
 ///
-/// This type has no properties for `matchLabelKeys` and `mismatchLabelKeys`, because both are already merged into
-/// `selector`. The API server merges them for pods, and Evenkeel merges them when it decodes a pod template.
+/// `matchLabelKeys` and `mismatchLabelKeys` are already merged into `selector`: by the API server for pods, and by
+/// Evenkeel for pod templates.
 package struct PodAffinityTerm: Hashable, Sendable {
     /// The term's `labelSelector`. Nil selects no pod.
     package var selector: LabelSelector?

@@ -93,10 +93,10 @@ package struct ResourceAmounts: Hashable, Sendable {
         package var free: Int64
     }
 
-    /// Combines each amount with the amount of the same resource in `other`, for example by adding them.
+    /// Combines each amount with the same resource in `other`, for example by adding them.
     ///
-    /// - Parameter change: Combines two amounts. If `other` lacks an extended resource, the closure is skipped and the
-    ///   amount stays unchanged. To be consistent, the closure must return the first amount whenever the second is 0.
+    /// `change` must keep an amount if the second amount is 0, because it is skipped for extended resources that
+    /// `other` lacks.
     @inline(__always)
     private mutating func change(by other: ResourceAmounts, _ change: (Int64, Int64) -> Int64) {
         cpu = change(cpu, other.cpu)

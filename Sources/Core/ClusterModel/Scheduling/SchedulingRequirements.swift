@@ -14,8 +14,7 @@ package struct SchedulingRequirements: Hashable, Sendable {
     package var topologyKeys: [String]
     package var features: [String]
     package var images = ContainerImageRequirements()
-    /// The node affinity and the zone labels of the pod's volumes. All other details of the volumes, such as their
-    /// names, are removed. Volumes that every node can reach are omitted.
+    /// The pod's volumes that restrict its nodes. Only their node affinity and zone labels are kept.
     package var volumes: [Volume] = []
 
     package init(of pod: Pod) {
@@ -32,8 +31,7 @@ package struct SchedulingRequirements: Hashable, Sendable {
         self.volumes = volumes.compactMap(\.nodeConstraints)
     }
 
-    /// Creates the requirements that decide which nodes count for a topology spread constraint. Only nodes that meet
-    /// them are included when the skew is computed.
+    /// Creates the requirements that a node must meet to count in the skew of a topology spread constraint.
     package init(of spread: TopologySpread, in pod: Pod) {
         self.init(of: pod)
         topologyKeys = Set(topologyKeys).sorted()
@@ -44,16 +42,16 @@ package struct SchedulingRequirements: Hashable, Sendable {
 
     /// The first requirement that the node does not meet. Nil if it meets all.
     ///
-    /// - Parameter isBack: If true, judges the node as it will be after maintenance. Taints for its current state, such
-    ///   as `node.kubernetes.io/not-ready`, are then ignored.
-    package func mismatch(with node: Node, isBack: Bool = false) -> PodNodeMismatch? {
+    /// After maintenance, temporary taints such as `node.kubernetes.io/not-ready` are assumed to be gone.
+    package func mismatch(with node: Node, afterMaintenance: Bool = false) -> PodNodeMismatch? {
         for (key, value) in nodeSelector where node.labels[key] != value {
             return .nodeSelector(key: key, value: value)
         }
         if !nodeAffinity.isEmpty, !nodeAffinity.contains(where: { $0.matches(node) }) { return .nodeAffinity }
         for key in topologyKeys where node.labels[key] == nil { return .topologyKey(key) }
         if let tolerations {
-            for taint in node.taints where taint.effect != .preferNoSchedule && !(isBack && taint.reflectsNodeState) {
+            for taint in node.taints
+            where taint.effect != .preferNoSchedule && !(afterMaintenance && taint.reflectsNodeState) {
                 if !tolerations.contains(where: { $0.tolerates(taint) }) { return .taint(taint) }
             }
         }

@@ -1,7 +1,6 @@
-/// A message for the user, stored as fixed words and separate arguments, such as pod names. So messages with the same
-/// fixed words can be grouped and translated.
+/// A message for the user that keeps its fixed text and its arguments apart, so that it can be grouped and translated.
 ///
-/// For example, the message `"\(pod) has no controller"` has the fixed words `… has no controller`, which are its `id`.
+/// For example, `"\(pod) has no controller"` has the fixed text `… has no controller`.
 package struct LocalizableMessage: Sendable {
     /// An interpolated argument.
     package indirect enum InterpolatedArgument: Sendable {

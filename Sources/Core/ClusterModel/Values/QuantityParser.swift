@@ -16,7 +16,7 @@ package enum QuantityParser {
         let sign = bytes.first
         if sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") { bytes = bytes.dropFirst() }
         guard let number = QuantityNumericPart(&bytes), let unit = QuantitySuffix(bytes) else { return nil }
-        let size = number.times(unit, ten: 3 * thousands)
+        let size = number.multiplied(by: unit, powerOfTen: 3 * thousands)
         return sign == UInt8(ascii: "-") ? -size : size
     }
 }
@@ -26,7 +26,7 @@ private struct QuantityNumericPart {
     private var digits: UInt64 = 0
     private var exponent = 0
     /// True if the number had too many digits, and a nonzero digit was dropped.
-    private var hasRest = false
+    private var hasRemainder = false
 
     private static let limit: UInt64 = 1_000_000_000_000_000_000
 
@@ -43,7 +43,7 @@ private struct QuantityNumericPart {
                 if seenPoint { exponent -= 1 }
                 zeros += 1
                 if byte != UInt8(ascii: "0") {
-                    add(byte - UInt8(ascii: "0"), after: zeros - 1)
+                    append(byte - UInt8(ascii: "0"), afterZeros: zeros - 1)
                     zeros = 0
                 }
             } else {
@@ -55,46 +55,43 @@ private struct QuantityNumericPart {
         if !seenDigit { return nil }
     }
 
-    /// Appends some zeros and then one nonzero digit to the number. The parameter `zeros` is the number of zeros before
-    /// that digit in the text. Zeros at the very end of a number are never appended; they increase the exponent
-    /// instead.
-    private mutating func add(_ digit: UInt8, after zeros: Int) {
+    /// Appends zeros and then one nonzero digit. For example, 1 becomes 1005 with the digit 5 after two zeros.
+    private mutating func append(_ digit: UInt8, afterZeros zeros: Int) {
         for next in repeatElement(UInt8(0), count: digits == 0 ? 0 : zeros) + [digit] {
             if digits < Self.limit {
                 digits = digits * 10 + UInt64(next)
             } else {
                 exponent += 1
-                hasRest = hasRest || next > 0
+                hasRemainder = hasRemainder || next > 0
             }
         }
     }
 
-    /// Returns the number multiplied by its suffix, such as `Gi`, and by a power of 10. The parameter `ten` is the
-    /// exponent of that power. Rounds up, and clamps to `Int64.max`.
-    func times(_ unit: QuantitySuffix, ten: Int) -> Int64 {
+    /// Multiplies the number by a suffix such as `Gi`, and by a power of ten. Rounds up, and clamps to `Int64.max`.
+    func multiplied(by unit: QuantitySuffix, powerOfTen: Int) -> Int64 {
         if digits == 0 { return 0 }
-        let power = exponent + unit.ten + ten
+        let power = exponent + unit.ten + powerOfTen
         var size = UInt128(digits) << UInt128(unit.two)
         if power >= 0 {
             for _ in 0..<min(power, 40) {
                 if size > UInt128(Int64.max) { return .max }
                 size *= 10
             }
-            size += hasRest ? 1 : 0
+            size += hasRemainder ? 1 : 0
         } else {
-            size = Self.quotient(size, tens: -power, hasRest: hasRest)
+            size = Self.quotient(size, tens: -power, hasRemainder: hasRemainder)
         }
         return Int64(clamping: size)
     }
 
-    private static func quotient(_ size: UInt128, tens: Int, hasRest: Bool) -> UInt128 {
+    private static func quotient(_ size: UInt128, tens: Int, hasRemainder: Bool) -> UInt128 {
         var size = size
-        var hasRest = hasRest
+        var hasRemainder = hasRemainder
         for _ in 0..<min(tens, 40) {
-            hasRest = hasRest || size % 10 != 0
+            hasRemainder = hasRemainder || size % 10 != 0
             size /= 10
         }
-        return size + (hasRest ? 1 : 0)
+        return size + (hasRemainder ? 1 : 0)
     }
 }
 

@@ -25,12 +25,12 @@ extension Version {
     /// <https://docs.k0sproject.io/stable/version-skew-policy/>.
     package var isK0s: Bool { distribution == .k0s }
 
-    /// True if this version cannot be upgraded to `target`, because `target` belongs to another distribution. For
-    /// example, `+k3s1` cannot become `+rke2r1`. A target without a suffix fits any distribution.
-    package func cannotBecome(_ target: Version) -> Bool { target.distribution.map { $0 != distribution } ?? false }
+    /// True if `target` names another distribution. For example, `+k3s1` cannot be upgraded to `+rke2r1`.
+    package func conflictsWithDistribution(of target: Version) -> Bool {
+        target.distribution.map { $0 != distribution } ?? false
+    }
 
-    /// Returns the version that a kubelet reports after an upgrade from `earlier` to this version. If this version has
-    /// no suffix, the distribution suffix of `earlier`, such as `+k3s`, is kept.
+    /// Returns this version with the distribution suffix of `earlier`, such as `+k3s`, unless it has its own suffix.
     package func keepingDistribution(_ earlier: Version?) -> Version {
         guard suffix.isEmpty, let distribution = earlier?.distribution else { return self }
         return Version(major: major, minor: minor, patch: patch, suffix: distribution.rawValue)

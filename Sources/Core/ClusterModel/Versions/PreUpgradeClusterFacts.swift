@@ -14,21 +14,18 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     /// The add-ons in the cluster, with one entry for each installed version. Includes only add-ons whose maintainers
     /// publish which Kubernetes versions they support.
     package var addOns: [RunningAddOn] = []
-    /// The objects that use a feature which some Kubernetes release removes. The keys are feature names from Evenkeel's
-    /// table of Kubernetes releases.
-    package var uses: [String: Set<String>] = [:]
-    /// The objects that clients have created or updated through an old API version, by API version. Lists only API
-    /// versions that some Kubernetes release removes.
-    package var writtenAPIs: [GroupVersionKind: Set<String>] = [:]
+    /// For each feature that a Kubernetes release removes: the objects that use it.
+    package var objectsByRemovedFeature: [String: Set<String>] = [:]
+    /// For each API version that a Kubernetes release removes: the objects that clients have written with it.
+    package var objectsByRemovedAPI: [GroupVersionKind: Set<String>] = [:]
     /// The deprecated APIs that clients have used. Empty unless Evenkeel has fetched this list from the API server.
     package var deprecatedAPIs: [DeprecatedAPI] = []
     /// True if the cluster shows signs of kubeadm.
     package var isKubeadm = false
-    /// An upgrade can go through several minor versions, and the planner simulates it version by version. For each
-    /// node, this has the minor versions that the simulation has installed so far.
-    package var passedMinors: [String: Set<Int>] = [:]
-    /// The kinds of data that could not be read from the API, each with the reason.
-    package var unreadParts: [ExtraAPIQuery: String] = [:]
+    /// The minor versions that the planner's simulated upgrade has installed on each node so far.
+    package var simulatedMinorsByNode: [String: Set<Int>] = [:]
+    /// The API queries that have failed, each with the reason.
+    package var failedQueries: [ExtraAPIQuery: String] = [:]
     /// The nodes whose kubelet arguments could not be read over SSH, each with the reason.
     package var unreadNodes: [String: String] = [:]
 
@@ -39,12 +36,12 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
         arguments += other.arguments
         inspectedNodes.formUnion(other.inspectedNodes)
         addOns += other.addOns.filter { !addOns.contains($0) }
-        uses.merge(other.uses) { $0.union($1) }
-        writtenAPIs.merge(other.writtenAPIs) { $0.union($1) }
+        objectsByRemovedFeature.merge(other.objectsByRemovedFeature) { $0.union($1) }
+        objectsByRemovedAPI.merge(other.objectsByRemovedAPI) { $0.union($1) }
         deprecatedAPIs += other.deprecatedAPIs
         isKubeadm = isKubeadm || other.isKubeadm
-        passedMinors.merge(other.passedMinors) { $0.union($1) }
-        unreadParts.merge(other.unreadParts) { first, _ in first }
+        simulatedMinorsByNode.merge(other.simulatedMinorsByNode) { $0.union($1) }
+        failedQueries.merge(other.failedQueries) { first, _ in first }
         unreadNodes.merge(other.unreadNodes) { first, _ in first }
     }
 }

@@ -51,7 +51,7 @@ extension PreUpgradeClusterFacts {
     /// The checks that were skipped because an API request failed.
     package var missedChecks: [SkippedUpgradeCheck] {
         ExtraAPIQuery.allCases.compactMap { part in
-            guard let reason = unreadParts[part] else { return nil }
+            guard let reason = failedQueries[part] else { return nil }
             let check: LocalizableMessage =
                 switch part {
                 case .requestedAPIs: "whether clients use removed APIs"

@@ -32,9 +32,8 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
         (patch.map { "v\(major).\(minor).\($0)" } ?? "v\(major).\(minor)") + suffix
     }
 
-    /// Orders versions by their number. For equal numbers, a pre-release such as `-rc.1` comes before the final
-    /// release. Builds of the same vendor are ordered by their build number, so `+k3s1` comes before `+k3s2`. Other
-    /// suffixes are ignored.
+    /// Orders versions by number. For equal numbers, `-rc.1` comes before the final release, and `+k3s1` before
+    /// `+k3s2`.
     package static func < (left: Version, right: Version) -> Bool {
         let (one, other) = ((left.major, left.minor, left.patch ?? 0), (right.major, right.minor, right.patch ?? 0))
         if one != other { return one < other }
@@ -59,7 +58,7 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
     /// True if this version is `target`, or a later patch release of the same minor version.
     package func reaches(_ target: Version) -> Bool {
         satisfies(target)
-            || (major, minor) == (target.major, target.minor) && target < self && !cannotBecome(target)
+            || (major, minor) == (target.major, target.minor) && target < self && !conflictsWithDistribution(of: target)
     }
 
     /// Whether this version is certainly older than `target`. If either has no patch number, only the minors are

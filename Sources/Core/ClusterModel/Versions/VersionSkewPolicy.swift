@@ -4,7 +4,7 @@ package struct VersionSkewPolicy: Hashable, Sendable {
     /// True if a worker may skip minor versions.
     package var workersMaySkipMinors: Bool
     /// How many minors a kubelet may be behind an API server during the upgrade.
-    fileprivate var lag = MaxSkew.ofKubernetes
+    fileprivate var maxSkew = MaxSkew.ofKubernetes
     fileprivate var detection: DistributionDetectionRule?
 
     fileprivate enum MaxSkew: Hashable {
@@ -28,7 +28,7 @@ package struct VersionSkewPolicy: Hashable, Sendable {
     /// How many minor versions a kubelet may be behind an API server whose minor version is `minor`.
     package func allowedLag(ofServer minor: Int) -> Int {
         let usual = minor >= 28 ? 3 : 2
-        return switch lag {
+        return switch maxSkew {
         case .ofKubernetes: usual
         case .ofKubeadm: minor >= 29 ? 3 : 1
         case .at(let count): min(count, usual)
@@ -44,7 +44,7 @@ package struct VersionSkewPolicy: Hashable, Sendable {
 
     /// With kubeadm, a node must be upgraded one minor version at a time:
     /// <https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/create-cluster-kubeadm/#kubeadm-s-skew-against-kubeadm>.
-    private static let kubeadm = VersionSkewPolicy(name: "kubeadm", workersMaySkipMinors: false, lag: .ofKubeadm)
+    private static let kubeadm = VersionSkewPolicy(name: "kubeadm", workersMaySkipMinors: false, maxSkew: .ofKubeadm)
 
     private static let all = [
         // The upgrade rules of k3s are from <https://docs.k3s.io/upgrades/manual>.
@@ -52,16 +52,16 @@ package struct VersionSkewPolicy: Hashable, Sendable {
         // The upgrade rules of RKE2 are from <https://docs.rke2.io/upgrades/manual>.
         VersionSkewPolicy(name: "RKE2", workersMaySkipMinors: false, detection: .suffix("+rke2r")),
         // The upgrade rules of k0s are from <https://docs.k0sproject.io/stable/version-skew-policy/>.
-        VersionSkewPolicy(name: "k0s", workersMaySkipMinors: false, lag: .at(1), detection: .suffix("+k0s")),
+        VersionSkewPolicy(name: "k0s", workersMaySkipMinors: false, maxSkew: .at(1), detection: .suffix("+k0s")),
         // The upgrade rules of Talos are from
         // <https://github.com/siderolabs/go-kubernetes/blob/main/kubernetes/upgrade/path.go>.
-        VersionSkewPolicy(name: "Talos", workersMaySkipMinors: false, lag: .at(1), detection: .system("Talos")),
+        VersionSkewPolicy(name: "Talos", workersMaySkipMinors: false, maxSkew: .at(1), detection: .system("Talos")),
         // In OpenShift, workers may skip the odd-numbered minor versions. Source: `control-plane-only-update.adoc` in
         // openshift/openshift-docs.
         VersionSkewPolicy(
             name: "OpenShift",
             workersMaySkipMinors: true,
-            lag: .at(2),
+            maxSkew: .at(2),
             detection: .label("node.openshift.io/os_id")
         ),
         // The upgrade rules of MicroK8s are from <https://discuss.kubernetes.io/t/upgrading-a-microk8s-cluster/18239>.
@@ -71,7 +71,7 @@ package struct VersionSkewPolicy: Hashable, Sendable {
         // The upgrade rules of EKS are from <https://docs.aws.amazon.com/eks/latest/userguide/update-cluster.html>.
         VersionSkewPolicy(name: "EKS", workersMaySkipMinors: true, detection: .suffix("-eks-")),
         // The upgrade rules of GKE are from <https://cloud.google.com/kubernetes-engine/versioning>.
-        VersionSkewPolicy(name: "GKE", workersMaySkipMinors: true, lag: .at(2), detection: .suffix("-gke.")),
+        VersionSkewPolicy(name: "GKE", workersMaySkipMinors: true, maxSkew: .at(2), detection: .suffix("-gke.")),
         // The upgrade rules of AKS are from <https://learn.microsoft.com/azure/aks/upgrade-aks-control-plane>.
         VersionSkewPolicy(name: "AKS", workersMaySkipMinors: true, detection: .label("kubernetes.azure.com/cluster")),
     ]

@@ -54,8 +54,8 @@ package struct Volume: Hashable, Sendable {
     /// True if the claim allows several nodes to write at once (`ReadWriteMany`).
     package var isForManyNodes = true
     package var deletion: PendingDeletion?
-    /// The storage capacity in bytes that the volume will need on its node, if the volume is not provisioned yet. Each
-    /// key names a CSI driver and a StorageClass; see `capacityKey(of:for:)`. Empty if the driver reports no capacity.
+    /// The bytes that a volume needs on its node if it is not provisioned yet, by `capacityKey(of:for:)`. Empty if the
+    /// CSI driver reports no capacity.
     package var requiredCapacity: [String: Int64] = [:]
 
     package init(

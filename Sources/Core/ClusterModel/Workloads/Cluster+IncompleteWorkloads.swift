@@ -16,9 +16,9 @@ extension Cluster {
         }
     }
 
-    /// Returns a copy of the cluster with the missing workloads added. A snapshot may have the pods of a workload, but
-    /// not the workload object. The current number of these pods is then used as the replica count.
-    package var countingUnreadWorkloads: Cluster {
+    /// A copy of the cluster in which missing workload objects are inferred from their pods. The number of pods becomes
+    /// the replica count.
+    package var withInferredWorkloads: Cluster {
         var counts: [WorkloadID: Int] = [:]
         for row in templateRanges {
             guard let id = pods[row.lowerBound].workload, id.keepsReplicas, workloads[id] == nil else { continue }

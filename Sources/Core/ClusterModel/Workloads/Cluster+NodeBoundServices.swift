@@ -14,12 +14,10 @@ package struct NonEvictedWorkload: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// The applications that run as DaemonSets or static pods on some nodes, such as an ingress controller. Each runs
-    /// on several nodes, but not on all. Includes ``longhorn``.
+    /// The applications that run as DaemonSets or static pods on several nodes, but not on all. Examples are ingress
+    /// controllers and ``longhorn``.
     ///
-    /// Node agents, such as log collectors, are left out. Pods count as node agents if they run on more than half of
-    /// the nodes and receive no external traffic. A DaemonSet that serves no clients is included only if a PDB covers
-    /// it.
+    /// Node agents, such as log collectors, are left out.
     package var nodeBoundServices: [NonEvictedWorkload] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
 
     /// The applications that run as a DaemonSet or static pod on a single node. A drain does not move such an
@@ -29,9 +27,8 @@ extension Cluster {
             $0.nodes.count == 1 && ($0.pod.isMirror || receivesExternalTraffic($0.pod))
         }
         guard singleNode.contains(where: \.pod.isMirror) else { return singleNode }
-        // Leave out two kinds of static pods. The static pods on control-plane nodes are left out, because the control
-        // plane is checked separately. The static pods on a cluster's only worker are left out too. They are usually
-        // just the worker's proxy to the API server.
+        // Skip static pods on control-plane nodes, because they are checked separately. Also skip those on a cluster's
+        // only worker: they are usually just its proxy to the API server.
         let controlPlane = controlPlane
         let workers = Set(nodes.map(\.name).filter { !controlPlane.contains($0) })
         return singleNode.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
@@ -57,7 +54,7 @@ extension Cluster {
         }
         return members.sorted { $0.key < $1.key }.compactMap { name, members in
             let nodes = Set(members.compactMap { pods[$0].node })
-            guard isMoreThanNodeAgent(nodes, with: pods[members[0]]), let allowed = maxUnavailable(of: members) else {
+            guard servesClients(on: nodes, with: pods[members[0]]), let allowed = maxUnavailable(of: members) else {
                 return nil
             }
             let limit = max(1, min(allowed, nodes.count - 1))
@@ -67,7 +64,7 @@ extension Cluster {
 
     /// Whether a DaemonSet or static pod on these nodes is a service for clients, and not just a node agent such as a
     /// log collector.
-    private func isMoreThanNodeAgent(_ nodeNames: Set<String>, with pod: Pod) -> Bool {
+    private func servesClients(on nodeNames: Set<String>, with pod: Pod) -> Bool {
         nodeNames.count * 2 <= nodes.count
             || receivesExternalTraffic(pod) && nodeNames.count < nodes.count { !$0.isVirtual }
     }
@@ -81,9 +78,8 @@ extension Cluster {
 
     /// How many pods of this DaemonSet or set of static pods may be down at once. Nil means no limit.
     ///
-    /// A drain never evicts these pods, but they are down while their node is down. So Evenkeel still respects their
-    /// PDB, if they have one. Pods without a PDB are limited only if they serve clients. Such pods may share the load
-    /// or need a quorum, so more than half of them must stay up.
+    /// Their PDB is respected, because they go down with their node. Without a PDB, more than half must stay up if they
+    /// serve clients, because they may share load or need a quorum.
     private func maxUnavailable(of members: [Int]) -> Int? {
         let first = pods[members[0]]
         let count = DisruptionBudgetPodCounts(desired: members.count, healthy: members.count { pods[$0].isHealthy })
@@ -98,9 +94,10 @@ extension Cluster {
 }
 
 extension Pod {
-    /// True if the pod uses the host network, and runs only on specially labeled nodes. Such a pod probably serves
-    /// clients even without a declared port, as keepalived does. The OS and architecture labels are ignored here,
-    /// because node agents such as log collectors select nodes by them too.
+    /// True if the pod uses the host network on specially labeled nodes, like keepalived. Such a pod probably serves
+    /// clients.
+    ///
+    /// OS and architecture labels do not count, because log collectors and other node agents use them too.
     fileprivate var usesHostNetworkOnSelectedNodes: Bool {
         isInHostNetwork
             && nodeSelector.keys.contains { !$0.hasSuffix("kubernetes.io/os") && !$0.hasSuffix("kubernetes.io/arch") }

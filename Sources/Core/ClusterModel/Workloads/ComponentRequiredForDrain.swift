@@ -1,11 +1,10 @@
 /// A cluster component that must work for a drain to succeed. Examples are a scheduler, a workload controller, a CSI
 /// controller, or a Kubernetes operator that relaxes its PDBs for a drain.
 package struct ComponentRequiredForDrain: Hashable, Sendable {
-    /// The usual names of the component's workload or static pods. In a cluster, the name may have the name of a Helm
-    /// release as a prefix.
+    /// The usual names of the component's workload or static pods, without the prefix of a Helm release.
     private var names: [String]
-    /// The name of the Kubernetes operator, if this component is an operator that relaxes its PDBs for a drain.
-    /// Otherwise nil. See `DisruptionBudget.ManagingOperator`.
+    /// The component's name if it is a Kubernetes operator that relaxes its PDBs for a drain. See
+    /// `DisruptionBudget.ManagingOperator`.
     private var operatorName: String?
     /// The workload kinds whose pods this component creates.
     private var kinds: Set<String>
@@ -65,8 +64,8 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
         by: \.firstWord
     )
 
-    /// If the text begins with the name of a well-known component, returns that name. An anonymized snapshot can keep
-    /// such a name, because it reveals nothing about who runs the cluster.
+    /// Returns the well-known component name at the start of `text`. An anonymized snapshot may keep such a name,
+    /// because it is not private.
     package static func publicName(atStartOf text: Substring) -> Substring? {
         let names = publicNames[text.firstWord]?.filter { name in
             text.hasPrefix(name) && text.dropFirst(name.count).first?.isLetter != true
@@ -79,14 +78,12 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
         uniquingKeysWith: { first, _ in first }
     )
 
-    /// The last dash-separated word of each known component name, such as `operator`. For speed: a workload whose name
-    /// ends with any other word is not a known component.
+    /// The last word of each known component name, such as `operator`. Used to rule out other workloads quickly.
     private static let lastWords = Set(byName.keys.map { String($0[...].lastWord) })
 
-    /// Recognizes a known component or a custom scheduler by the name of its workload. Nil for any other workload.
+    /// Recognizes a known component or a custom scheduler by the name of its workload.
     ///
-    /// - Parameter schedulers: The custom `schedulerName` values that pods in the cluster use. The workload of a custom
-    ///   scheduler usually has the same name.
+    /// - Parameter schedulers: The `schedulerName` values in use. A scheduler's workload usually has the same name.
     fileprivate init?(_ workload: String, _ schedulers: Set<String>) {
         if let known = Self(workload: workload) {
             self = known
@@ -101,7 +98,7 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
     /// Recognizes a known component by the name of its workload. Ignores a prefix, such as the name of a Helm release
     /// or a namespace, and a version suffix such as `-v0.45.0`.
     private init?(workload: String) {
-        let end = workload.range(ofVersion: "-v")
+        let end = workload.versionSuffixIndex(startingWith: "-v")
         var rest = end.map { workload[..<$0] } ?? workload[...]
         guard Self.lastWords.contains(String(rest.lastWord)) else { return nil }
         while true {
@@ -142,7 +139,7 @@ extension Substring {
 extension String {
     /// Returns the index at which a version suffix begins, such as `-v0.45.0` in `operator-v0.45.0`. Nil if the name
     /// has no such suffix.
-    fileprivate func range(ofVersion beginning: String) -> String.Index? {
+    fileprivate func versionSuffixIndex(startingWith beginning: String) -> String.Index? {
         guard let dash = utf8.lastIndex(of: UInt8(ascii: "-")), self[dash...].hasPrefix(beginning) else { return nil }
         return self[dash...].dropFirst(beginning.count).first?.isNumber == true ? dash : nil
     }

@@ -57,8 +57,8 @@ package struct Workload: Hashable, Sendable {
     /// The Job's number of failed pods and its `backoffLimit`. Set only for a Job that counts an evicted pod as failed.
     package var jobFailures: JobFailureCount?
 
-    /// An annotation key on a Deployment, or a label key on a Swarm service. Users set it to change how the pods are
-    /// moved: the old pod is stopped only after its replacement is healthy.
+    /// The annotation with which users ask to start a replacement pod before the old pod is stopped. In Docker Swarm it
+    /// is a service label.
     package static let moveAnnotation = "evenkeel.io/move"
     package static let startFirst = "start-first"
 
@@ -68,8 +68,8 @@ package struct Workload: Hashable, Sendable {
         self.minReadySeconds = minReadySeconds
     }
 
-    /// Creates a workload from the objects that it owns, such as ReplicaSets, and sums their replicas. For some kinds,
-    /// such as an Argo Rollout, Evenkeel does not read the workload object itself from the API.
+    /// Creates a workload by summing the replicas of its parts, such as ReplicaSets. Used for kinds that Evenkeel does
+    /// not read from the API, such as Argo Rollouts.
     package init(id: WorkloadID, parts: some Collection<Workload>) {
         let wanted = parts.reduce(0) { $0 + ($1.replicas ?? 0) }
         self.init(id: id, replicas: wanted, minReadySeconds: parts.map(\.minReadySeconds).max() ?? 0)

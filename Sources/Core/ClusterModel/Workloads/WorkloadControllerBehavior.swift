@@ -14,21 +14,19 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
     /// The controller's pods are interchangeable, as in a Deployment. The pods of a StatefulSet are not treated as
     /// interchangeable, because they may need a quorum.
     static let hasInterchangeablePods = Self(rawValue: 4)
-    /// The controller is known to have a replica count. The disruption controller needs that count to compute a PDB's
-    /// expected pods. If this flag is not set, the controller may still have a replica count, but Evenkeel does not
-    /// know.
-    static let isCountable = Self(rawValue: 8)
+    /// The controller is known to have a replica count. Kubernetes needs that count to compute a PDB's expected pods.
+    static let hasKnownReplicaCount = Self(rawValue: 8)
     /// `kubectl scale` changes the replica count.
     static let isScalable = Self(rawValue: 16)
     /// The replacement pod has the old pod's name, so it is created only after the old pod is gone.
     static let reusesNames = Self(rawValue: 32)
     /// The replacement pod starts while the old pod terminates.
     static let replacesAtOnce = Self(rawValue: 64)
-    /// The controller manages its pods through ReplicaSets or ReplicationControllers, and has several of them during a
-    /// rollout. Evenkeel reads only those objects from the API, and not the controller object itself.
-    static let rollsOut = Self(rawValue: 128)
+    /// The controller manages its pods through ReplicaSets or ReplicationControllers. Evenkeel reads those objects
+    /// instead of the controller.
+    static let usesReplicaSets = Self(rawValue: 128)
     /// The controller runs one pod on each node, like a DaemonSet.
-    static let coversNodes = Self(rawValue: 256)
+    static let runsOnEveryNode = Self(rawValue: 256)
     /// The controller creates its pod for one specific node, and again when that node returns.
     static let servesOneNode = Self(rawValue: 512)
     /// The pods run to completion.
@@ -40,18 +38,20 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
 
     private static let table: [String: Self] = [
         "Deployment": [.replicates, .hasInterchangeablePods, .isScalable],
-        "ReplicaSet": [.members, .hasInterchangeablePods, .isCountable, .replacesAtOnce],
-        "ReplicationController": [.members, .hasInterchangeablePods, .isCountable, .isScalable, .replacesAtOnce],
-        "StatefulSet": [.members, .isCountable, .reusesNames],
-        "DaemonSet": [.recreates, .coversNodes],
+        "ReplicaSet": [.members, .hasInterchangeablePods, .hasKnownReplicaCount, .replacesAtOnce],
+        "ReplicationController": [
+            .members, .hasInterchangeablePods, .hasKnownReplicaCount, .isScalable, .replacesAtOnce,
+        ],
+        "StatefulSet": [.members, .hasKnownReplicaCount, .reusesNames],
+        "DaemonSet": [.recreates, .runsOnEveryNode],
         "Job": [.recreates, .runsToCompletion],
         // The owner of a static pod is its Node object, so the pod exists for that one node only.
         "Node": .servesOneNode,
         // The controllers of Argo Rollouts and OpenShift.
-        "Rollout": [.replicates, .hasInterchangeablePods, .isScalable, .rollsOut],
-        "DeploymentConfig": [.replicates, .hasInterchangeablePods, .isScalable, .rollsOut],
+        "Rollout": [.replicates, .hasInterchangeablePods, .isScalable, .usesReplicaSets],
+        "DeploymentConfig": [.replicates, .hasInterchangeablePods, .isScalable, .usesReplicaSets],
         // The controllers of OpenKruise.
-        "CloneSet": [.members, .isCountable, .isScalable],
+        "CloneSet": [.members, .hasKnownReplicaCount, .isScalable],
         // The controllers of Strimzi and KubeBlocks.
         "StrimziPodSet": [.members, .reusesNames],
         "InstanceSet": [.members, .reusesNames],
@@ -61,8 +61,7 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
         "Cluster": .members,
         // The Operator Lifecycle Manager recreates the pod of a CatalogSource.
         "CatalogSource": .recreates,
-        // GitHub Actions runners have a listener pod, which only waits for CI jobs. It executes no job itself, so its
-        // eviction interrupts no work.
+        // The listener pod of GitHub Actions runners only waits for CI jobs, so its eviction interrupts no work.
         "AutoscalingListener": .recreates,
         "VirtualMachineInstance": [.recreates, .isVirtualMachine],
         // The controllers of Longhorn. A ShareManager serves a volume to several nodes, and its pod can be recreated on
@@ -70,8 +69,8 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
         "ShareManager": .recreates,
         "InstanceManager": .servesOneNode,
         "BackingImageManager": .servesOneNode,
-        WorkloadID.serviceKind: [.members, .isCountable],
-        WorkloadID.globalServiceKind: [.recreates, .coversNodes],
+        WorkloadID.serviceKind: [.members, .hasKnownReplicaCount],
+        WorkloadID.globalServiceKind: [.recreates, .runsOnEveryNode],
     ]
 
     fileprivate static func of(_ kind: String) -> Self { table[kind] ?? [] }
@@ -90,7 +89,7 @@ extension OwnerReference {
     package var replacesAtOnce: Bool { traits.contains(.replacesAtOnce) }
 
     /// True if the controller has a replica count that a PDB can use.
-    package var isCountable: Bool { traits.contains(.isCountable) }
+    package var hasKnownReplicaCount: Bool { traits.contains(.hasKnownReplicaCount) }
 }
 
 extension WorkloadID {
@@ -101,7 +100,7 @@ extension WorkloadID {
 
     /// True if the workload may have several replicas. Includes unknown kinds, which may be databases.
     package var mayKeepReplicas: Bool {
-        traits.isDisjoint(with: [.coversNodes, .servesOneNode, .runsToCompletion, .isVirtualMachine])
+        traits.isDisjoint(with: [.runsOnEveryNode, .servesOneNode, .runsToCompletion, .isVirtualMachine])
     }
 
     package var hasInterchangeablePods: Bool { traits.contains(.hasInterchangeablePods) }
@@ -111,5 +110,5 @@ extension WorkloadID {
 
     /// True if the workload manages pods through ReplicaSets or ReplicationControllers. Evenkeel reads those objects,
     /// and not the workload's own object.
-    package var rollsOut: Bool { traits.contains(.rollsOut) }
+    package var usesReplicaSets: Bool { traits.contains(.usesReplicaSets) }
 }

@@ -1,10 +1,8 @@
 import ClusterModel
 
 extension LocalizableMessage {
-    /// Rebuilds a structured message from the plain English text in a plan file. Object names and a command at the end
-    /// become separate parts of the message again.
-    ///
-    /// - Parameter names: The object names that may occur in the text as whole words.
+    /// Rebuilds a message from its plain text in a plan file. The object `names` and a final command become arguments
+    /// again.
     init(stored text: String, naming names: [String]) {
         let starts = [": kubectl ", ": evenkeel ", ": sudo "].compactMap { text.firstRange(of: $0)?.lowerBound }
         guard let start = starts.min() else {
@@ -18,13 +16,13 @@ extension LocalizableMessage {
     private init(_ text: String, naming names: [String]) {
         self.init("")
         for (index, word) in text.split(separator: " ", omittingEmptySubsequences: false).enumerated() {
-            let core = String(word.prefix { !Self.ends.contains($0) })
+            let core = String(word.prefix { !Self.trailingPunctuation.contains($0) })
             if index > 0 { self += " " }
             if names.contains(core) { self += "\(core)" }
             self += LocalizableMessage(String(names.contains(core) ? word.dropFirst(core.count) : word))
         }
     }
 
-    /// The punctuation marks that may directly follow an object name in a message. They are not part of the name.
-    private static let ends: Set<Character> = [",", ":", ";", ")"]
+    /// The characters that may directly follow an object name in a message.
+    private static let trailingPunctuation: Set<Character> = [",", ":", ";", ")"]
 }

@@ -1,8 +1,7 @@
-/// The JSON output of `evenkeel plan --explain NODE --output json`, which explains why a node is in its wave.
+/// The JSON output of `evenkeel plan --explain NODE --output json`.
 ///
-/// The output has one entry for each wave before the node's wave. If the node cannot be drained in that earlier wave,
-/// the keys `rule` and `why` give the reason. Otherwise the optional key `cost` says how many more waves and evictions
-/// the plan would need.
+/// For each earlier wave, it says why the node cannot be in it (`rule`, `why`), or what moving it there would add
+/// (`cost`).
 package struct NodeExplanationDocument: Hashable, Sendable, Encodable {
     struct AssignedWaveEntry: Hashable, Encodable {
         var wave: Int

@@ -1,8 +1,7 @@
 import ClusterModel
 
-/// The plan request, as stored under the JSON key `campaign` of a plan file. The key `purpose` is `upgrade`, `service`
-/// or `replace`. An upgrade has the key `version`, and optionally `via`. A replacement has the key `node`, and
-/// optionally `with`.
+/// The plan request as stored in a plan file. `purpose` is `upgrade`, `service` or `replace`, and decides which other
+/// keys are set.
 struct StoredPlanRequest: Hashable, Codable {
     var purpose: String
     var version: String?
@@ -22,8 +21,8 @@ struct StoredPlanRequest: Hashable, Codable {
     var skippedNodes: [String]?
     var step: TrialPhaseEntry?
 
-    /// The `step` key of a plan file. It names the phase of an upgrade that can be rolled back: `trial` (test the new
-    /// version), `back` (roll back) or `confirm` (complete the upgrade).
+    /// The phase of a reversible upgrade, as stored in a plan file: `trial` (test the new version), `back` (roll back)
+    /// or `confirm`.
     struct TrialPhaseEntry: Hashable, Codable {
         var kind: String
         var from: String

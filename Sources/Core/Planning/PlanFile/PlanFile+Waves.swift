@@ -126,7 +126,7 @@ struct PlanFileFinding: Hashable, Codable {
         workload = finding.workload.map { "\($0)" }
         outage = finding.outage.map { "\($0)" }
         fact = finding.fact
-        waitsFor = finding.waitsFor.isEmpty ? nil : finding.waitsFor
+        waitsFor = finding.blockingControlPlaneNodes.isEmpty ? nil : finding.blockingControlPlaneNodes
         message = finding.message
         fix = finding.fix
     }
@@ -155,7 +155,7 @@ struct PlanFileFinding: Hashable, Codable {
             message: LocalizableMessage(stored: message, naming: names),
             fix: LocalizableMessage(stored: fix, naming: names)
         )
-        finding.waitsFor = waitsFor ?? []
+        finding.blockingControlPlaneNodes = waitsFor ?? []
         if let pod { finding.pod = try podID(pod, at: "\(path).pod") }
         if let budget { finding.budget = try podID(budget, at: "\(path).budget") }
         return finding

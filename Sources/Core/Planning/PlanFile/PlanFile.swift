@@ -22,18 +22,15 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var estimate: EstimatedDurationRange?
     private var totals: PlanTotals
 
-    /// Converts a plan into its JSON form.
-    ///
-    /// - Parameter hasMoves: If false, the `moves` list of each wave stays empty. The caller then writes the pod moves
-    ///   itself.
-    package init(_ plan: Plan, hasMoves: Bool = true) {
+    /// Converts a plan into its JSON form. A caller that leaves out the pod moves must write them itself.
+    package init(_ plan: Plan, includingMoves: Bool = true) {
         createdAt = plan.createdAt
         namesReplacedAt = plan.anonymizedAt
         nodeUIDs = plan.nodeUIDs.isEmpty ? nil : plan.nodeUIDs
         campaign = StoredPlanRequest(plan.request)
         policy = PlanFilePolicy(plan.policy)
         playbook = plan.playbook
-        waves = plan.waves.map { PlanFileWave($0, moves: hasMoves ? $0.moves : []) }
+        waves = plan.waves.map { PlanFileWave($0, moves: includingMoves ? $0.moves : []) }
         findings = plan.findings.map(PlanFileFinding.init)
         bounds = plan.bounds
         estimate = plan.estimate
@@ -63,8 +60,8 @@ package struct PlanFile: Hashable, Sendable, Codable {
         guard apiVersion == Self.apiVersion, kind == Self.kind else {
             throw PlanFileError.kind(apiVersion: apiVersion, kind: kind)
         }
-        // The key `createdAt` is required. It is needed to check whether a waiver had already expired at planning time.
-        // A waiver is the user's acceptance of a finding.
+        // `createdAt` is required, because it decides whether the user's acceptance of a finding had expired at
+        // planning time.
         createdAt = try container.decode(Instant.self, forKey: .createdAt)
         namesReplacedAt = try container.decodeIfPresent(Instant.self, forKey: .namesReplacedAt)
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)
@@ -73,8 +70,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         playbook = try container.decodeIfPresent(EmbeddedPlaybook.self, forKey: .playbook)
         waves = try container.decode([PlanFileWave].self, forKey: .waves)
         findings = try container.decodeIfPresent([PlanFileFinding].self, forKey: .findings) ?? []
-        // The keys for the lower bounds (such as the minimum number of waves), the time estimate and the totals are
-        // optional. A handwritten plan may omit them.
+        // These keys are optional, because a handwritten plan may omit them.
         bounds =
             try container.decodeIfPresent(PlanLowerBounds.self, forKey: .bounds)
             ?? PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)

@@ -4,18 +4,17 @@ import ClusterModel
 struct EarlierWaveFeasibility {
     private let plan: Plan
     private let index: Int
-    private let name: String
+    private let nodeName: String
     private let plannedWave: Wave
     private let cluster: Cluster
     private let controlPlane: ControlPlane
     private var wave: Wave { plan.waves[index] }
 
-    /// Prepares a test of whether a node could be drained in an earlier wave. `name` is the node, and `index` is the
-    /// index of the earlier wave. `plannedWave` is the index of the node's current wave.
-    init(_ plan: Plan, at index: Int, adding name: String, from plannedWave: Int, in cluster: Cluster) {
+    /// Prepares to test moving a node from `plannedWave` to the earlier wave at `index`.
+    init(_ plan: Plan, at index: Int, adding nodeName: String, from plannedWave: Int, in cluster: Cluster) {
         self.plan = plan
         self.index = index
-        self.name = name
+        self.nodeName = nodeName
         self.plannedWave = plan.waves[plannedWave]
         self.cluster = cluster
         controlPlane = cluster.controlPlane
@@ -23,32 +22,32 @@ struct EarlierWaveFeasibility {
 
     func verdict(computesCost: Bool) -> NodeExplanation.Verdict {
         if let (rule, why) = quickRejection { return .forbidden(by: rule, why: why) }
-        // The node `name` is being added to this wave, so it can no longer receive pods. Drop the pod moves that lead
-        // to this node. Those pods get new target nodes below.
-        let kept = wave.moves.filter { $0.to != name }
-        if let violation = firstViolation(moves: kept, asksForMoves: false) { return forbidden(by: violation) }
-        let displaced = wave.moves.filter { $0.to == name }
+        // Drop the pod moves to the added node, because a drained node cannot receive pods. Those pods get new targets
+        // below.
+        let keptMoves = wave.moves.filter { $0.to != nodeName }
+        if let violation = firstViolation(moves: keptMoves, requiringAllMoves: false) {
+            return forbidden(by: violation)
+        }
+        let displaced = wave.moves.filter { $0.to == nodeName }
         let (found, unschedulable) = PodPlacementSearch(cluster, leaving: nodes).findMoves(
-            for: name,
+            for: nodeName,
             displaced,
-            keeping: kept
+            keeping: keptMoves
         )
         var rejection = unschedulable.map { NodeExplanation.Verdict.forbidden(by: .capacity, why: $0) }
-        var moves = kept + found
+        var moves = keptMoves + found
         if rejection == nil, let violation = firstViolation(moves: moves) { rejection = forbidden(by: violation) }
         if let first = rejection {
-            // With the added node, the wave is not valid if its pods keep their planned target nodes. Try again with
-            // new target nodes for all pods of the wave.
+            // The planned pod moves do not work with the added node. Try again with new target nodes for all pods.
             guard let fresh = replannedMoves(), firstViolation(moves: fresh) == nil else { return first }
             moves = fresh
         }
         return .possible(computesCost ? cost(with: moves) : nil)
     }
 
-    private var nodes: [String] { wave.nodes + [name] }
+    private var nodes: [String] { wave.nodes + [nodeName] }
 
-    /// The plan request, adjusted for this wave. In an upgrade over several minor versions, the target is the version
-    /// that this wave installs, and not the final version.
+    /// The plan request, with the version that this wave installs as its target.
     private var request: PlanRequest {
         var waveRequest = plan.request
         if let version = wave.version { waveRequest.purpose = .upgrade(to: version) }
@@ -59,7 +58,7 @@ struct EarlierWaveFeasibility {
     /// checks find no reason.
     private var quickRejection: (NodeExplanation.BlockingRule, String)? {
         if let version = wave.version, let wanted = plannedWave.version, version != wanted {
-            return (.version, "it takes its nodes to \(version), and \(name) goes to \(wanted)")
+            return (.version, "it takes its nodes to \(version), and \(nodeName) goes to \(wanted)")
         }
         let watched = plan.waves[..<index].filter(\.isCanary).flatMap(\.nodes).count
         if wave.isCanary, let canary = plan.policy.canary, watched + nodes.count > canary.nodes {
@@ -71,22 +70,19 @@ struct EarlierWaveFeasibility {
         return nil
     }
 
-    /// Explains that the node cannot join the earlier wave, because a control-plane node must be drained alone. Nil if
-    /// no control-plane node would share the wave with other nodes.
+    /// The message that a control-plane node must be drained alone. Nil if the added node does not break that rule.
     private var controlPlaneRejection: String? {
         let member = wave.nodes.first(where: controlPlane.contains)
-        switch (controlPlane.contains(name), member) {
+        switch (controlPlane.contains(nodeName), member) {
         case (true, let member?): return "control-plane nodes leave one at a time, and \(member) is out then"
         case (false, let member?): return "control-plane node \(member) is out then, and leaves alone"
-        case (true, nil): return "\(name) is of the control plane and leaves alone"
+        case (true, nil): return "\(nodeName) is of the control plane and leaves alone"
         case (false, nil): return nil
         }
     }
 
-    /// Adds the node to the earlier wave, runs the plan verifier on that wave, and returns the first violation.
-    ///
-    /// - Parameter asksForMoves: If true, an evicted pod that has no entry in `moves` is a violation.
-    private func firstViolation(moves: [PlannedPodMove], asksForMoves: Bool = true) -> PlanViolation? {
+    /// Verifies the earlier wave with the node added, and returns the first violation.
+    private func firstViolation(moves: [PlannedPodMove], requiringAllMoves: Bool = true) -> PlanViolation? {
         var trial = plan
         trial.request = request
         trial.policy.canary = nil
@@ -95,7 +91,7 @@ struct EarlierWaveFeasibility {
         ]
         return PlanVerifier(cluster: cluster, policy: trial.policy, request: request).violations(of: trial)
             .first { violation in
-                if case .move(_, .missing, _) = violation { asksForMoves } else { true }
+                if case .move(_, .missing, _) = violation { requiringAllMoves } else { true }
             }
     }
 
@@ -120,8 +116,8 @@ struct EarlierWaveFeasibility {
         return planner.plan()
     }
 
-    /// How many more waves and evictions the plan would need if the node were drained in the earlier wave. In an
-    /// upgrade over several minor versions, only the waves that install the same version are compared.
+    /// How many more waves and evictions the plan would need with the node in the earlier wave. Counts only waves that
+    /// install the same version.
     private func cost(with moves: [PlannedPodMove]) -> NodeExplanation.PlanCostIncrease {
         var state = PredictedClusterState(cluster, request: request)
         var together = wave
@@ -129,7 +125,7 @@ struct EarlierWaveFeasibility {
         together.moves = moves
         state.apply(together)
         let stage = plan.waves[index...].filter { $0.version == wave.version }
-        let remaining = stage.dropFirst().flatMap(\.nodes).filter { $0 != name }
+        let remaining = stage.dropFirst().flatMap(\.nodes).filter { $0 != nodeName }
         let rest = remaining.isEmpty ? [] : planned(remaining, in: state.cluster).waves
         func sum(_ waves: some Sequence<Wave>, _ value: (Wave) -> Int) -> Int { waves.reduce(0) { $0 + value($1) } }
         return NodeExplanation.PlanCostIncrease(

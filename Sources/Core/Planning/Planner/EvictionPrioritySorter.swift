@@ -16,9 +16,10 @@ enum EvictionPrioritySorter {
     }
 }
 
-/// The sort key for evictions. The lowest priority goes first, then the lowest QoS class. Next the largest pod goes
-/// first, because it is the hardest to place. Remaining ties are sorted by name. StatefulSet pods go from the highest
-/// ordinal down, because pod 0 is often the primary.
+/// The sort key for evictions: lowest priority first, then lowest QoS class, then largest size, then name.
+///
+/// Large pods go first because they are hardest to place. A StatefulSet's pod 0 goes last, because it is often the
+/// primary.
 package struct EvictionSortKey: Comparable, Sendable {
     /// The numeric part of the key, which decides most comparisons.
     struct Rank: Comparable {
@@ -59,13 +60,12 @@ package struct EvictionSortKey: Comparable, Sendable {
     package static func < (left: EvictionSortKey, right: EvictionSortKey) -> Bool {
         if left.rank != right.rank { return left.rank < right.rank }
         if !left.isOrdered, !right.isOrdered { return left.pod.precedes(right.pod) }
-        if left.group != right.group { return left.group < right.group }
+        if left.sortName != right.sortName { return left.sortName < right.sortName }
         return left.ordinal == right.ordinal ? left.pod.precedes(right.pod) : left.ordinal > right.ordinal
     }
 
-    /// The name by which pods are sorted: the StatefulSet's name for a StatefulSet pod, and otherwise the pod's own
-    /// name.
-    private var group: PodID {
+    /// The StatefulSet's name for a StatefulSet pod, and otherwise the pod's own name.
+    private var sortName: PodID {
         isOrdered ? PodID(namespace: pod.id.namespace, name: pod.owner?.name ?? "") : pod.id
     }
 }

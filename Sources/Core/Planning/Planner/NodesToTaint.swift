@@ -1,11 +1,9 @@
 /// Decides which nodes get a taint because they are drained in a later wave. The taint makes the scheduler prefer other
 /// nodes for evicted pods.
 package enum NodesToTaint {
-    /// Returns the nodes to taint while the wave at `index` is drained. These are the nodes of later waves that install
-    /// the same version. The taint keeps evicted pods away from these nodes, so that the pods need not move again.
+    /// Returns the nodes of later waves to taint, so that evicted pods avoid them and need not move twice.
     ///
-    /// The current wave is excluded, because its nodes are about to be cordoned. Waves for later versions are excluded,
-    /// because they drain every node again anyway.
+    /// Waves that install a later version are skipped, because they drain every node again anyway.
     package static func nodes(of waves: [Wave], at index: Int) -> Set<String> {
         guard waves.indices.contains(index) else { return [] }
         let present = waves[index]

@@ -5,8 +5,7 @@ package import ClusterModel
 package struct PlanExplainer: Sendable {
     private let plan: Plan
     private let cluster: Cluster
-    /// The maximum number of times that the explainer plans again. It moves the node into an earlier wave and plans
-    /// again, to compute how much the plan would grow. Each time needs a new search.
+    /// How often the explainer may plan again to compute the cost of an earlier wave. Each time needs a new search.
     private let maxReplans = 12
 
     package init(_ plan: Plan, on cluster: Cluster) {

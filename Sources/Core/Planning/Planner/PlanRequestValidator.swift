@@ -1,7 +1,6 @@
 import ClusterModel
 
-/// Finds mistakes in a plan request and its policy: unknown node names, node pools without nodes, and expired waivers.
-/// A waiver is the user's acceptance of a finding, and has an expiry date.
+/// Finds mistakes in a plan request and its policy, such as unknown node names or empty node pools.
 struct PlanRequestValidator {
     private let cluster: Cluster
     private let request: PlanRequest
@@ -15,12 +14,11 @@ struct PlanRequestValidator {
         self.now = now
     }
 
-    /// Returns findings for the mistakes in the request and the policy. The parameter `known` lists earlier findings. A
-    /// kind of mistake is skipped if an earlier finding already reports it.
-    func findings(excluding known: [Finding]) -> [Finding] {
+    /// Returns findings for the kinds of mistakes that `existingFindings` does not report yet.
+    func findings(excluding existingFindings: [Finding]) -> [Finding] {
         var found: [Finding] = []
-        if !known.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }
-        if !known.contains(where: { $0.rule == .expiredWaiver }) { found += expiredWaivers() }
+        if !existingFindings.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }
+        if !existingFindings.contains(where: { $0.rule == .expiredWaiver }) { found += expiredWaivers() }
         return found + emptyPools()
     }
 

@@ -13,11 +13,10 @@ package enum PlanVerificationResult: Sendable {
 }
 
 extension Planner {
-    /// Checks the result of ``plan()`` with the verifier. If the plan has a violation, searches again and keeps only
-    /// candidate plans that pass the verifier.
+    /// Verifies the plan. If it has a violation, searches again for a plan that passes.
     ///
-    /// ``plan()`` itself does not call the verifier, for two reasons. A correct plan is then verified only once. Also,
-    /// tests get the unverified result, and so can detect bugs in the planner.
+    /// This is separate from ``plan()``, so that a correct plan is verified only once, and so that tests can see the
+    /// planner's bugs.
     package func verify(_ plan: Plan, by verifier: PlanVerifier) -> PlanVerificationResult {
         verify(plan, by: verifier) { $0.violations(of: $1) }
     }
@@ -29,7 +28,7 @@ extension Planner {
     ) -> PlanVerificationResult {
         guard let violation = verification(verifier, plan).first else { return .verified }
         var verifyingPlanner = self
-        verifyingPlanner.draftProof = verification
+        verifyingPlanner.candidateVerification = verification
         let other = verifyingPlanner.plan()
         if other.waves.isEmpty || !verification(verifier, other).isEmpty { return .refused(violation) }
         return .replaced(by: other, violation: violation)

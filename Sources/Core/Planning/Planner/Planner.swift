@@ -1,7 +1,7 @@
 package import ClusterModel
 
-/// Creates a complete plan for a request. An upgrade over several minor versions is split into version steps, called
-/// hops. The planner simulates each hop, and plans the next hop on the resulting cluster.
+/// Creates a complete plan for a request. An upgrade over several minor versions is planned one version at a time, on a
+/// simulated cluster.
 package struct Planner: Sendable {
     private let cluster: Cluster
     private let ownCordons: [Waiver]
@@ -10,23 +10,21 @@ package struct Planner: Sendable {
     private let playbook: EmbeddedPlaybook?
     private let createdAt: Instant
     private let estimates: WaveDurationEstimates
-    /// The maximum number of strategies to try in the search for waves. In an upgrade over several minor versions, each
-    /// version is planned separately and gets this many strategies.
+    /// The maximum number of search strategies to try for each version of an upgrade, or for any other plan.
     package var effort = HopPlanner.defaultEffort
     /// How much information the plan contains besides its waves.
     package var detail = PlanDetailLevel.everything
     /// The findings of the playbook's checks, each about one node. A node with a blocking finding is not drained.
     package var machineFindings: [Finding] = []
-    /// If set, the search keeps only candidate plans that pass this verification. See `HopPlanner.draftProof`.
-    var draftProof: PlanVerification?
+    /// If set, the search keeps only candidate plans that pass this verification.
+    var candidateVerification: PlanVerification?
 
     /// Creates a planner for one request on this cluster.
     ///
     /// - Parameters:
-    ///   - playbook: The steps to run on each node. They are stored in the plan.
-    ///   - createdAt: The time when the cluster was read.
-    ///   - run: The ID of the run that is in progress, or nil if no run has started. Cordons that this run has set do
-    ///     not block the plan, because the run removes them itself.
+    ///   - createdAt: When the cluster was read.
+    ///   - run: The ID of the run in progress, if any. Its cordons do not block the plan, because it removes them
+    ///     itself.
     package init(
         cluster: Cluster,
         policy: MaintenancePolicy,
@@ -101,7 +99,7 @@ package struct Planner: Sendable {
         guard let target = request.targetVersion, let path = UpgradePath(of: request, in: cluster) else {
             return planOnce()
         }
-        return path.hops.count > 1 ? planHops(path.hops, to: target) : planOnce()
+        return path.versionSteps.count > 1 ? planVersionSteps(path.versionSteps, to: target) : planOnce()
     }
 
     private func planOnce() -> Plan {
@@ -120,22 +118,21 @@ package struct Planner: Sendable {
             estimates: estimates
         )
         (planner.effort, planner.detail, planner.ownCordons) = (effort, detail, ownCordons)
-        planner.draftProof = draftProof
+        planner.draftVerification = candidateVerification
         planner.machineFindings = machineFindings
         return planner
     }
 
-    /// Plans all hops (the version steps of the upgrade). A node either reaches the target version or is not upgraded
-    /// at all. If a node could do only some of the hops, it is skipped and the other nodes are planned again.
-    private func planHops(_ hops: [UpgradePath.VersionStep], to target: Version) -> Plan {
-        var progress = planEachHop(hops, request)
+    /// Plans all version steps of an upgrade. A node that cannot reach `target` is not upgraded at all.
+    private func planVersionSteps(_ versionSteps: [UpgradePath.VersionStep], to target: Version) -> Plan {
+        var progress = planEachVersionStep(versionSteps, request)
         let findings = progress.findings
         var rest = request
         while true {
             let behind = progress.nodesLeftBehind(at: target)
             if behind.isEmpty { break }
             rest.skippedNodes += behind
-            progress = planEachHop(UpgradePath(of: rest, in: cluster)?.hops ?? [], rest)
+            progress = planEachVersionStep(UpgradePath(of: rest, in: cluster)?.versionSteps ?? [], rest)
         }
         return Plan(
             request: request,
@@ -144,40 +141,41 @@ package struct Planner: Sendable {
             createdAt: createdAt,
             anonymizedAt: cluster.anonymizedAt,
             waves: progress.waves,
-            findings: findings.withEffects(onlyOn: Set(progress.waves.flatMap(\.nodes))),
+            findings: findings.keepingSideEffects(onlyOn: Set(progress.waves.flatMap(\.nodes))),
             bounds: progress.bounds
         )
     }
 
-    private func planEachHop(_ hops: [UpgradePath.VersionStep], _ request: PlanRequest) -> UpgradePlanningState {
+    private func planEachVersionStep(
+        _ versionSteps: [UpgradePath.VersionStep],
+        _ request: PlanRequest
+    ) -> UpgradePlanningState {
         var progress = UpgradePlanningState(cluster, policy)
-        for (index, hop) in hops.enumerated() {
-            let isLast = index == hops.count - 1
-            let stage = isLast ? request : PlanRequest(purpose: .upgrade(to: hop.version), nodeNames: hop.nodes)
+        for (index, versionStep) in versionSteps.enumerated() {
+            let isLast = index == versionSteps.count - 1
+            let stage =
+                isLast ? request : PlanRequest(purpose: .upgrade(to: versionStep.version), nodeNames: versionStep.nodes)
             var part = planner(for: stage, progress.policy, in: progress.state.cluster).plan()
-            for wave in part.waves.indices { part.waves[wave].version = hop.version }
-            progress.merge(part, of: hop)
+            for wave in part.waves.indices { part.waves[wave].version = versionStep.version }
+            progress.merge(part, of: versionStep)
         }
         return progress
     }
 }
 
-/// The hops (version steps of the upgrade) that are already planned, and the simulated cluster after them.
+/// The version steps that are already planned, and the simulated cluster after them.
 private struct UpgradePlanningState {
     var state: PredictedClusterState
-    /// The policy for planning the next version step of the upgrade. It asks for fewer canary nodes than the original
-    /// policy, if earlier steps already had some. Canary nodes are workers that are upgraded and observed first.
+    /// The policy for the next version step. Its number of canary nodes is reduced by those of earlier steps.
     var policy: MaintenancePolicy
     var waves: [Wave] = []
     private var found: [Finding] = []
-    /// The warnings about unused waivers. A waiver is the user's acceptance of a finding. Each version step of the
-    /// upgrade is planned separately, and may use different waivers. So a warning is kept only if no version step uses
-    /// the waiver.
+    /// The warnings about waivers (accepted findings) that no version step has used so far.
     private var unusedWaivers: Set<Finding>?
     var bounds = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
-    /// The first version step (hop) that could not upgrade all control-plane nodes. Later steps add no waves to the
-    /// plan. They are only checked for blocking findings.
-    private var blockedHop: BlockedVersionStep?
+    /// The first version step that could not upgrade all control-plane nodes. Later steps are only checked, and add no
+    /// waves.
+    private var firstBlockedStep: BlockedVersionStep?
 
     private struct BlockedVersionStep {
         var version: Version
@@ -190,13 +188,13 @@ private struct UpgradePlanningState {
         self.policy = policy
     }
 
-    mutating func merge(_ part: Plan, of hop: UpgradePath.VersionStep) {
+    mutating func merge(_ part: Plan, of versionStep: UpgradePath.VersionStep) {
         merge(part.findings)
-        if let blockedHop {
-            holdBack(hop, for: blockedHop)
+        if let firstBlockedStep {
+            holdBack(versionStep, for: firstBlockedStep)
         } else {
-            // The search has computed lower bounds for this version step, such as the minimum number of evictions.
-            // Those bounds are valid only if no earlier wave has moved a pod. `isFirst` says whether this is the case.
+            // The search's lower bounds, such as the minimum number of evictions, are valid only if no earlier wave has
+            // moved a pod.
             let bound = VersionStepLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
@@ -206,21 +204,20 @@ private struct UpgradePlanningState {
             add(bound.bounds)
             countCanaries(in: part)
             let planned = Set(part.nodes)
-            let left = hop.controlPlane.filter { !planned.contains($0) }
-            blockedHop = left.isEmpty ? nil : BlockedVersionStep(version: hop.version, nodes: left)
+            let left = versionStep.controlPlane.filter { !planned.contains($0) }
+            firstBlockedStep = left.isEmpty ? nil : BlockedVersionStep(version: versionStep.version, nodes: left)
         }
-        guard blockedHop != nil else { return }
-        // The upgrade to this version is blocked. In the simulated cluster, pretend that it succeeded. Later versions
-        // then report only their own blocking findings.
-        for name in hop.nodes { state.upgrade(name, to: hop.version) }
+        guard firstBlockedStep != nil else { return }
+        // Pretend that the blocked upgrade succeeded, so that later versions report only their own problems.
+        for name in versionStep.nodes { state.upgrade(name, to: versionStep.version) }
     }
 
     private mutating func countCanaries(in part: Plan) {
         guard let canary = policy.canary else { return }
         let watched = part.waves.filter(\.isCanary).flatMap(\.nodes).count
-        let missing = CanaryPolicy.missing(
+        let missing = CanaryPolicy.remainingNodes(
             of: canary.nodes,
-            after: watched,
+            completed: watched,
             maxOut: policy.nodesOut(of: state.cluster.nodes.count)
         )
         policy.canary = missing.map { CanaryPolicy(nodes: $0, soak: canary.soak) }
@@ -254,27 +251,27 @@ private struct UpgradePlanningState {
         bounds.evictions += more.evictions
     }
 
-    private mutating func holdBack(_ hop: UpgradePath.VersionStep, for halt: BlockedVersionStep) {
+    private mutating func holdBack(_ versionStep: UpgradePath.VersionStep, for halt: BlockedVersionStep) {
         guard let first = halt.nodes.first else { return }
         add(
-            hop.nodes.filter { $0 != first }.map { name in
+            versionStep.nodes.filter { $0 != first }.map { name in
                 var finding = Finding(
                     rule: .controlPlaneFirst,
                     severity: .obstacle,
                     node: name,
-                    message: "\(name) cannot go to \(hop.version): control-plane node \(first) "
+                    message: "\(name) cannot go to \(versionStep.version): control-plane node \(first) "
                         + "cannot be upgraded to \(halt.version) yet",
                     fix: "remove the obstacles of \(first) first"
                 )
-                finding.waitsFor = halt.nodes
+                finding.blockingControlPlaneNodes = halt.nodes
                 return finding
             }
         )
     }
 }
 
-/// The minimum numbers of waves, eviction rounds and evictions for one version step of an upgrade. Earlier steps may
-/// have moved pods to other nodes. These minimums are valid for any placement of the pods.
+/// The minimum numbers of waves and evictions for one version step of an upgrade. They hold wherever earlier steps have
+/// moved the pods.
 private struct VersionStepLowerBounds {
     let bounds: PlanLowerBounds
 

@@ -16,8 +16,8 @@ struct PodPlacementSearch {
         schedulableNodes = cluster.nodes.filter { $0.ready && !$0.unschedulable && !gone.contains($0.name) }
     }
 
-    /// Finds target nodes for the pods of `node`. Other pods were planned to move onto `node`; they are listed in
-    /// `displaced`, and get new target nodes too. Stops at the first pod that does not fit, and returns the reason.
+    /// Finds target nodes for the pods of `node`, and for the `displaced` pods that were planned to move onto it. If a
+    /// pod does not fit, returns the reason.
     func findMoves(
         for node: String,
         _ displaced: [PlannedPodMove],

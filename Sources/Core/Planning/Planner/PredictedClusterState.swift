@@ -4,13 +4,12 @@ package import ClusterModel
 package struct PredictedClusterState: Sendable {
     package private(set) var cluster: Cluster
     private let request: PlanRequest
-    /// Nodes that serve the API.
-    private let servers: Set<String>
+    private let apiServerNodes: Set<String>
 
     package init(_ cluster: Cluster, request: PlanRequest) {
         self.cluster = cluster
         self.request = request
-        servers = Set(cluster.controlPlane.servers.keys)
+        apiServerNodes = Set(cluster.controlPlane.servers.keys)
     }
 
     /// Applies a wave: moves its pods to their targets, and upgrades or removes its nodes.
@@ -47,8 +46,8 @@ package struct PredictedClusterState: Sendable {
         guard var node = cluster.node(name) else { return }
         node.kubeletVersion = version.keepingDistribution(node.kubeletVersion)
         cluster.apply(.node(node))
-        cluster.upgradeCheckData.passedMinors[name, default: []].insert(version.minor)
-        guard servers.contains(name) else { return }
+        cluster.upgradeCheckData.simulatedMinorsByNode[name, default: []].insert(version.minor)
+        guard apiServerNodes.contains(name) else { return }
         cluster.serverVersion = nil
         cluster.effectiveServerVersions[name] = nil
     }

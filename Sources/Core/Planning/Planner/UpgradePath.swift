@@ -1,14 +1,9 @@
 package import ClusterModel
 
-/// The sequence of versions that an upgrade installs on the nodes. It follows the version skew policy
-/// (<https://kubernetes.io/releases/version-skew-policy/>).
+/// The sequence of versions that an upgrade installs, following <https://kubernetes.io/releases/version-skew-policy/>.
 ///
-/// API servers are upgraded one minor at a time. A kubelet is never newer than the oldest API server. A kubelet is at
-/// most three minors behind the newest API server (two before 1.28). Workers get an intermediate version only if the
-/// next control-plane step would break this limit. But most distributions require workers to pass through every minor.
-///
-/// The version of a control-plane node is the version of its API server. If that version is unknown, the kubelet's
-/// version is used.
+/// API servers go one minor version at a time. Workers skip minor versions if the skew policy and their distribution
+/// allow it.
 package struct UpgradePath: Hashable, Sendable {
     /// One step of the path: these nodes are upgraded to one version, control-plane nodes first.
     package struct VersionStep: Hashable, Sendable {
@@ -29,9 +24,8 @@ package struct UpgradePath: Hashable, Sendable {
     package struct UpgradingNode: Hashable, Sendable {
         package var name: String
         package var version: Version?
-        /// The version of the API server on this node. Nil means that the API server has the same version as the
-        /// kubelet.
-        var server: Version?
+        /// The version of the node's API server. Nil means the same version as the kubelet.
+        var apiServerVersion: Version?
         /// True if the node's API server is older than the target version. This is possible even if the kubelet already
         /// has the target version.
         var hasOlderServer = false
@@ -42,29 +36,22 @@ package struct UpgradePath: Hashable, Sendable {
         }
     }
 
-    /// The hops (version steps of the upgrade), in order. The last hop has the target version. An earlier hop has a
-    /// patch number only if `intermediateVersions` gives one.
-    ///
-    /// Nodes at or above the target version are in no hop. Nodes of unknown version are in the last hop.
-    package private(set) var hops: [VersionStep] = []
+    /// The steps of the upgrade, in order. The last one has the target version, and includes the nodes of unknown
+    /// version.
+    package private(set) var versionSteps: [VersionStep] = []
     private let intermediateVersions: [Version]
     private let skewPolicy: VersionSkewPolicy
     private let skipsMinors: Bool
 
     /// The requested intermediate versions that the path does not use.
     package var unusedIntermediateVersions: [Version] {
-        intermediateVersions.filter { stop in !hops.contains { $0.version == stop } }
+        intermediateVersions.filter { stop in !versionSteps.contains { $0.version == stop } }
     }
 
     /// Computes the versions through which the nodes must pass to reach `target`.
     ///
-    /// - Parameters:
-    ///   - intermediateVersions: The patch releases for intermediate minor versions, where known.
-    ///   - controlPlane: The control-plane nodes to upgrade.
-    ///   - workers: The workers to upgrade.
-    ///   - skewPolicy: The version skew rules of the Kubernetes distribution.
-    ///   - skipsMinors: Lets workers skip minor versions as far as the skew limit allows, even if the distribution does
-    ///     not support skipping.
+    /// - Parameter skipsMinors: Lets workers skip minor versions within the skew limit, even if their distribution does
+    ///   not support it.
     package init(
         to target: Version,
         by intermediateVersions: [Version] = [],
@@ -78,17 +65,16 @@ package struct UpgradePath: Hashable, Sendable {
         var others = workers.filter { !Self.hasReached($0, target) }
         let slowest = members.compactMap { $0.minor(of: target.major) }.min() ?? target.minor
         for minor in slowest..<max(slowest, target.minor) {
-            addWorkerHop(&others, before: minor + 1, target: target)
+            addWorkerStep(&others, before: minor + 1, target: target)
             if minor + 1 < target.minor {
-                addControlPlaneHop(&members, to: intermediateVersion(target.major, minor + 1))
+                addControlPlaneStep(&members, to: intermediateVersion(target.major, minor + 1))
             }
         }
         let last = VersionStep(version: target, controlPlane: members.map(\.name), workers: others.map(\.name))
-        if !last.nodes.isEmpty { hops.append(last) }
+        if !last.nodes.isEmpty { versionSteps.append(last) }
     }
 
-    /// The version to install for an intermediate minor version: the patch release that the user has specified, or else
-    /// the minor version without a patch number.
+    /// The user's patch release for this minor version, or else the minor version alone, such as `1.36`.
     private func intermediateVersion(_ major: Int, _ minor: Int) -> Version {
         intermediateVersions.first { $0.major == major && $0.minor == minor } ?? Version(major: major, minor: minor)
     }
@@ -97,18 +83,17 @@ package struct UpgradePath: Hashable, Sendable {
         !node.hasOlderServer && node.version.map { $0.reaches(target) } ?? false
     }
 
-    /// Adds a hop (one version step of the upgrade) for the control-plane nodes that are older than `version`.
-    private mutating func addControlPlaneHop(_ members: inout [UpgradingNode], to version: Version) {
+    /// Adds a step that upgrades the older control-plane nodes to `version`.
+    private mutating func addControlPlaneStep(_ members: inout [UpgradingNode], to version: Version) {
         let behind = members.indices.filter { members[$0].minor(of: version.major).map { $0 < version.minor } ?? false }
         if behind.isEmpty { return }
         add(VersionStep(version: version, controlPlane: behind.map { members[$0].name }))
-        for index in behind { (members[index].version, members[index].server) = (version, nil) }
+        for index in behind { (members[index].version, members[index].apiServerVersion) = (version, nil) }
     }
 
-    /// Adds a version step (hop) for workers, before the API servers are upgraded to `minor`. The step includes every
-    /// worker that would otherwise be too old for those API servers. It also includes other workers, if that saves them
-    /// an upgrade later.
-    private mutating func addWorkerHop(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
+    /// Adds a step for the workers that would be too old for API servers at `minor`. Other workers join if that saves
+    /// them an upgrade later.
+    private mutating func addWorkerStep(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
         let now = intermediateVersion(target.major, minor - 1)
         let limit = allowedLag(minor)
         let behind = workers.indices.filter { index in
@@ -117,9 +102,9 @@ package struct UpgradePath: Hashable, Sendable {
         guard behind.contains(where: { (workers[$0].minor(of: target.major) ?? minor) < minor - limit }) else { return }
         let leaving = behind.filter { index in
             guard let own = workers[index].minor(of: target.major) else { return false }
-            let stops = minIntermediateHops(from: own, server: now.minor, to: target.minor)
+            let stops = minIntermediateUpgrades(from: own, server: now.minor, to: target.minor)
             return own < minor - limit
-                || (stops > 0 && minIntermediateHops(from: now.minor, server: now.minor, to: target.minor) < stops)
+                || (stops > 0 && minIntermediateUpgrades(from: now.minor, server: now.minor, to: target.minor) < stops)
         }
         add(VersionStep(version: now, workers: leaving.map { workers[$0].name }))
         for index in leaving { workers[index].version = now }
@@ -127,7 +112,7 @@ package struct UpgradePath: Hashable, Sendable {
 
     /// The minimum number of intermediate upgrades that a worker needs on its way to `target`. Assumes that each
     /// upgrade is delayed as long as the skew limit allows.
-    private func minIntermediateHops(from worker: Int, server: Int, to target: Int) -> Int {
+    private func minIntermediateUpgrades(from worker: Int, server: Int, to target: Int) -> Int {
         var worker = worker
         var count = 0
         for next in server + 1..<max(server + 1, target + 1) where next - worker > allowedLag(next) {
@@ -141,20 +126,23 @@ package struct UpgradePath: Hashable, Sendable {
         skipsMinors ? skewPolicy.allowedLag(ofServer: minor) : skewPolicy.plannedLag(ofServer: minor)
     }
 
-    /// Appends a version step (hop). If the step has only workers and the same version as the previous step, the two
-    /// steps are merged.
-    private mutating func add(_ hop: VersionStep) {
-        if let last = hops.indices.last, hops[last].version == hop.version, hop.controlPlane.isEmpty {
-            hops[last].workers += hop.workers
+    /// Appends a step. A step with only workers is merged into the previous step if both have the same version.
+    private mutating func add(_ versionStep: VersionStep) {
+        if let last = versionSteps.indices.last, versionSteps[last].version == versionStep.version,
+            versionStep.controlPlane.isEmpty
+        {
+            versionSteps[last].workers += versionStep.workers
         } else {
-            hops.append(hop)
+            versionSteps.append(versionStep)
         }
     }
 }
 
 extension UpgradePath.UpgradingNode {
     /// The node's current minor version. Nil if the version is unknown, or if its major version differs from `major`.
-    fileprivate func minor(of major: Int) -> Int? { (server ?? version).flatMap { $0.major == major ? $0.minor : nil } }
+    fileprivate func minor(of major: Int) -> Int? {
+        (apiServerVersion ?? version).flatMap { $0.major == major ? $0.minor : nil }
+    }
 }
 
 extension UpgradePath {
@@ -167,7 +155,7 @@ extension UpgradePath {
             nodes.map { node in
                 var upgrading = UpgradingNode(name: node.name, version: node.kubeletVersion)
                 if controlPlane.servers[node.name] != nil {
-                    upgrading.server = cluster.apiVersion(on: node)
+                    upgrading.apiServerVersion = cluster.apiVersion(on: node)
                     upgrading.hasOlderServer = cluster.hasOlderServer(on: node, than: target)
                 }
                 return upgrading

@@ -1,11 +1,13 @@
 import ClusterModel
 
 extension WaveDurationEstimates {
-    /// Estimates the duration of a run in which waves overlap. A node then does not wait for the previous wave to
-    /// finish. It starts as soon as the policy allows one more node to be out of service.
-    func overlap(of plan: Plan, lasting times: [EstimatedDurationRange], in cluster: Cluster) -> EstimatedDurationRange
-    {
-        let steps = steps(of: plan)
+    /// Estimates the duration of a run in which a node may start before the previous wave has finished.
+    func overlappingDuration(
+        of plan: Plan,
+        waveTimes times: [EstimatedDurationRange],
+        in cluster: Cluster
+    ) -> EstimatedDurationRange {
+        let steps = adjusted(for: plan)
         let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
         let controlPlane = cluster.controlPlane
         var total = EstimatedDurationRange.zero
@@ -27,9 +29,8 @@ extension WaveDurationEstimates {
         return total
     }
 
-    /// Estimates the duration of a group of overlapping waves. In the best case, as many nodes are maintained in
-    /// parallel as the policy allows. In the worst case, the number of parallel nodes is the size of the largest wave.
-    /// The result never exceeds the time of running the waves one after another.
+    /// Estimates the duration of overlapping waves. At best, as many nodes as the policy allows are maintained at once.
+    /// At worst, only as many as the largest wave has.
     private func overlappedTime(
         _ group: [(wave: Wave, time: EstimatedDurationRange)],
         _ policy: MaintenancePolicy,
@@ -37,9 +38,8 @@ extension WaveDurationEstimates {
         _ slow: LongGracePeriods
     ) -> EstimatedDurationRange {
         let nodes = group.flatMap { wave, _ in
-            // Estimate the drain time of one node. When waves overlap, a node stays uncordoned while it waits for the
-            // evictions of other nodes. So only its own evictions count. Give each node an equal share of the wave's
-            // eviction rounds.
+            // Give each node an equal share of the wave's eviction time, because it is not cordoned while it waits for
+            // other nodes.
             var own = wave
             own.rounds = (wave.rounds + wave.nodes.count - 1) / max(1, wave.nodes.count)
             let drain = drain(of: own, policy: policy, in: cluster, slow: slow)
@@ -49,14 +49,13 @@ extension WaveDurationEstimates {
         let maxSlots = max(widest, policy.nodesOut(of: cluster.nodes.count))
         let sequential = group.reduce(.zero) { $0 + $1.time }
         return EstimatedDurationRange(
-            low: min(sequential.low, Self.makespan(of: nodes.map(\.low), on: maxSlots) + recovery.low),
-            high: min(sequential.high, Self.makespan(of: nodes.map(\.high), on: widest) + recovery.high)
+            low: min(sequential.low, Self.parallelDuration(of: nodes.map(\.low), slots: maxSlots) + recovery.low),
+            high: min(sequential.high, Self.parallelDuration(of: nodes.map(\.high), slots: widest) + recovery.high)
         )
     }
 
-    /// The time until all `tasks` are done, if `slots` tasks can run in parallel. Each task is given as its duration.
-    /// Longer tasks start first, each as soon as a slot is free.
-    private static func makespan(of tasks: [Double], on slots: Int) -> Double {
+    /// The time to finish all `tasks` if `slots` of them run in parallel. The longest tasks start first.
+    private static func parallelDuration(of tasks: [Double], slots: Int) -> Double {
         var ends = Array(repeating: 0.0, count: max(1, min(slots, tasks.count)))
         for task in tasks.sorted(by: >) {
             let next = ends.indices.min { ends[$0] < ends[$1] } ?? 0

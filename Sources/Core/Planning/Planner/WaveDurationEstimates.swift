@@ -23,7 +23,7 @@ package struct EstimatedDurationRange: Hashable, Sendable, Codable {
 
 /// The expected durations of the steps of a wave: defaults, or times measured in earlier runs.
 package struct WaveDurationEstimates: Hashable, Sendable {
-    /// The time of one round of evictions: pods are evicted, and their replacements become Ready.
+    /// The time to evict one batch of pods and wait until their replacements are Ready.
     package var round: EstimatedDurationRange
     /// The time of the playbook on one node, including the reboot.
     package var maintenance: EstimatedDurationRange
@@ -52,33 +52,36 @@ package struct WaveDurationEstimates: Hashable, Sendable {
         self.maintenanceByNode = maintenanceByNode
     }
 
-    /// The maximum number of rounds of evictions that fit into the drain timeout, if each round takes its worst-case
-    /// time. In one round, as many pods are evicted as the PDBs allow, and their replacements become Ready.
+    /// How many batches of evictions fit into the drain timeout in the worst case.
     var maxRounds: Int { max(1, Int(min(drainTimeout / max(round.high, 1), 1000))) }
 
-    /// Estimates the duration of the whole run. A wave takes as long as its slowest node. A canary wave is a small
-    /// first wave that is observed afterwards. Its observation time is added too.
+    /// Estimates the duration of the whole run, including the observation after canary waves. A wave takes as long as
+    /// its slowest node.
     package func estimate(of plan: Plan, in cluster: Cluster) -> EstimatedDurationRange {
-        let times = waves(of: plan, policy: plan.policy, in: cluster)
-        return overlapsWaves ? overlap(of: plan, lasting: times, in: cluster) : times.reduce(.zero) { $0 + $1 }
+        let times = waveDurations(of: plan, policy: plan.policy, in: cluster)
+        return overlapsWaves
+            ? overlappingDuration(of: plan, waveTimes: times, in: cluster) : times.reduce(.zero) { $0 + $1 }
     }
 
-    /// The duration of each wave, without the observation time that follows a canary wave (a small first wave).
-    package func waves(of plan: Plan, in cluster: Cluster) -> [EstimatedDurationRange] {
+    /// The duration of each wave, without the observation after a canary wave.
+    package func waveDurations(of plan: Plan, in cluster: Cluster) -> [EstimatedDurationRange] {
         var policy = plan.policy
         policy.canary = nil
-        return waves(of: plan, policy: policy, in: cluster)
+        return waveDurations(of: plan, policy: policy, in: cluster)
     }
 
-    private func waves(of plan: Plan, policy: MaintenancePolicy, in cluster: Cluster) -> [EstimatedDurationRange] {
-        let steps = steps(of: plan)
+    private func waveDurations(
+        of plan: Plan,
+        policy: MaintenancePolicy,
+        in cluster: Cluster
+    ) -> [EstimatedDurationRange] {
+        let steps = adjusted(for: plan)
         let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
         return plan.waves.map { steps.estimate(of: $0, policy: policy, in: cluster, slow: slow) }
     }
 
-    /// The estimated durations of the steps of a wave, adjusted for this plan. If the plan removes a node and has no
-    /// playbook, the maintenance step takes no time.
-    func steps(of plan: Plan) -> WaveDurationEstimates {
+    /// These estimates, with zero maintenance time if the plan removes a node without a playbook.
+    func adjusted(for plan: Plan) -> WaveDurationEstimates {
         var steps = self
         if plan.playbook == nil, !plan.request.returnsNodes {
             steps.maintenance = .zero
@@ -116,19 +119,18 @@ package struct WaveDurationEstimates: Hashable, Sendable {
         round.high = max(round.high, wave.moves.lazy.compactMap { slow.byPod[$0.pod] }.max() ?? 0)
         var drains = wave.moves.isEmpty ? .zero : round * wave.rounds
         drains.high = max(drains.high, wave.nodes.lazy.compactMap { slow.terminatingByNode[$0] }.max() ?? 0)
-        return drains + jobs(of: wave, policy: policy, in: cluster)
+        return drains + jobWaitTime(of: wave, policy: policy, in: cluster)
     }
 
     /// How long the drain waits for Job pods to finish: zero at best, and the policy's whole Job timeout at worst.
-    private func jobs(of wave: Wave, policy: MaintenancePolicy, in cluster: Cluster) -> EstimatedDurationRange {
+    private func jobWaitTime(of wave: Wave, policy: MaintenancePolicy, in cluster: Cluster) -> EstimatedDurationRange {
         guard case .wait(let limit) = policy.jobs else { return .zero }
         let hasJobs = wave.moves.contains { cluster.pod($0.pod)?.isBatch == true }
         return EstimatedDurationRange(low: 0, high: hasJobs ? limit.seconds : 0)
     }
 }
 
-/// The termination times, in seconds, of pods with a grace period above 30 seconds. Shorter grace periods are left out,
-/// because the estimated time for evicting a pod already includes 30 seconds.
+/// The pods' grace periods above 30 seconds, in seconds. The estimate for an eviction already includes shorter ones.
 struct LongGracePeriods {
     private(set) var byPod: [PodID: Double] = [:]
     /// For each node: the longest grace period among its pods that are already terminating.
@@ -139,7 +141,7 @@ struct LongGracePeriods {
     /// Collects the long grace periods of the cluster's pods. Each grace period is capped at the drain timeout,
     /// `drainLimit`.
     init(in cluster: Cluster, drainLimit: Double) {
-        let restarting = cluster.restartingMachines
+        let restarting = cluster.vmPodsRestartedOnEviction
         for index in cluster.podIndices(whereTemplate: { $0.gracePeriod > 30 }) {
             let (id, time) = (cluster.pods[index].id, min(Double(cluster.pods[index].gracePeriod), drainLimit))
             // Skip the pod of a virtual machine that is live-migrated. The VM does not shut down, so its grace period

@@ -6,8 +6,7 @@ struct BlockingPDBExplainer {
     typealias Explanation = (rule: Finding.Rule, why: LocalizableMessage, fix: LocalizableMessage)
 
     private let context: PreflightContext
-    /// An index of the unfinished pods, by workload. Without this index, explaining why thousands of PDBs block
-    /// evictions would take minutes.
+    /// The unfinished pods of each workload. Without this index, explaining thousands of PDBs would take minutes.
     private let podsByWorkload: [WorkloadID: [Int]]
 
     init(context: PreflightContext) {
@@ -21,7 +20,7 @@ struct BlockingPDBExplainer {
     }
 
     func explain(_ limit: DisruptionLimit) -> Explanation {
-        if let kind = limit.uncountableKind { return explainUncountable(limit, kind) }
+        if let kind = limit.controllerKindWithoutReplicas { return explainUncountable(limit, kind) }
         if !limit.isCurrent {
             return (
                 .uncountedBudget, "has not been counted as it stands, and then allows nothing",
@@ -71,7 +70,7 @@ struct BlockingPDBExplainer {
         return (
             .exhaustedBudget,
             "wants \(limit.desired) healthy of \(limit.expected) and has \(limit.healthy), so none may go now",
-            spentBudgetFix(limit)
+            exhaustedBudgetFix(for: limit)
         )
     }
 
@@ -87,17 +86,15 @@ struct BlockingPDBExplainer {
         )
     }
 
-    /// The advice for a PDB that allows no eviction at the moment. Suggests adding a replica only if `minAvailable` is
-    /// a fixed number. With a percentage or `maxUnavailable`, another replica would also raise the number of required
-    /// pods.
-    private func spentBudgetFix(_ limit: DisruptionLimit) -> LocalizableMessage {
+    /// The advice for a PDB that allows no eviction now. Suggests another replica only for a fixed `minAvailable`,
+    /// because other PDBs would then require more pods.
+    private func exhaustedBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
         let wait: LocalizableMessage = "wait until its \(context.wording.pod)s are healthy"
         if case .minAvailable(.count) = limit.rule {
             guard let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) else {
                 return "\(wait), or add a replica"
             }
-            // Another replica would not be schedulable, so do not suggest one. If the existing pod has no node either,
-            // suggest lowering `minAvailable`. Otherwise suggest waiting until the pods are healthy.
+            // Do not suggest another replica, because it could not be scheduled.
             return context.indexed.initialNode[pod] == nil ? lowerMinAvailableFix(to: limit.healthy - 1) : wait
         }
         if let fix = stuckPodFix(for: limit) { return fix }
@@ -106,8 +103,8 @@ struct BlockingPDBExplainer {
         return "wait until \(pod.id) is Ready; repair it if it does not get there"
     }
 
-    /// The advice if the PDB selects a pod that is terminating on a NotReady node. If that node is powered off, the pod
-    /// never terminates and is never replaced. Nil if there is no such pod.
+    /// The advice if one of the PDB's pods is terminating on a NotReady node. On a powered-off node, the pod never ends
+    /// and is never replaced.
     private func stuckPodFix(for limit: DisruptionLimit) -> LocalizableMessage? {
         guard context.wording == OrchestratorWording(), let id = limit.budget, let budget = context.cluster.budget(id)
         else {
@@ -123,7 +120,7 @@ struct BlockingPDBExplainer {
     }
 
     private func explainImpossible(_ limit: DisruptionLimit) -> Explanation {
-        if let claim = limit.exclusiveClaim {
+        if let claim = limit.claimBlockingMigration {
             return (
                 .impossibleBudget,
                 "allows no eviction, as its virtual machine cannot be migrated: the access mode of its claim \(claim) is not "
@@ -139,9 +136,8 @@ struct BlockingPDBExplainer {
         )
     }
 
-    /// The advice for a PDB that allows no eviction even when all pods are healthy. The user must change such a PDB. If
-    /// some pods are unready, the advice is to repair them first. Otherwise the changed PDB would still allow no
-    /// eviction.
+    /// The advice for a PDB that allows no eviction even when all pods are healthy. Unready pods must be repaired
+    /// first, or changing the PDB would not help.
     private func impossibleBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
         guard let pod = limit.firstUnready, !isUnschedulable(pod) else { return budgetChangeWithOwner(limit) }
         return "make its \(context.wording.pod)s ready, then \(budgetChangeWithOwner(limit))"
@@ -158,8 +154,8 @@ struct BlockingPDBExplainer {
 
     private func partlySelectedWorkload(of limit: DisruptionLimit) -> WorkloadID? {
         guard case .minAvailable(.count) = limit.rule, !limit.isDefault else { return nil }
-        return limit.workloads.keys.sorted().first {
-            podsByWorkload[$0, default: []].count > limit.workloads[$0, default: 0]
+        return limit.podCountByWorkload.keys.sorted().first {
+            podsByWorkload[$0, default: []].count > limit.podCountByWorkload[$0, default: 0]
         }
     }
 
@@ -177,7 +173,7 @@ struct BlockingPDBExplainer {
             if let workload = partlySelectedWorkload(of: limit) {
                 return "let another pod of \(workload) take over its part first, or lower minAvailable"
             }
-            guard let first = limit.workloads.keys.min() else {
+            guard let first = limit.podCountByWorkload.keys.min() else {
                 return "lower minAvailable to \(max(0, limit.expected - 1))"
             }
             if context.cluster.workloads[first]?.usesRecreateStrategy == true {
@@ -204,7 +200,7 @@ struct BlockingPDBExplainer {
 
     /// Returns one pod that the disruption limit, such as a PDB, covers. Prefers a pod that is not Ready.
     private func representativePod(of limit: DisruptionLimit) -> Int? {
-        guard let workload = limit.workloads.keys.min() else { return limit.firstUnready }
+        guard let workload = limit.podCountByWorkload.keys.min() else { return limit.firstUnready }
         return limit.firstUnready ?? podsByWorkload[workload]?.first
     }
 

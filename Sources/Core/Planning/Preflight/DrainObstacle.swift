@@ -8,11 +8,8 @@ struct DrainObstacle {
     var rule: Finding.Rule
     var pod: PodID?
     var budget: BudgetID?
-    /// To accept this problem, the user gives one of these object names in a waiver. Empty if the problem cannot be
-    /// accepted.
-    ///
-    /// If nil, the names of `pod` and its workload are used. If there is no pod, the name of the PDB is used, or else
-    /// the name of the node.
+    /// The object names that the user can type to accept this problem. Empty if it cannot be accepted. Nil means the
+    /// default: the pod and its workload, or else the PDB or node.
     var subjects: [String]?
     var fact: ReleaseChangeID?
     var message: LocalizableMessage

@@ -1,7 +1,6 @@
 extension Finding {
-    /// True if the finding describes a side effect of draining its node, such as the downtime of a single replica.
-    /// False for a blocking finding that the user has accepted. The code recognizes an accepted finding by its non-nil
-    /// `subject`.
+    /// True for a side effect of a drain, such as the downtime of a single replica. False for an accepted blocking
+    /// finding, which has a `subject`.
     fileprivate var isSideEffect: Bool {
         severity != .obstacle && subject == nil && Self.sideEffectRules.contains(rule)
     }
@@ -13,8 +12,8 @@ extension Finding {
 }
 
 extension [Finding] {
-    /// Drops the findings about side effects of drains that will not happen. Only the nodes in `nodes` are drained.
-    func withEffects(onlyOn nodes: Set<String>) -> [Finding] {
+    /// Drops the findings about side effects on other nodes than `nodes`, because those are not drained.
+    func keepingSideEffects(onlyOn nodes: Set<String>) -> [Finding] {
         filter { finding in !finding.isSideEffect || finding.node.map(nodes.contains) != false }
     }
 }

@@ -6,8 +6,7 @@ struct UnschedulableReason {
     var why: LocalizableMessage
     var fix: LocalizableMessage
 
-    /// Extends the explanation with a second reason: why the pod cannot stay Pending until its own node is back. In the
-    /// message, `reason.why` comes directly after the node's name.
+    /// Adds why the pod cannot wait for its own node either. In the message, `reason.why` follows the node's name.
     mutating func add(_ reason: (why: LocalizableMessage, fix: LocalizableMessage?), waitingFor node: String) {
         why += "; and it cannot wait for \(node)\(reason.why)"
         fix += reason.fix.map { ", or \($0)" } ?? ""
@@ -24,11 +23,10 @@ struct PodNodeMismatchSummary {
     private let pod: Pod
     private let requirements: SchedulingRequirements
     private let wording: OrchestratorWording
-    /// True if the drained node returns to service after its maintenance.
-    private let returns: Bool
-    /// The object that manages the pod's workload, such as a custom resource. Its controller reverts direct changes to
-    /// the workload.
-    private let manager: OwnerReference?
+    private let nodeReturnsToService: Bool
+    /// The owner of the pod's workload, such as a custom resource. Its controller reverts direct changes to the
+    /// workload.
+    private let workloadOwner: OwnerReference?
     private var counts: [Kind: Int] = [:]
     /// For each kind of mismatch between the pod and other nodes: the details, such as the missing labels or the
     /// untolerated taints.
@@ -38,22 +36,24 @@ struct PodNodeMismatchSummary {
     /// True if some other node can run the pod's images, regardless of other mismatches.
     private var hasNodeForImages = false
 
-    /// Compares the pod's node requirements with the other nodes, and records why each node does not match.
-    ///
-    /// - Parameters:
-    ///   - home: The index of the pod's current node.
-    ///   - returns: Whether the pod's current node returns to service after the drain.
-    init(_ cluster: Cluster, _ pod: Pod, _ requirements: SchedulingRequirements, on home: Int, returns: Bool) {
-        self.returns = returns
+    /// Records why each other node does not match the pod. `returns` is true if the pod's node returns to service.
+    init(
+        _ cluster: Cluster,
+        _ pod: Pod,
+        _ requirements: SchedulingRequirements,
+        on currentNode: Int,
+        nodeReturnsToService: Bool
+    ) {
+        self.nodeReturnsToService = nodeReturnsToService
         (self.pod, self.requirements, wording) = (pod, requirements, cluster.wording)
-        manager = pod.workload.flatMap { cluster.workloads[$0]?.owner }
-        for index in cluster.nodes.indices where index != home { add(cluster.nodes[index]) }
+        workloadOwner = pod.workload.flatMap { cluster.workloads[$0]?.owner }
+        for index in cluster.nodes.indices where index != currentNode { add(cluster.nodes[index]) }
     }
 
     private mutating func add(_ node: Node) {
         if requirements.images.areMet(by: node) { hasNodeForImages = true }
         if !node.ready || node.unschedulable {
-            if unavailableMatch == nil, requirements.mismatch(with: node, isBack: true) == nil {
+            if unavailableMatch == nil, requirements.mismatch(with: node, afterMaintenance: true) == nil {
                 unavailableMatch = node.name
             }
             return record(.unavailable)
@@ -131,8 +131,8 @@ struct PodNodeMismatchSummary {
         return "add another node with \((labels + [requirements.images.text]).joined(separator: " and "))"
     }
 
-    /// The advice if other nodes lack labels that the pod requires. Some labels describe the hardware or host of a
-    /// node, and cannot simply be copied. For those labels, the advice is to add a node.
+    /// The advice if other nodes lack labels that the pod requires. For hardware labels, it suggests adding a node,
+    /// because they cannot be copied.
     private var fixForLabels: LocalizableMessage {
         let facts = details[.labels, default: []].filter { label in
             CustomNodeMetadata.isMachineSpecific(label: String(label.prefix { $0 != "=" }))
@@ -145,19 +145,21 @@ struct PodNodeMismatchSummary {
     private var fixForHost: LocalizableMessage {
         // A Ceph OSD cannot move, because its data is on a disk of its node.
         if pod.labels["app"] == "rook-ceph-osd" {
-            if returns { return "let Rook see to it: its operator lets the storage pods of one node go together" }
+            if nodeReturnsToService {
+                return "let Rook see to it: its operator lets the storage pods of one node go together"
+            }
             return "remove the OSD from Ceph first: mark it out, and purge it once its data has moved"
         }
-        if let manager {
-            return "let its operator move it: change where it may run in the \(manager.kind) \(manager.name)"
+        if let workloadOwner {
+            return
+                "let its operator move it: change where it may run in the \(workloadOwner.kind) \(workloadOwner.name)"
         }
         return "take kubernetes.io/hostname out of the pod's nodeSelector, if it can run elsewhere"
     }
 
-    /// A hint for a workload that another object manages, such as a custom resource. The hint tells the user to change
-    /// the pod template in that object. It is appended to the advice.
+    /// A hint to change the pod template in the workload's owner, such as a custom resource.
     private var ownerHint: LocalizableMessage {
-        manager.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
+        workloadOwner.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
     }
 
     private func list(_ kind: Kind) -> String { details[kind, default: []].sorted().joined(separator: ", ") }

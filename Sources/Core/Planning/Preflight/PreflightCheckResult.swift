@@ -10,8 +10,7 @@ struct PreflightCheckResult {
         var duration: LocalizableMessage
     }
 
-    /// The findings that go into the plan unchanged. In contrast to `obstacles`, they are not matched against the
-    /// user's waivers (accepted findings).
+    /// The findings that go into the plan unchanged. Unlike with `obstacles`, the user cannot accept them.
     var findings: [Finding] = []
     var obstacles: [DrainObstacle] = []
     /// The nodes that must not be drained. The user cannot override this by accepting findings. For each node, a
@@ -21,11 +20,10 @@ struct PreflightCheckResult {
     var ignoredNodes: Set<Int> = []
     /// Pods that fit on no other node, and may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
-    /// The waivers that this check has used. A waiver is the user's acceptance of a finding. Listing a waiver here
-    /// prevents a warning that it is unused. A waiver need not be listed if it matches an entry of `obstacles`.
+    /// The waivers (accepted findings) that this check has used, so that they are not reported as unused. Those that
+    /// match `obstacles` need not be listed.
     var usedWaivers: Set<Waiver> = []
-    /// The workload outages that the user has accepted with a waiver. In each outage, a pod stays Pending until its own
-    /// node is back. `PreflightRunner` adds each outage to the existing warnings about that pod.
+    /// The outages that the user has accepted. `PreflightRunner` adds each one to the existing warnings about its pod.
     var waivedOutages: [WaivedOutage] = []
     /// The pods whose outage this check explains in detail. `PreflightRunner` removes the less detailed
     /// `single-replica` findings of these pods.
@@ -35,11 +33,9 @@ struct PreflightCheckResult {
 
     mutating func add(_ obstacle: DrainObstacle) { obstacles.append(obstacle) }
 
-    /// Blocks `nodes`, because they must wait for control-plane nodes that cannot be upgraded.
-    ///
-    /// - Parameter controlPlane: The control-plane nodes that cannot be upgraded. The message names the first of them.
-    ///   If the list is empty, no node is blocked.
-    mutating func holdBack(_ nodes: [Int], for controlPlane: [Int], in context: PreflightContext) {
+    /// Blocks `nodes`, because the `controlPlane` nodes must be upgraded first and cannot be. Does nothing if
+    /// `controlPlane` is empty.
+    mutating func block(_ nodes: [Int], waitingFor controlPlane: [Int], in context: PreflightContext) {
         guard let first = controlPlane.first else { return }
         for node in nodes {
             var finding = Finding(
@@ -50,7 +46,7 @@ struct PreflightCheckResult {
                     "\(context.nodeName(node)) waits: control-plane node \(context.nodeName(first)) cannot be upgraded yet",
                 fix: "remove the obstacles of \(context.nodeName(first)) first"
             )
-            finding.waitsFor = controlPlane.map(context.nodeName)
+            finding.blockingControlPlaneNodes = controlPlane.map(context.nodeName)
             add(finding)
             blockedNodes.append(node)
         }

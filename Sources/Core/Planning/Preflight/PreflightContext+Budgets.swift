@@ -1,8 +1,7 @@
 import ClusterModel
 
 extension PreflightContext {
-    /// The name of a disruption limit for a message, together with its `minAvailable` or `maxUnavailable` value. The
-    /// limit is a PDB, or the limit that Evenkeel applies to workloads without a PDB.
+    /// The name of a PDB or other disruption limit for a message, with its `minAvailable` or `maxUnavailable`.
     func title(of limit: DisruptionLimit) -> LocalizableMessage {
         let rule: LocalizableMessage = wording.translate("(\(limit.rule))")
         if !limit.isDefault { return "\(wording.limit) \(limit.name) \(rule)" }
@@ -18,9 +17,8 @@ extension PreflightContext {
         return budgetChange(pods, under: limit, workload) + quorumWarning
     }
 
-    /// Describes how to let `pods` pods be down at once. For a Kubernetes workload without a PDB, suggests adding a
-    /// PDB, because raising `--default-budget` would affect all workloads. Other orchestrators have no PDBs, so they
-    /// get the `--default-budget` advice.
+    /// Describes how to let `pods` pods be down at once. On Kubernetes, prefers adding a PDB, because
+    /// `--default-budget` affects all workloads.
     private func budgetChange(_ pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage
     {
         if !limit.isDefault { return "let the \(wording.budget) \(limit.name) allow \(pods)" }
@@ -71,7 +69,7 @@ extension PreflightContext {
     /// True if anti-affinity or a used host port keeps the pod off the node.
     private func hasConflict(_ pod: Int, on node: Int) -> Bool {
         let kind = indexed.relations.ruleSets[Int(indexed.relations.ruleSetOfPod[pod])]
-        return (kind.avoids + kind.ports).contains { counter in
+        return (kind.antiAffinityCounters + kind.hostPortCounters).contains { counter in
             let slot = indexed.relations.countIndex(counter, node)
             return slot >= 0 && indexed.initial.counts[slot] > 0
         }

@@ -7,8 +7,7 @@ extension PreflightContext {
         return cluster.workloads[job]?.jobFailures.map { (job, $0) }
     }
 
-    /// Returns the names of the Job, its pod and the pod's node. The user can give any of these names in a waiver, to
-    /// accept the eviction of the pod.
+    /// The names that the user can type to accept this pod's eviction: those of the Job, the pod and the node.
     func jobWaiverSubjects(of pod: Int) -> [String] {
         indexed.pod(pod).waiverSubjects + (indexed.initialNode[pod].map { [nodeName($0)] } ?? [])
     }

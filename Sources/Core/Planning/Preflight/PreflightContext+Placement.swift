@@ -6,11 +6,8 @@ extension PreflightContext {
         indexed.mayWaitForNode(pod, for: node, isUncordoned: assumesUncordon(node))
     }
 
-    /// Whether the checks treat this cordoned node as if it were uncordoned. True if another user or tool has set the
-    /// cordon, and the user has not accepted it.
-    ///
-    /// The user must remove such a cordon before the run anyway. So the checks do not report problems that only the
-    /// cordon causes.
+    /// True if the checks ignore the node's cordon, which another user or tool has set. Unless the user has accepted
+    /// that cordon, it must be removed before the run anyway.
     private func assumesUncordon(_ node: Int) -> Bool {
         indexed.node(node).staysCordoned && waivers.matchingWaiver(for: .externalCordon, [nodeName(node)]) == nil
     }
@@ -23,7 +20,7 @@ extension PreflightContext {
             if let (why, fix) = VolumePinningDiagnosis(indexed, spec, on: node).explanation {
                 return UnschedulableReason(rule: .volume, why: "can run on no other node: \(why)", fix: fix)
             }
-            if let (why, fix) = deletionOfAllNodes(except: node) {
+            if let (why, fix) = reasonIfAllNodesAreDeleted(except: node) {
                 return UnschedulableReason(rule: .pinnedPod, why: "can run on no other node: \(why)", fix: fix)
             }
             return PodNodeMismatchSummary(
@@ -31,7 +28,7 @@ extension PreflightContext {
                 spec,
                 indexed.nodeFilters.requirements(of: pod),
                 on: node,
-                returns: indexed.letsPodsWait
+                nodeReturnsToService: indexed.letsPodsWait
             )
             .reason
         }
@@ -56,9 +53,10 @@ extension PreflightContext {
         )
     }
 
-    /// If all other schedulable nodes are being deleted, returns that as the reason why a pod cannot move, together
-    /// with advice. Otherwise returns nil.
-    private func deletionOfAllNodes(except drainedNode: Int) -> (why: LocalizableMessage, fix: LocalizableMessage)? {
+    /// Explains that a pod cannot move because all other schedulable nodes are being deleted. Nil if that is not so.
+    private func reasonIfAllNodesAreDeleted(
+        except drainedNode: Int
+    ) -> (why: LocalizableMessage, fix: LocalizableMessage)? {
         let schedulable = indexed.isSchedulable.indices.filter { $0 != drainedNode && indexed.isSchedulable[$0] }
         let affected = schedulable.compactMap { node in
             externalMaintenance[nodeName(node)].map { (name: nodeName(node), maintenance: $0) }
@@ -76,17 +74,15 @@ extension PreflightContext {
         )
     }
 
-    /// Explains why the pod could not return to its own node, even if that node were empty.
-    ///
-    /// The result's property `why` is a sentence part. In the message, it directly follows the name of the node.
+    /// Explains why the pod could not return to its own node, even if it were empty. In the message, `why` follows the
+    /// node's name.
     func reasonNotToReturn(_ pod: Int, to node: Int) -> (why: LocalizableMessage, fix: LocalizableMessage?)? {
         if !indexed.letsPodsWait { return nil }
         let fits = indexed.fitsWhenEmpty(node, pod)
         var reason = mismatch(of: pod, with: node)
         if reason == nil, let (why, fix) = misschedulingReason(pod) { reason = (": \(why)", fix) }
         if let (why, fix) = reason {
-            // Include the advice `fix` only if it solves the whole problem. It does not if the pod is also too large
-            // for its node. Nor does it if a PDB forbids leaving the pod Pending.
+            // Include `fix` only if it solves the whole problem: the pod must also fit, and its PDB must let it wait.
             return (why: why, fix: fits && budgetsAllowWaiting(of: pod, on: node) ? fix : nil)
         }
         if !fits { return (why: ": its next pod asks for more than that node has", fix: nil) }
@@ -104,7 +100,7 @@ extension PreflightContext {
         if home.staysCordoned, !assumesUncordon(node) {
             return (", which stays \(wording.cordoned)", "bring \(home.name) back to service first")
         }
-        switch indexed.nodeFilters.requirements(of: pod).mismatch(with: home, isBack: true) {
+        switch indexed.nodeFilters.requirements(of: pod).mismatch(with: home, afterMaintenance: true) {
         case .taint(let taint):
             return (", whose taint \(taint.text) it does not tolerate", "remove the taint from \(home.name)")
         case .nodeSelector(let key, let value):
@@ -141,9 +137,8 @@ extension PreflightContext {
     /// Builds the blocking finding for a pod that fits on no other node.
     ///
     /// - Parameters:
-    ///   - searchFailed: True if the search for waves could not plan the node, although it applied all of the user's
-    ///     waivers.
-    ///   - mayReturn: False if pod affinity or topology spread also prevents the pod from returning to its own node.
+    ///   - searchFailed: True if the node could not be planned, even with the findings that the user has accepted.
+    ///   - mayReturn: False if pod affinity or topology spread also keeps the pod off its own node.
     func obstacle(
         forUnschedulable pod: Int,
         on node: Int,
@@ -152,11 +147,8 @@ extension PreflightContext {
         mayReturn: Bool = true
     ) -> DrainObstacle {
         let id = indexed.pod(pod).id
-        // Decide whether to suggest a waiver. With a waiver, the user accepts that the pod stays Pending until its node
-        // is back. That helps only if the pod can return to the node.
-        //
-        // An earlier wave may have moved the pod to `node`, but waivers are checked against the pod's original node. So
-        // both nodes must accept the pod.
+        // Suggest leaving the pod Pending only if it can return to its node. Check its original node too, because the
+        // user's acceptance is checked against that node.
         let mayReturn =
             mayReturn && indexed.fitsWhenEmpty(node, pod) && !indexed.soleNodeWebhookPods.contains(id)
             && [node, indexed.initialNode[pod] ?? node].allSatisfy {
@@ -175,8 +167,7 @@ extension PreflightContext {
         )
     }
 
-    /// True if the node's other pods can still be evicted while this pod stays Pending until the node is back. The
-    /// Pending pod counts as one disruption under its PDB, or under Evenkeel's limit for workloads without a PDB.
+    /// True if the node's other pods can still be evicted while this pod is Pending, and so counts as disrupted.
     private func budgetsAllowWaiting(of pod: Int, on node: Int) -> Bool {
         var areEnough = true
         ledger.forEachLimit(of: pod) { limit in
@@ -185,8 +176,7 @@ extension PreflightContext {
             for other in indexed.evictablePods[node] {
                 ledger.forEachLimit(of: other) { evictions += $0 == limit ? 1 : 0 }
             }
-            // Assume that the disruption limit allows at least one eviction. A limit that allows none gets its own
-            // finding. If the user accepts that finding, one eviction is allowed.
+            // Assume that at least one eviction is allowed, because a limit of zero gets its own finding.
             if evictions > max(1, ledger.allowedOnNode(limit)) { areEnough = false }
         }
         return areEnough

@@ -32,11 +32,8 @@ extension PreflightContext {
         return groups
     }
 
-    /// Finds the single-pod workloads that are members of a replicated system, such as the instances of a database.
-    ///
-    /// Such a system stays available, because one PDB covers all members and never allows all of them to be evicted.
-    ///
-    /// - Parameter singlePods: The only pod of each workload.
+    /// Finds the single-pod workloads that replicate each other, such as the instances of a database. They stay
+    /// available, because their shared PDB never lets all of them be evicted.
     func replicatedMembers(among singlePods: [WorkloadID: Int]) -> Set<WorkloadID> {
         if singlePods.isEmpty { return [] }
         var groups: [Int: [ReplicatedSystemKey: Int]] = [:]
@@ -48,10 +45,10 @@ extension PreflightContext {
             singlePods.filter { _, pod in
                 var isMember = false
                 ledger.forEachLimit(of: pod) { limit in
-                    // Treat the workloads as one replicated system only if all workloads under the PDB are alike (have
-                    // the same `ReplicatedSystemKey`). A PDB for a whole namespace may cover unrelated pods.
+                    // Require that all workloads under the PDB have the same `ReplicatedSystemKey`, because a
+                    // namespace-wide PDB may cover unrelated pods.
                     let groupSizes = groups[limit, default: [:]]
-                    if groupSizes.count == 1, groupSizes.values.first == ledger.limits[limit].workloads.count {
+                    if groupSizes.count == 1, groupSizes.values.first == ledger.limits[limit].podCountByWorkload.count {
                         isMember = true
                     }
                 }
@@ -63,7 +60,7 @@ extension PreflightContext {
     /// True if the disruption limit, such as a PDB, covers several workloads and never lets all their healthy pods be
     /// evicted at once.
     private func keepsOneMember(_ limit: Int) -> Bool {
-        ledger.limits[limit].workloads.count > 1 && ledger.limits[limit].healthy > ledger.allowed[limit]
+        ledger.limits[limit].podCountByWorkload.count > 1 && ledger.limits[limit].healthy > ledger.allowed[limit]
     }
 }
 
@@ -72,16 +69,14 @@ extension PreflightContext {
 private struct ReplicatedSystemKey: Hashable {
     private var kind: String
     private var manager: OwnerReference?
-    /// The first workload in the pod's group. A group consists of the single-pod workloads behind one Service, and its
-    /// first workload identifies it. Nil if the pod is in no such group.
+    /// The first of the single-pod workloads that are behind the same Service as this pod. Nil if there are none.
     private var serviceGroup: WorkloadID?
     private var names: [String?]
 
     private static let nameLabels = ["app", "k8s-app", "app.kubernetes.io/name", "app.kubernetes.io/component"]
 
-    /// Creates the key that identifies the pod's replicated system, such as a database cluster. A pod has a key in two
-    /// cases: another object owns its workload, or it shares a Service with other single-pod workloads. Otherwise
-    /// returns nil.
+    /// Creates the key from the owner of the pod's workload, or from a Service that it shares with other single-pod
+    /// workloads. Nil if it has neither.
     init?(_ pod: Pod, in cluster: Cluster) {
         guard let id = pod.workload else { return nil }
         kind = id.kind

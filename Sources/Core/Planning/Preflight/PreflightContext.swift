@@ -36,16 +36,13 @@ final class PreflightContext {
 
     func nodeName(_ node: Int) -> String { indexed.node(node).name }
 
-    /// Finds a waiver for this rule and one of the object names in `subjects`. Nil if there is none. With a waiver, the
-    /// user accepts a blocking finding, which then becomes a warning.
+    /// Finds the user's acceptance (`Waiver`) of this rule for one of the object names in `subjects`.
     func waiver(for rule: Finding.Rule, subjects: [String]) -> Waiver? {
         acceptsWaivers(for: rule) ? waivers.matchingWaiver(for: rule, subjects) : nil
     }
 
-    /// Whether the user can accept a finding of this rule in this plan.
-    ///
-    /// Normally the user can accept that a pod fits on no other node. The pod then stays Pending until its node is
-    /// back. If the plan removes the nodes permanently, the node never comes back, so the result is false.
+    /// Whether the user can accept a finding of this rule. A pod that fits nowhere else cannot be accepted if its node
+    /// never comes back.
     func acceptsWaivers(for rule: Finding.Rule) -> Bool {
         request.letsPodsWait || !ActiveWaivers.placementRules.contains(rule)
     }

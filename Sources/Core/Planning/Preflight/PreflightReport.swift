@@ -36,7 +36,7 @@ struct PreflightReport {
     /// Removes all nodes except `plannedNodes` from the report. Also removes the warnings about draining the removed
     /// nodes, because those drains do not happen.
     mutating func keepOnly(plannedNodes: Set<Int>, in context: PreflightContext) {
-        findings = findings.withEffects(onlyOn: Set(plannedNodes.map(context.nodeName)))
+        findings = findings.keepingSideEffects(onlyOn: Set(plannedNodes.map(context.nodeName)))
         nodes.removeAll { !plannedNodes.contains($0) }
     }
 

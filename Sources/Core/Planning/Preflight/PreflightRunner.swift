@@ -31,8 +31,8 @@ struct PreflightRunner {
         run(NodeBeingDeletedCheck(context: context, blockedNodes: report.blockedNodes))
         run(NodePluginReadinessCheck(context: context), from: .everything)
         run(VersionSkewCheck(context: context, nodes: nodes))
-        // A run in progress may plan its remaining nodes again. This check is then skipped, because the run has already
-        // changed the versions in the cluster.
+        // Skip this check when a run plans its remaining nodes again, because the run has already changed the cluster's
+        // versions.
         run(ReleaseChangesCheck(context: context, nodes: nodes), from: .everything)
         run(PlaybookHostFindingsCheck(context: context, machineFindings: machineFindings, earlier: report))
         run(ControlPlaneQuorumCheck(context: context, nodes: nodes))

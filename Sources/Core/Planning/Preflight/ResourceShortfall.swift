@@ -25,7 +25,7 @@ struct ResourceShortfall {
                 let wanted = indexed.requests[pod, column]
                 let missing = wanted - free(node, column)
                 if wanted <= 0 || missing <= 0 { continue }
-                let lack = Double(missing) * indexed.scale[column] + 1e-9
+                let lack = Double(missing) * indexed.resourceWeights[column] + 1e-9
                 if lack > worst?.lack ?? 0 {
                     worst = (lack, ResourceShortfall(node: node, resource: column, requested: wanted, missing: missing))
                 }
@@ -45,9 +45,7 @@ struct ResourceShortfall {
 }
 
 extension IndexedCluster {
-    /// Returns the name of a CSI driver if none of the `nodes` has that driver. The search treats each driver's volume
-    /// attach limit as a resource, so `resource` identifies the driver. Nil for other resources, or if some node has
-    /// the driver.
+    /// Returns the name of the CSI driver whose attach limit is `resource`, if none of the `nodes` has that driver.
     func missingDriver(_ resource: Int, on nodes: [Int]) -> Substring? {
         let driver = SchedulerResourceModel.driver(ofResource: resources[resource])
         return nodes.allSatisfy { capacity[$0, resource] == 0 } ? driver : nil

@@ -1,30 +1,24 @@
 import ClusterModel
 
 extension PlacementRuleKinds {
-    /// Maps each scheduling rule to the finding rule that reports it. Earlier entries are reported first.
-    ///
-    /// `.rounds` means that a PDB lets pods move only one after another. It is listed before pod affinity. So if both
-    /// rules block a pod, the finding reports a PDB deadlock.
+    /// Maps each scheduling rule to the finding rule that reports it, in reporting order. A PDB deadlock (`.rounds`) is
+    /// reported before pod affinity.
     static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRuleKinds)] = [
         (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
         (.budgetDeadlock, .rounds),
-        (.podAffinity, .affinity), (.hostPort, .ports), (.volume, .sharedVolume), (.pinnedPod, .node),
+        (.podAffinity, .affinity), (.hostPort, .ports), (.volume, .sharedVolume), (.pinnedPod, .nodeRequirements),
     ]
 
     private static let all = reportingOrder.reduce(into: PlacementRuleKinds()) { $0.formUnion($1.broken) }
 
     var count: Int { rawValue.nonzeroBitCount }
 
-    /// The lowest position in `reportingOrder` among the scheduling rules in this set. A lower position is reported
-    /// first.
-    var rank: Int { Self.reportingOrder.firstIndex { contains($0.broken) } ?? Self.reportingOrder.count }
+    /// The earliest position in `reportingOrder` of any rule in this set.
+    var reportingPosition: Int { Self.reportingOrder.firstIndex { contains($0.broken) } ?? Self.reportingOrder.count }
 
-    /// Finds out which scheduling rules prevent pods from being placed. `isPossible` tests whether the pods can be
-    /// placed when the given rules are ignored.
-    ///
-    /// Returns a single rule if ignoring that rule is enough, and otherwise a small set of rules. Nil if even ignoring
-    /// all rules does not help.
-    static func preventing(_ isPossible: (PlacementRuleKinds) -> Bool) -> PlacementRuleKinds? {
+    /// Finds a small set of scheduling rules that keeps pods from being placed. Nil if ignoring all rules does not
+    /// help.
+    static func blockingRules(canPlaceIgnoring isPossible: (PlacementRuleKinds) -> Bool) -> PlacementRuleKinds? {
         if let one = reportingOrder.first(where: { isPossible($0.broken) }) { return one.broken }
         guard isPossible(all) else { return nil }
         return reportingOrder.reversed().reduce(all) { left, rule in
@@ -92,7 +86,7 @@ struct UnschedulableDiagnosis {
                     "shares a volume that attaches to one node with pods that stay on another",
                     "let one pod use the volume, or give it the access mode ReadWriteMany"
                 )
-            case _ where !state.relations.ruleSet(of: pod).sharedVolumes.isEmpty:
+            case _ where !state.relations.ruleSet(of: pod).sharedVolumeCounters.isEmpty:
                 (
                     "shares a volume that attaches to one node with other pods there, and the budgets let them go only one "
                         + "after another: the first one would wait for the volume, and the next one for the first",
@@ -160,9 +154,9 @@ struct UnschedulableDiagnosis {
 
     private func explainAntiAffinity(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
         var trial = state
-        trial.takeOut(node)
+        trial.markOutOfService(node)
         let others = candidateNodes(of: pod)
-        let avoids = state.relations.ruleSet(of: pod).avoids
+        let avoids = state.relations.ruleSet(of: pod).antiAffinityCounters
         let taken = others.filter { other in avoids.contains { trial.relations.count($0, at: other) > 0 } }
         let example = taken.lazy.compactMap { state.conflictingPod(of: pod, near: $0, leaving: node) }.first
         let which: LocalizableMessage =
@@ -178,7 +172,7 @@ struct UnschedulableDiagnosis {
 
     private func explainSpread(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
         let spread = indexed.pod(pod).topologySpread.first
-        let lost = spread.flatMap { lostDomain(of: $0.topologyKey) }
+        let lost = spread.flatMap { notReadyNodeInUnavailableDomain(of: $0.topologyKey) }
         let rule: LocalizableMessage = spread.map { "a skew of \($0.maxSkew) over \($0.topologyKey)" } ?? "its spread"
         return (
             "may stand on \(candidateNodes(of: pod).count, "other node"), and each would break \(rule)"
@@ -190,7 +184,7 @@ struct UnschedulableDiagnosis {
 
     /// Finds a NotReady node whose topology domain has no Ready node. A spread constraint still counts that domain,
     /// although no pod can start in it.
-    private func lostDomain(of key: String) -> String? {
+    private func notReadyNodeInUnavailableDomain(of key: String) -> String? {
         let nodes = indexed.cluster.nodes
         let alive = Set(nodes.filter(\.ready).compactMap { $0.labels[key] })
         return nodes.first { node in !node.ready && node.labels[key].map { !alive.contains($0) } ?? false }?.name

@@ -56,9 +56,8 @@ struct VolumePinningDiagnosis {
         )
     }
 
-    /// The advice for a pod with a local volume. If the node is removed permanently, the volume is lost. But other pods
-    /// of the workload may have a copy of the data. In that case, the advice is to let a new pod copy the data from
-    /// them.
+    /// The advice for a pod with a local volume. If the node is removed, the volume is lost, so the advice may be to
+    /// copy the data from other replicas.
     private static func localVolumeFix(
         _ claim: ClaimID,
         _ indexed: IndexedCluster,

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Finds the pods that can be moved without an outage.
 struct RebalanceCandidates {
-    /// True for each pod that may be moved. Indexed by pod.
-    let pods: [Bool]
+    /// Whether each pod may be moved, by pod index.
+    let isMovable: [Bool]
 
     init(_ cluster: Cluster, _ defaultBudget: CountOrPercent?) {
         let waivers = ActiveWaivers(policy: MaintenancePolicy(), moment: Instant(milliseconds: 0))
@@ -15,9 +15,9 @@ struct RebalanceCandidates {
         let riskFinder = EvictionRiskFinder(cluster)
         let heldNodes = Set(cluster.nodes.filter { $0.externalMaintenance != nil }.map(\.name))
             .union(cluster.pods.filter { $0.maintenanceHold != nil }.compactMap(\.node))
-        pods = cluster.pods.enumerated().map { index, pod in
+        isMovable = cluster.pods.enumerated().map { index, pod in
             guard let id = pod.workload, let replicas = cluster.workloads[id]?.replicas, id.hasInterchangeablePods,
-                healthy[id, default: 0] >= replicas, Self.isOrdinary(pod), riskFinder.risks(of: pod).isEmpty,
+                healthy[id, default: 0] >= replicas, Self.isSafeToEvict(pod), riskFinder.risks(of: pod).isEmpty,
                 pod.node.map({ !heldNodes.contains($0) }) == true
             else { return false }
             if pod.startsFirst, replicas == 1 { return true }
@@ -31,7 +31,7 @@ struct RebalanceCandidates {
 
     /// True for a healthy pod that has no volumes and no do-not-evict annotation, and is not the primary of a database
     /// or similar system.
-    private static func isOrdinary(_ pod: Pod) -> Bool {
+    private static func isSafeToEvict(_ pod: Pod) -> Bool {
         pod.isHealthy && pod.phase == .running && pod.drainBehavior == .moves && !pod.isPrimary
             && pod.doNotEvictAnnotation == nil
             && !pod.mountsVolumes && pod.hostFolder == nil && !pod.waitsForReplacement

@@ -8,11 +8,11 @@ package import ClusterModel
 package struct Rebalancer: IteratorProtocol {
     /// The maximum number of moves in one run.
     package static let maxMoves = 50
-    /// A pod is moved only if its new node is clearly emptier. Two utilizations are compared: the old node's before the
-    /// move, and the new node's after the move. This value is the minimum difference; 0.1 means 10 percentage points.
-    private static let minGain = 0.1
-    /// Pods are moved away only from the fullest nodes. At most this many of those nodes are considered.
-    private static let maxSources = 50
+    /// How much emptier the new node must be after a move than the old node was before it. 0.1 means 10 percentage
+    /// points.
+    private static let minUtilizationGap = 0.1
+    /// Pods are moved away from at most this many of the fullest nodes.
+    private static let maxSourceNodes = 50
 
     private var scheduler: SimulatedScheduler
     private let isMovable: [Bool]
@@ -29,7 +29,7 @@ package struct Rebalancer: IteratorProtocol {
         commonNodes = cluster.nodes.indices.filter { node in
             scheduler.isSchedulable[node] && cluster.nodes[node].taints.allSatisfy { $0.effect == .preferNoSchedule }
         }
-        isMovable = RebalanceCandidates(cluster, defaultBudget).pods.enumerated().map { index, isCandidate in
+        isMovable = RebalanceCandidates(cluster, defaultBudget).isMovable.enumerated().map { index, isCandidate in
             isCandidate && cluster.pods[index].workload.map { !spared.contains($0) } ?? false
         }
     }
@@ -44,7 +44,7 @@ package struct Rebalancer: IteratorProtocol {
     package mutating func next() -> PlannedPodMove? {
         let nodes = commonNodes.map { ($0, scheduler.utilization($0)) }.sorted { ($1.1, $0.0) < ($0.1, $1.0) }
         guard let emptiest = nodes.last?.1 else { return nil }
-        for (node, share) in nodes.prefix(Self.maxSources) where share - emptiest > Self.minGain {
+        for (node, share) in nodes.prefix(Self.maxSourceNodes) where share - emptiest > Self.minUtilizationGap {
             guard let (pod, destination) = bestMove(from: node) else { continue }
             scheduler.remove(pod)
             scheduler.put(pod, on: destination)
@@ -58,10 +58,10 @@ package struct Rebalancer: IteratorProtocol {
         return nil
     }
 
-    /// Chooses the best pod to move away from `node`, and its new node. Each possible move is rated by the higher
-    /// utilization of the two nodes after the move. The lowest value wins.
+    /// Chooses a pod to move off `node`, and its new node. The best move leaves the fuller of the two nodes as empty as
+    /// possible.
     private mutating func bestMove(from node: Int) -> (pod: Int, place: Int)? {
-        let limit = scheduler.utilization(node) - Self.minGain
+        let limit = scheduler.utilization(node) - Self.minUtilizationGap
         var best: (pod: Int, place: Int, peak: Double)?
         for pod in scheduler.indexed.evictablePods[node] where isMovable[pod] && scheduler.nodeOfPod[pod] == node {
             scheduler.remove(pod)

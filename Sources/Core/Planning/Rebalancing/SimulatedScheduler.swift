@@ -51,22 +51,21 @@ struct SimulatedScheduler {
     /// Removes the pod from its node in the simulation, and frees its capacity.
     mutating func remove(_ pod: Int) {
         let node = nodeOfPod[pod]
-        free.add(amounts(of: pod, on: node), pod, to: node)
+        free.add(requestTable(for: pod, on: node), pod, to: node)
         relations.countPod(pod, on: node, by: -1)
         nodeOfPod[pod] = -1
     }
 
     /// Puts an unplaced pod on a node.
     mutating func put(_ pod: Int, on node: Int) {
-        free.subtract(amounts(of: pod, on: node), pod, from: node)
+        free.subtract(requestTable(for: pod, on: node), pod, from: node)
         relations.countPod(pod, on: node, by: 1)
         nodeOfPod[pod] = node
     }
 
-    /// Returns the resource table that holds the pod's requests on this node. On its original node, the pod has its
-    /// current requests. On any other node, the pod is recreated from the pod template, which may request other
-    /// amounts.
-    private func amounts(of pod: Int, on node: Int) -> ResourceAmountMatrix {
+    /// Returns the table with the pod's requests on this node. On a new node, the pod is recreated from its template,
+    /// whose requests may differ.
+    private func requestTable(for pod: Int, on node: Int) -> ResourceAmountMatrix {
         indexed.initialNode[pod] == node ? indexed.currentRequests : indexed.requests
     }
 
@@ -87,7 +86,7 @@ struct SimulatedScheduler {
     ///
     /// - Parameter avoided: The nodes that Evenkeel has tainted so that the scheduler prefers other nodes.
     func selectNode(for pod: Int, avoiding avoided: Set<Int> = []) -> Int? {
-        let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: [])
+        let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, defersSpread: false, relaxed: [])
         var matchCounts: [Int: Int] = [:]
         for other in peers(of: pod) where nodeOfPod[other] >= 0 { matchCounts[nodeOfPod[other], default: 0] += 1 }
         func rank(_ node: Int) -> (Int, Int, Double, Int) {

@@ -6,39 +6,36 @@ struct ActiveWaivers: Sendable {
     let policy: MaintenancePolicy
     let moment: Instant
     /// The first valid waiver (accepted finding) for each finding rule and object name.
-    private let bySubject: [Finding.Rule: [String: Waiver]]
+    private let waiversByRuleAndSubject: [Finding.Rule: [String: Waiver]]
     private let waivesPlacement: Bool
     private let ownCordons: [Waiver]
 
-    /// Collects the policy's waivers (accepted findings) that have not expired at `moment`.
-    ///
-    /// - Parameter ownCordons: The waivers for existing cordons of the plan's author; see
-    ///   `MaintenancePolicy.ownCordons(in:)`. A waiver with a `cordonOwner` is used only if it is in this list.
+    /// Collects the policy's waivers (accepted findings) that are still valid at `moment`. A waiver with a
+    /// `cordonOwner` must also be in `ownCordons`.
     init(policy: MaintenancePolicy, moment: Instant, ownCordons: [Waiver] = []) {
         self.ownCordons = ownCordons.filter { moment < $0.expires }
         self.policy = policy
         self.moment = moment
-        var bySubject: [Finding.Rule: [String: Waiver]] = [:]
+        var waiversByRuleAndSubject: [Finding.Rule: [String: Waiver]] = [:]
         for waiver in policy.waivers where moment < waiver.expires && waiver.cordonOwner == nil {
-            if bySubject[waiver.rule]?[waiver.subject] == nil {
-                bySubject[waiver.rule, default: [:]][waiver.subject] = waiver
+            if waiversByRuleAndSubject[waiver.rule]?[waiver.subject] == nil {
+                waiversByRuleAndSubject[waiver.rule, default: [:]][waiver.subject] = waiver
             }
         }
-        self.bySubject = bySubject
-        waivesPlacement = Self.placementRules.contains { bySubject[$0] != nil }
+        self.waiversByRuleAndSubject = waiversByRuleAndSubject
+        waivesPlacement = Self.placementRules.contains { waiversByRuleAndSubject[$0] != nil }
     }
 
     /// The waiver (the user's acceptance of a finding) for exactly this rule and one of the object names in `subjects`.
     /// Nil if there is none.
     func waiver(_ rule: Finding.Rule, _ subjects: [String]) -> Waiver? {
-        guard let held = bySubject[rule] else { return nil }
+        guard let held = waiversByRuleAndSubject[rule] else { return nil }
         return subjects.lazy.compactMap { held[$0] }.first
     }
 
     func waives(_ rule: Finding.Rule, _ subjects: [String]) -> Bool { waiver(rule, subjects) != nil }
 
-    /// The rules of findings that say that no eviction is allowed. The cause is a PDB, or Evenkeel's limit for
-    /// workloads without a PDB.
+    /// The rules of findings about a PDB or other disruption limit that allows no eviction.
     static let budgetRules: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
 
     /// The finding rules which report that a pod fits on no other node.
@@ -49,13 +46,13 @@ struct ActiveWaivers: Sendable {
     /// The finding rules which report that another tool or user has cordoned a node, or is maintaining it.
     static let externalRules: [Finding.Rule] = [.externalCordon, .externalMaintenance]
 
-    /// Whether the user has overridden the disruption limit of this PDB or workload with a waiver. The plan may then
-    /// evict one pod at a time, even if the limit allows no eviction.
+    /// Whether the user has overridden the disruption limit of this PDB or workload. One pod at a time may then be
+    /// evicted.
     func waivesLimit(of subject: String) -> Bool { Self.budgetRules.contains { waives($0, [subject]) } }
 
     /// What happens to the pod after its eviction, given the findings that the user has accepted.
     func evictionResult(of pod: Pod, onNode node: String, returns: Bool) -> PodEvictionOutcome {
-        if bySubject.isEmpty { return .moves }
+        if waiversByRuleAndSubject.isEmpty { return .moves }
         if pod.owner == nil { return waives(.barePod, ["\(pod.id)", node]) ? .notRecreated : .moves }
         guard returns, waivesPlacement else { return .moves }
         let subjects = pod.waiverSubjects
@@ -74,8 +71,7 @@ enum PodEvictionOutcome: UInt8, Sendable {
 }
 
 extension ActiveWaivers {
-    /// The finding rules that are related to `rule`. If the user has accepted a finding of a related rule, a finding of
-    /// `rule` is accepted too.
+    /// The rules whose acceptance by the user also accepts a finding of `rule`.
     private static func relatedRules(of rule: Finding.Rule) -> [Finding.Rule] {
         if budgetRules.contains(rule) { return budgetRules }
         if placementRules.contains(rule) { return placementRules }
@@ -84,8 +80,7 @@ extension ActiveWaivers {
         return rule.isWaivable ? [rule] : []
     }
 
-    /// Returns the waiver that accepts the author's own cordon on this node. The plan's author may have cordoned the
-    /// node before planning. The waiver lets the plan include the node anyway. Nil if there is none.
+    /// Returns the waiver that accepts the cordon which the plan's author has set on this node.
     func ownCordon(of node: String) -> Waiver? { ownCordons.first { $0.subject == node } }
 
     /// Finds the waiver that accepts a blocking finding of this rule. A waiver for a related rule also matches; see

@@ -8,15 +8,14 @@ struct DisruptionLimitTable {
     private(set) var limits: [DisruptionLimit] = []
     /// For each disruption limit, such as a PDB: the number of evictions that it allows at once.
     private(set) var allowed: [Int] = []
-    /// The indices of the PDBs that limit drained nodes instead of pods. A Kubernetes operator manages such a PDB, and
-    /// lets one node be drained at a time. So all pods of one node together count as one eviction.
+    /// The indices of the PDBs that allow one whole node to be drained at a time. Kubernetes operators manage these
+    /// PDBs.
     private(set) var perNodeLimits: Set<Int> = []
     /// For each pod: the index of the disruption limit (such as a PDB) that its eviction counts against. -1 if there is
     /// none.
     private var firstLimit: [Int32]
-    /// The further PDBs of each pod that several PDBs select. The pod's first PDB is in `firstLimit`. A pod has an
-    /// entry only if the user has accepted its eviction despite the overlapping PDBs.
-    private var extraLimits: [Int: [Int]] = [:]
+    /// For each pod with several PDBs: all its PDBs except the first. Set only if the user allows evicting such a pod.
+    private var furtherLimitsOfPod: [Int: [Int]] = [:]
     /// For each pod that several PDBs select: these PDBs. The API server refuses to evict such a pod.
     private(set) var overlappingBudgets: [Int: [Int]] = [:]
     /// The indices of the PDBs that select no unfinished pod.
@@ -27,15 +26,14 @@ struct DisruptionLimitTable {
         var memo = SelectorMatchCache()
         let selecting = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
         var members: [[Int]] = Array(repeating: [], count: cluster.budgets.count)
-        // For each PDB, also collect the finished pods of Jobs and of other controllers without a replica count. To
-        // compute a PDB's status, Kubernetes looks up the desired replicas for every selected pod, even a finished one.
-        // For these pods, that lookup can fail.
-        var ended = members
+        // Also collect each PDB's finished pods whose controller has no replica count, such as a Job. Even a finished
+        // pod of this kind can keep Kubernetes from computing the PDB's status.
+        var finishedMembers = members
         for (pod, budgets) in selecting.enumerated() where !budgets.isEmpty {
             if !cluster.pods[pod].isFinished {
                 for budget in budgets { members[budget].append(pod) }
-            } else if cluster.pods[pod].owner?.isCountable == false {
-                for budget in budgets { ended[budget].append(pod) }
+            } else if cluster.pods[pod].owner?.hasKnownReplicaCount == false {
+                for budget in budgets { finishedMembers[budget].append(pod) }
             }
         }
         let absent = cluster.unavailableComponents
@@ -45,7 +43,7 @@ struct DisruptionLimitTable {
                 DisruptionLimit(
                     cluster.budgets[budget],
                     pods: pods,
-                    ended: ended[budget],
+                    finishedPods: finishedMembers[budget],
                     in: cluster,
                     without: absent
                 )
@@ -55,7 +53,7 @@ struct DisruptionLimitTable {
         let isLimited = cluster.mapByTemplate(\.mayBeReplica)
         let unselected = isLimited.indices.filter { isLimited[$0] && selecting[$0].isEmpty }
         let defaults = defaultBudget.map { addDefaults($0, for: unselected, isLimited, in: cluster) } ?? [:]
-        for limit in limits.indices where waivers.waivesLimit(of: limits[limit].subject) {
+        for limit in limits.indices where waivers.waivesLimit(of: limits[limit].waiverSubject) {
             limits[limit].allowedWithoutWaiver = limits[limit].allowed
             limits[limit].allowed = max(1, limits[limit].allowed)
         }
@@ -77,8 +75,7 @@ struct DisruptionLimitTable {
         }
     }
 
-    /// The maximum number of evictions that a disruption limit (such as a PDB) allows in a wave with this many eviction
-    /// rounds.
+    /// How many evictions a disruption limit, such as a PDB, allows in this many batches.
     func maxEvictions(_ limit: Int, inRounds rounds: Int) -> Int {
         perNodeLimits.isEmpty || !perNodeLimits.contains(limit) ? rounds * allowed[limit] : 1
     }
@@ -92,18 +89,18 @@ struct DisruptionLimitTable {
     func forEachLimit(of pod: Int, _ body: (Int) -> Void) {
         if firstLimit[pod] < 0 { return }
         body(Int(firstLimit[pod]))
-        if extraLimits.isEmpty { return }
-        for limit in extraLimits[pod] ?? [] { body(limit) }
+        if furtherLimitsOfPod.isEmpty { return }
+        for limit in furtherLimitsOfPod[pod] ?? [] { body(limit) }
     }
 
-    /// Records a pod that several PDBs select. If the user has accepted that with a waiver, the pod's eviction counts
-    /// against all of those PDBs.
+    /// Records a pod that several PDBs select. If the user allows evicting it, the eviction counts against all these
+    /// PDBs.
     private mutating func recordOverlap(_ index: Int, _ pod: Pod, _ budgets: [Int], _ waivers: ActiveWaivers) {
         overlappingBudgets[index] = budgets
-        let subjects = budgets.map { limits[$0].subject } + pod.waiverSubjects
+        let subjects = budgets.map { limits[$0].waiverSubject } + pod.waiverSubjects
         if !waivers.waives(.twoBudgets, subjects) { return }
         firstLimit[index] = Int32(budgets[0])
-        extraLimits[index] = Array(budgets.dropFirst())
+        furtherLimitsOfPod[index] = Array(budgets.dropFirst())
     }
 
     /// Adds Evenkeel's default disruption limit for each workload that has a pod without a PDB.

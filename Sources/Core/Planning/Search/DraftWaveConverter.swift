@@ -56,7 +56,7 @@ struct DraftWaveConverter {
     /// The name of a database primary on the wave's nodes, if any. The plan gives it as the reason why the wave comes
     /// late.
     private func primaryPod(_ draft: DraftWave) -> String? {
-        if draft.primaryNodes == 0 { return nil }
+        if draft.primaryNodeCount == 0 { return nil }
         return draft.moves.lazy.map { indexed.pod($0.pod) }.first(where: \.isPrimary).map { "\($0.id)" }
     }
 

@@ -25,7 +25,8 @@ struct ExhaustiveSearch {
     private mutating func explore(_ state: WaveSearchState, _ draft: PlanDraft) {
         if draft.unplanned.count < best.draft.unplanned.count {
             best = (draft, state)
-            best.draft.workersWait = task.controlPlaneFirst && draft.unplanned.contains { task.servers.contains($0) }
+            best.draft.areWorkersBlocked =
+                task.controlPlaneFirst && draft.unplanned.contains { task.apiServerNodes.contains($0) }
         }
         if isDone || !seen.insert(SearchPosition(nodeOfPod: state.nodeOfPod, unplanned: draft.unplanned)).inserted {
             return
@@ -42,7 +43,7 @@ struct ExhaustiveSearch {
         let hasWorkersOut = draft.waves.contains { !$0.isControlPlane }
         var groups: [[Int]] = []
         if !hasWorkersOut {
-            let servers = members.filter { task.servers.contains($0) }
+            let servers = members.filter { task.apiServerNodes.contains($0) }
             let hasLeaderOut = draft.waves.contains { wave in wave.nodes.contains { task.leaders.contains($0) } }
             if !hasLeaderOut { groups += servers.filter { !task.leaders.contains($0) }.map { [$0] } }
             groups += servers.filter { task.leaders.contains($0) }.map { [$0] }
@@ -87,7 +88,7 @@ struct ExhaustiveSearch {
         var draft = draft
         let isControlPlane = state.wave.nodes.contains { task.controlPlane.contains($0) }
         let isCanary = !isControlPlane && task.nextWave(after: draft.waves).isCanary
-        let wave = state.finish(isControlPlane: isControlPlane, isCanary: isCanary)
+        let wave = state.completeWave(isControlPlane: isControlPlane, isCanary: isCanary)
         draft.waves.append(wave)
         draft.unplanned.removeAll { wave.nodes.contains($0) }
         explore(state, draft)

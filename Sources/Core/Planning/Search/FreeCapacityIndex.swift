@@ -11,9 +11,9 @@ struct FreeCapacityIndex {
     /// The number of children of each tree entry. Typically about one node in twelve has room for a pod. So a scan of
     /// 16 children usually finds a node, and is faster than searching a deeper tree.
     private static let fanOut = 16
-    /// A placeholder for the free capacity of nodes that are not in the index. It is lower than any request, so such a
-    /// node never matches.
-    private static let absent = Int64.min
+    /// The free capacity that is stored for a node outside the index. It is lower than any request, so the node never
+    /// matches.
+    private static let notIndexed = Int64.min
     /// Up to this many nodes, a linear scan is faster than the index.
     static let linearScanLimit = 128
 
@@ -34,7 +34,7 @@ struct FreeCapacityIndex {
             count = count == 1 ? 0 : (count + Self.fanOut - 1) / Self.fanOut
         }
         self.levels = rows
-        maxFree = Array(repeating: Self.absent, count: start * width)
+        maxFree = Array(repeating: Self.notIndexed, count: start * width)
     }
 
     /// Adds or updates the free capacity of a node.
@@ -44,7 +44,7 @@ struct FreeCapacityIndex {
 
     mutating func remove(_ node: Int) {
         if !isUsed { return }
-        for column in 0..<width { change(node, column, to: Self.absent) }
+        for column in 0..<width { change(node, column, to: Self.notIndexed) }
     }
 
     private mutating func change(_ node: Int, _ column: Int, to value: Int64) {
@@ -54,8 +54,7 @@ struct FreeCapacityIndex {
             entry /= Self.fanOut
             let common = (row.start + entry) * width + column
             let before = maxFree[common]
-            // The parent entry holds the maximum of its children. Here, another child has that maximum, and the new
-            // value does not exceed it. So the parent does not change, and the update can stop.
+            // Stop here, because the parent's maximum does not change: another child has the highest value.
             if new <= before, old < before { return }
             if new < before {
                 let children = entry * Self.fanOut..<min(below.count, (entry + 1) * Self.fanOut)
@@ -67,10 +66,10 @@ struct FreeCapacityIndex {
         }
     }
 
-    /// Converts one pod's requests (a row of `requests`) into a query for ``first(from:having:)``. If the pod does not
-    /// request a resource, the query asks for an amount that every indexed node has.
+    /// Converts one pod's requests into a query for ``first(from:having:)``. A resource that the pod does not request
+    /// matches every indexed node.
     func query(_ requests: ResourceAmountMatrix, _ row: Int) -> [Int64] {
-        (0..<width).map { requests[row, $0] > 0 ? requests[row, $0] : Self.absent + 1 }
+        (0..<width).map { requests[row, $0] > 0 ? requests[row, $0] : Self.notIndexed + 1 }
     }
 
     /// The first node at or after `start` that has all requested amounts.

@@ -1,9 +1,8 @@
 package import ClusterModel
 
-/// Plans one pass over the nodes, such as one version step of an upgrade. The plan has as few waves as possible, and a
-/// target node for every evicted pod. Nodes that cannot be drained get findings.
+/// Plans the waves for one pass over the nodes, such as the upgrade from 1.34 to 1.35.
 ///
-/// The result is deterministic.
+/// Uses as few waves as possible. Nodes that cannot be drained get findings. The result is deterministic.
 package struct HopPlanner: Sendable {
     private let cluster: Cluster
     private let policy: MaintenancePolicy
@@ -17,22 +16,18 @@ package struct HopPlanner: Sendable {
     package var detail = PlanDetailLevel.everything
     /// The findings of the playbook's checks on the nodes. See `Planner.machineFindings`.
     var machineFindings: [Finding] = []
-    /// The waivers for cordons of the plan's author. Normally an existing cordon blocks a node. Such a waiver lets the
-    /// plan include the node anyway. See `MaintenancePolicy.ownCordons(in:)`.
+    /// Lets the plan include nodes that its author has cordoned. Other cordons block a node. See
+    /// `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver] = []
-    /// An optional function that verifies candidate plans. If set, the search calls it whenever it finds a better
-    /// candidate, and keeps only candidates that pass.
-    var draftProof: PlanVerification?
+    /// If set, the search keeps only the candidate plans that pass this check.
+    var draftVerification: PlanVerification?
 
     package static let defaultEffort = 800
 
-    /// Creates a planner for one pass over the requested nodes.
+    /// Creates a planner for the requested nodes.
     ///
-    /// - Parameters:
-    ///   - playbook: The steps to run on each node. They are stored in the plan.
-    ///   - createdAt: The time when the cluster was read. Waivers (accepted findings) that have expired by this time
-    ///     are ignored.
-    ///   - estimates: Used to estimate how long a pod stays Pending until its own node is back.
+    /// - Parameter createdAt: The time when the cluster was read. It decides whether the user's acceptance of a finding
+    ///   has expired.
     package init(
         cluster: Cluster,
         policy: MaintenancePolicy,
@@ -106,7 +101,7 @@ package struct HopPlanner: Sendable {
     }
 
     private func draftCheck(_ writer: DraftWaveConverter) -> (PlanDraft) -> Bool {
-        guard let draftProof else { return { _ in true } }
+        guard let draftVerification else { return { _ in true } }
         var verifier = PlanVerifier(cluster: cluster, policy: policy, request: request)
         verifier.ownCordons = ownCordons
         return { [verifier] draft in
@@ -118,7 +113,7 @@ package struct HopPlanner: Sendable {
                 findings: [],
                 bounds: PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
             )
-            return draftProof(verifier, plan).isEmpty
+            return draftVerification(verifier, plan).isEmpty
         }
     }
 
@@ -129,7 +124,7 @@ package struct HopPlanner: Sendable {
         let controlPlane =
             members.filter { !indexed.primaryNodes.contains($0) } + members.filter { indexed.primaryNodes.contains($0) }
         return WaveSearchInput(
-            servers: controlPlane.filter(indexed.servesAPI),
+            apiServerNodes: controlPlane.filter(indexed.servesAPI),
             etcdNodes: controlPlane.filter { !indexed.servesAPI($0) },
             workers: nodes.filter { !indexed.isControlPlane($0) },
             limits: UnavailableNodeLimits(policy, cluster),

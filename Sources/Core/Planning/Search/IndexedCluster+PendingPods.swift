@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// Handles pods that were already Pending before the drain, for lack of capacity. Such a pod is ahead of the evicted
-/// pods in the scheduler's queue. When a drained node is uncordoned, that pod gets the free capacity first. An evicted
-/// pod may then be unable to return to the node, and stay Pending forever.
+/// Handles pods that were Pending for lack of capacity before the drain.
+///
+/// They are first in the scheduler's queue. So they may fill a node after its uncordon, and leave no room for the
+/// evicted pods.
 extension IndexedCluster {
-    /// The Pending pods that the scheduler would put on the drained node before `pod`, once the node is back.
+    /// The Pending pods that the scheduler would place on the uncordoned node before `pod`.
     ///
-    /// Pods of the same workload as `pod` are left out. If one of them takes the place of `pod`, the workload still has
-    /// the same number of running pods.
+    /// Ignores pods of the same workload, because it does not matter which replica runs.
     func pendingPods(aheadOf pod: Int, on node: Int) -> [Int] {
         if podsPendingForCapacity.isEmpty { return [] }
         let evicted = cluster.pods[pod]

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// The cluster in the form that the search needs: nodes, pods and resources are array indices.
 final class IndexedCluster: Sendable {
-    /// The cluster, with each pod changed to the replacement pod that its controller would create. After an eviction,
-    /// the replacement pod must fit on a node. Its requests may differ from those of the existing pod.
+    /// The cluster, with each pod as its controller would recreate it. The new pod's requests may differ from the
+    /// current ones.
     let cluster: Cluster
     let nodeIndex: [String: Int]
     /// The resource names, in the order of the table columns.
@@ -26,25 +26,25 @@ final class IndexedCluster: Sendable {
     let relations: InterPodRules
     /// For each pod: what happens after its eviction, such as moving to another node or not being recreated.
     let evictionResult: [PodEvictionOutcome]
-    /// True if the user has accepted, with a waiver, that some pod stays Pending until its own node is back.
-    let hasWaivedWaits: Bool
+    /// True if the user has accepted that some evicted pod stays Pending until its node is uncordoned.
+    let hasAcceptedPendingPods: Bool
     /// For each pod: flags for uncommon properties that the plan warns about, such as a missing controller or an
     /// `emptyDir` volume.
     let flags: [PodWarningFlags]
-    /// For each pod: the number of its class. Pods of one class have equal requests and node requirements, so the
-    /// search can reuse results for them. Empty in small clusters.
+    /// For each pod: a number that is the same for pods with equal requests and node requirements. The search reuses
+    /// results among such pods. Empty in small clusters.
     let equivalenceClass: [Int32]
     /// The nodes that run a primary pod, such as that of a database.
     let primaryNodes: Set<Int>
     /// True if the drained nodes return to service. An evicted pod that fits nowhere else may then stay Pending until
     /// its node is back.
     let letsPodsWait: Bool
-    /// The pods that are the only backend of an admission webhook for Node objects. Such a pod must not stay Pending
-    /// until its node is back: the uncordon would need the webhook.
+    /// The pods that are the only backend of an admission webhook for Node objects. They must move to another node,
+    /// because the uncordon needs the webhook.
     let soleNodeWebhookPods: Set<PodID>
-    /// For each resource: a factor that makes amounts of different resources comparable. The factor is 1 divided by the
-    /// average capacity of a node.
-    let scale: [Double]
+    /// For each resource: 1 divided by the average capacity of a node. This makes CPU, memory and other resources
+    /// comparable.
+    let resourceWeights: [Double]
     /// The size of each pod as one number. Each request is divided by the capacity of an average node, and the results
     /// are added up.
     let size: [Double]
@@ -54,7 +54,7 @@ final class IndexedCluster: Sendable {
     /// - Parameter letsPodsWait: True if the drained nodes return to service. An evicted pod may then stay Pending
     ///   until its own node is back.
     init(_ present: Cluster, waivers: ActiveWaivers, letsPodsWait: Bool) {
-        let cluster = present.withReplacementPods.countingUnreadWorkloads
+        let cluster = present.withReplacementPods.withInferredWorkloads
         self.cluster = cluster
         self.letsPodsWait = letsPodsWait
         let soleNodeWebhookPods = cluster.soleNodeWebhookPods
@@ -77,7 +77,7 @@ final class IndexedCluster: Sendable {
         let relations = InterPodRulesBuilder.relations(of: cluster)
         self.relations = relations
         let scale = capacity.sums().map { $0 > 0 ? Double(cluster.nodes.count) / Double($0) : 0 }
-        self.scale = scale
+        self.resourceWeights = scale
         size = requests.weighted(by: scale)
         flags = cluster.mapByTemplate { [workloads = cluster.workloads] in PodWarningFlags($0, among: workloads) }
         equivalenceClass =
@@ -91,7 +91,7 @@ final class IndexedCluster: Sendable {
             letsPodsWait: letsPodsWait
         )
         self.evictionResult = result
-        hasWaivedWaits = result.contains(.mayWaitForNode)
+        hasAcceptedPendingPods = result.contains(.mayWaitForNode)
         currentRequests = fit.currentRequests.map { ResourceAmountMatrix($0, names: names) } ?? requests
         initial = InitialPodPlacement(cluster, nodeIndex, currentRequests, relations)
         podsPendingForCapacity = initial.podsPendingForCapacity(
@@ -103,9 +103,10 @@ final class IndexedCluster: Sendable {
         primaryNodes = Self.primaryNodes(cluster, initial.initialNode)
     }
 
-    /// Computes what happens to each pod after its eviction. The user may have accepted that a pod stays Pending until
-    /// its own node is back. That acceptance is ignored in two cases. Either the node would reject the pod afterwards,
-    /// or uncordoning the node needs the pod's admission webhook.
+    /// Computes what happens to each pod after its eviction.
+    ///
+    /// A pod may wait for its own node only if that node would accept it again. It must not wait if the uncordon needs
+    /// the pod's admission webhook.
     private static func evictionResults(
         of cluster: Cluster,
         _ waivers: ActiveWaivers,
@@ -126,10 +127,12 @@ final class IndexedCluster: Sendable {
     private static func equivalenceClass(_ requests: ResourceAmountMatrix, _ filters: SchedulerNodeFilters) -> [Int32] {
         var numbers: [[Int64]: Int32] = [:]
         var last: (key: [Int64], number: Int32) = ([], 0)
-        return filters.rules.indices.map { pod in
+        return filters.requirementSetOfPod.indices.map { pod in
             let row = requests.values[pod * requests.width..<(pod + 1) * requests.width]
-            if last.key.last == Int64(filters.rules[pod]), last.key.dropLast().elementsEqual(row) { return last.number }
-            let key = Array(row) + [Int64(filters.rules[pod])]
+            if last.key.last == Int64(filters.requirementSetOfPod[pod]), last.key.dropLast().elementsEqual(row) {
+                return last.number
+            }
+            let key = Array(row) + [Int64(filters.requirementSetOfPod[pod])]
             let number = numbers[key] ?? Int32(numbers.count)
             numbers[key] = number
             last = (key, number)
@@ -163,8 +166,8 @@ final class IndexedCluster: Sendable {
 // MARK: Capacity that is reserved for Pending pods
 
 extension IndexedCluster {
-    /// How much of the resource the scheduler reserves on the node for Pending pods. A Pending pod has a reservation if
-    /// its `nominatedNodeName` is this node. Only pods with at least the priority of `pod` are counted.
+    /// The amount that the scheduler reserves for Pending pods with this `nominatedNodeName`. Ignores pods with a lower
+    /// priority than `pod`.
     func reservedAmount(of resource: Int, on node: Int, from pod: Int) -> Int64 {
         guard let nominatedPods = initial.nominatedPods[node] else { return 0 }
         let rank = cluster.pods[pod].priority
@@ -200,11 +203,10 @@ struct InitialPodPlacement: Sendable {
     private(set) var terminatingPods: [[Int]]
     /// For each node: the Pending pods whose `nominatedNodeName` is that node. Usually empty.
     private(set) var nominatedPods: [Int: [Int]] = [:]
-    /// The number of matching pods in each topology domain, for each inter-pod rule such as anti-affinity. All counts
-    /// are stored in one flat array; see `InterPodRules`.
+    /// The number of matching pods for each inter-pod rule and topology domain. See `InterPodRules` for the layout.
     private(set) var counts: [Int32]
-    /// The number of matching pods in all topology domains together, for each inter-pod rule such as anti-affinity. For
-    /// pod affinity, unscheduled pods are included. Indexed by counter; see `InterPodRules`.
+    /// For each inter-pod rule: the number of matching pods in the whole cluster. For pod affinity, unscheduled pods
+    /// count too.
     private(set) var totals: [Int32]
 
     /// Records the current node of each pod, and adds up the requests on each node.
@@ -223,11 +225,11 @@ struct InitialPodPlacement: Sendable {
         evictablePods = Array(repeating: [], count: nodes)
         nodeBoundPods = evictablePods
         terminatingPods = evictablePods
-        counts = Array(repeating: 0, count: relations.width)
+        counts = Array(repeating: 0, count: relations.countArrayLength)
         totals = Array(repeating: 0, count: relations.counters.count)
         for (index, pod) in cluster.pods.enumerated() where !pod.isFinished {
             let node = pod.node.flatMap { nodeIndex[$0] }
-            count(index, on: node, relations, isEnding: pod.terminating)
+            countForRules(index, on: node, relations, isTerminating: pod.terminating)
             if let node {
                 addScheduledPod(index, pod, node, requests, relations)
             } else if let node = pod.reservedNode.flatMap({ nodeIndex[$0] }) {
@@ -256,18 +258,19 @@ struct InitialPodPlacement: Sendable {
         }
     }
 
-    /// Adds a pod to the counts of matching pods for inter-pod rules, such as affinity.
+    /// Adds a pod to the counts for inter-pod rules, such as affinity.
     ///
-    /// A terminating pod does not satisfy the affinity of other pods, but is still added to `totals`. `totals` shows
-    /// whether any matching pod exists. The scheduler has an exception for the first pod of a group: that pod may start
-    /// although its affinity is unmet. The exception does not apply while a matching pod is still terminating.
-    private mutating func count(_ pod: Int, on node: Int?, _ relations: InterPodRules, isEnding: Bool) {
+    /// A terminating pod satisfies no affinity, but still counts in `totals`. The reason: the scheduler ignores an
+    /// unmet affinity only while no matching pod exists at all.
+    private mutating func countForRules(_ pod: Int, on node: Int?, _ relations: InterPodRules, isTerminating: Bool) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         let kind = relations.ruleSets[Int(relations.ruleSetOfPod[pod])]
-        for counter in kind.satisfies { totals[counter] += 1 }
+        for counter in kind.satisfiedAffinityCounters { totals[counter] += 1 }
         guard let node else { return }
-        for counter in kind.increments { totals[counter] += 1 }
-        for counter in isEnding ? kind.increments : kind.increments + kind.satisfies {
+        for counter in kind.incrementedCounters { totals[counter] += 1 }
+        for counter in isTerminating
+            ? kind.incrementedCounters : kind.incrementedCounters + kind.satisfiedAffinityCounters
+        {
             let index = relations.countIndex(counter, node)
             if index >= 0 { counts[index] += 1 }
         }

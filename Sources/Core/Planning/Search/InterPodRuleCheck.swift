@@ -10,9 +10,9 @@ struct PlacementRuleKinds: OptionSet, Hashable {
     static let capacity = Self(rawValue: 32)
     /// The rule that PDBs let the pods move only one after another, and not all at once.
     static let rounds = Self(rawValue: 64)
-    /// The pod's node requirements, such as its node selector. Even when the search is told to ignore this rule, it
-    /// does so only for pinned pods. A pod is pinned if its requirements allow only its current node.
-    static let node = Self(rawValue: 128)
+    /// The pod's node selector and similar requirements. The search can ignore them only for a pod that is pinned to
+    /// its current node.
+    static let nodeRequirements = Self(rawValue: 128)
 }
 
 /// Checks whether one pod satisfies the inter-pod rules, such as affinity and topology spread, on a node. One instance
@@ -22,34 +22,29 @@ struct InterPodRuleCheck {
     private let relaxed: PlacementRuleKinds
     /// For each topology spread constraint of the pod: the lowest number of matching pods in any domain.
     private let minCounts: [Int32]
-    /// True if the pod may start although its affinity is unmet. The scheduler allows that if no pod matches the
-    /// affinity terms yet, and the pod matches them itself.
-    private let isFirst: Bool
-    /// The pod's current node. Set only if the pod's affinity depends on other pods of this node, and those pods are
-    /// evicted later. They still run when this pod is placed, so the affinity is met in this node's topology domain.
+    /// True if no pod matches the pod's affinity yet, except the pod itself. The scheduler then lets the pod start.
+    private let mayStartWithoutMatch: Bool
+    /// The pod's old node, if pods that satisfy its affinity still run there. Those pods are evicted later.
     private let origin: Int?
 
-    /// Prepares to check `pod` against the inter-pod rules, such as affinity, on its candidate nodes.
+    /// Prepares to check `pod` on its candidate nodes.
     ///
     /// - Parameters:
-    ///   - mayBeFirst: Whether the pod may start although no pod matches its affinity. When pods have affinity to each
-    ///     other, the scheduler allows this for the first of them.
-    ///   - loose: If true, topology spread is not checked here, but only when the wave is complete.
-    ///   - origin: The pod's current node. Pass it only if the pod's affinity depends on other pods of that node, and
-    ///     those pods are evicted later.
+    ///   - mayBeFirst: Whether the pod may start as the first of a group with affinity to each other.
+    ///   - defersSpread: If true, topology spread is checked only when the wave is complete.
     init(
         _ pod: Int,
         _ counts: InterPodRuleCounts,
         mayBeFirst: Bool,
-        loose: Bool,
+        defersSpread: Bool,
         relaxed: PlacementRuleKinds,
         origin: Int? = nil
     ) {
         self.origin = origin
         rules = counts.ruleSet(of: pod)
-        self.relaxed = loose ? relaxed.union(.spread) : relaxed
+        self.relaxed = defersSpread ? relaxed.union(.spread) : relaxed
         minCounts = self.relaxed.contains(.spread) ? [] : rules.spreads.map { counts.minCount($0) }
-        isFirst = mayBeFirst && counts.mayBeFirst(pod)
+        mayStartWithoutMatch = mayBeFirst && counts.mayBeFirst(pod)
     }
 
     func allows(_ node: Int, _ counts: InterPodRuleCounts) -> Bool { violations(on: node, counts, limit: 1).isEmpty }
@@ -57,21 +52,23 @@ struct InterPodRuleCheck {
     /// The rules that the pod would violate on the node. With `limit: 1`, returns after the first violation.
     func violations(on node: Int, _ counts: InterPodRuleCounts, limit: Int = .max) -> PlacementRuleKinds {
         var broken: PlacementRuleKinds = []
-        if !relaxed.contains(.antiAffinity), rules.avoids.contains(where: { counts.count($0, at: node) > 0 }) {
+        if !relaxed.contains(.antiAffinity),
+            rules.antiAffinityCounters.contains(where: { counts.count($0, at: node) > 0 })
+        {
             broken.insert(.antiAffinity)
             if limit == 1 { return broken }
         }
-        if !relaxed.contains(.ports), rules.ports.contains(where: { counts.count($0, at: node) > 0 }) {
+        if !relaxed.contains(.ports), rules.hostPortCounters.contains(where: { counts.count($0, at: node) > 0 }) {
             broken.insert(.ports)
             if limit == 1 { return broken }
         }
         if !relaxed.contains(.sharedVolume),
-            rules.sharedVolumes.contains(where: { counts.totals[$0] != counts.count($0, at: node) })
+            rules.sharedVolumeCounters.contains(where: { counts.totals[$0] != counts.count($0, at: node) })
         {
             broken.insert(.sharedVolume)
             if limit == 1 { return broken }
         }
-        if !relaxed.contains(.affinity), !rules.needs.allSatisfy({ isMet($0, on: node, counts) }) {
+        if !relaxed.contains(.affinity), !rules.affinityCounters.allSatisfy({ isMet($0, on: node, counts) }) {
             broken.insert(.affinity)
             if limit == 1 { return broken }
         }
@@ -81,7 +78,7 @@ struct InterPodRuleCheck {
 
     private func isMet(_ need: Int, on node: Int, _ counts: InterPodRuleCounts) -> Bool {
         if !counts.hasDomain(need, node) { return false }
-        return isFirst || counts.count(need, at: node) > 0
+        return mayStartWithoutMatch || counts.count(need, at: node) > 0
             || origin.map { counts.sharesDomain(need, node, $0) } ?? false
     }
 

@@ -3,8 +3,8 @@
 struct InterPodRuleCounts {
     private let relations: InterPodRules
     private(set) var counts: [Int32]
-    /// The number of matching pods in all topology domains together, for each inter-pod rule such as anti-affinity. For
-    /// pod affinity, unscheduled pods are included. Indexed by counter; see `InterPodRules`.
+    /// For each inter-pod rule: the number of matching pods in the whole cluster. For pod affinity, unscheduled pods
+    /// count too.
     private(set) var totals: [Int32]
     /// For each topology spread constraint and topology domain: the number of nodes that the constraint includes.
     /// Indexed like `counts`.
@@ -14,7 +14,7 @@ struct InterPodRuleCounts {
         self.relations = relations
         counts = initial.counts
         totals = initial.totals
-        eligibleNodes = Array(repeating: 0, count: relations.width)
+        eligibleNodes = Array(repeating: 0, count: relations.countArrayLength)
         let spreads = Set(relations.ruleSets.lazy.flatMap { $0.spreads.map(\.counter) })
         for counter in spreads.sorted() {
             for node in 0..<nodes {
@@ -35,22 +35,22 @@ struct InterPodRuleCounts {
     /// Updates the counts of matching pods when a pod is added to a node (`change` is 1) or removed from it (-1).
     mutating func countPod(_ pod: Int, on node: Int, by change: Int32) {
         if relations.ruleSetOfPod[pod] == 0 { return }
-        add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].increments, node, change)
+        add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].incrementedCounters, node, change)
         countForAffinity(pod, on: node, by: change)
     }
 
-    /// Counts a pod that stays Pending until its own node is back. Its host ports and anti-affinity still block other
-    /// pods, as if it ran on that node. It is not counted for pod affinity or topology spread.
+    /// Counts an evicted pod that waits for its node to be uncordoned. The pod counts for host ports and anti-affinity,
+    /// but not for affinity or topology spread.
     mutating func countWaitingPod(_ pod: Int, on node: Int, by change: Int32) {
         if relations.ruleSetOfPod[pod] == 0 { return }
-        add(ruleSet(of: pod).increments.filter { !relations.counters[$0].isSpread }, node, change)
+        add(ruleSet(of: pod).incrementedCounters.filter { !relations.counters[$0].isSpread }, node, change)
     }
 
-    /// Adds a pod to the topology spread counts of its old node. The pod is evicted last, so it still runs on that
-    /// cordoned node while the other pods are placed. Constraints that ignore cordoned nodes do not count the pod.
+    /// Counts a pod for topology spread on its cordoned node. The pod is evicted last, so it still runs there while the
+    /// others are placed.
     mutating func countLastEviction(_ pod: Int, on node: Int) {
         add(
-            ruleSet(of: pod).increments.filter {
+            ruleSet(of: pod).incrementedCounters.filter {
                 relations.counters[$0].isSpread && !relations.countersIgnoringCordons.contains($0)
             },
             node,
@@ -61,18 +61,18 @@ struct InterPodRuleCounts {
     /// Removes a pod from the counts of the inter-pod rules, once the pod has finished terminating.
     mutating func removeTerminated(_ pod: Int, on node: Int) {
         if relations.ruleSetOfPod[pod] == 0 { return }
-        add(ruleSet(of: pod).increments, node, -1)
-        for counter in ruleSet(of: pod).satisfies { totals[counter] -= 1 }
+        add(ruleSet(of: pod).incrementedCounters, node, -1)
+        for counter in ruleSet(of: pod).satisfiedAffinityCounters { totals[counter] -= 1 }
     }
 
     mutating func countForAffinity(_ pod: Int, on node: Int, by change: Int32) {
         if relations.ruleSetOfPod[pod] == 0 { return }
-        add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].satisfies, node, change)
+        add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].satisfiedAffinityCounters, node, change)
     }
 
-    /// Records that one topology domain always has a running pod that satisfies a pod affinity rule. To do so, adds one
-    /// pod to the rule's count for that domain. `index` is the position of the domain in `counts`.
-    mutating func keepOne(of counter: Int, at index: Int) {
+    /// Records that a topology domain always has a running pod that satisfies an affinity rule. `index` is the domain's
+    /// position in `counts`.
+    mutating func addAlwaysRunningPod(to counter: Int, at index: Int) {
         totals[counter] += 1
         counts[index] += 1
     }
@@ -85,14 +85,16 @@ struct InterPodRuleCounts {
         }
     }
 
-    /// Updates the pod counts when `node` is cordoned (`change` is -1) or uncordoned (1). Affects only topology spread
-    /// constraints that ignore cordoned nodes. `remaining` lists the pods that stay on the node.
+    /// Updates the topology spread counts when `node` is cordoned (`change` is -1) or uncordoned (1). `remaining` lists
+    /// the pods that stay on the node.
     mutating func countNode(_ node: Int, remaining: [Int], by change: Int32) {
         for counter in relations.countersIgnoringCordons {
             let index = relations.countIndex(counter, node)
             if index < 0 { continue }
             eligibleNodes[index] += change
-            for pod in remaining where ruleSet(of: pod).increments.contains(counter) { counts[index] += change }
+            for pod in remaining where ruleSet(of: pod).incrementedCounters.contains(counter) {
+                counts[index] += change
+            }
         }
     }
 
@@ -115,7 +117,7 @@ struct InterPodRuleCounts {
         let counter = relations.counters[spread.counter]
         var domains = 0
         var lowest = Int32.max
-        for index in counter.offset..<(counter.offset + counter.width) where eligibleNodes[index] > 0 {
+        for index in counter.offset..<(counter.offset + counter.domainCount) where eligibleNodes[index] > 0 {
             domains += 1
             lowest = min(lowest, counts[index])
             if lowest == 0 { return 0 }

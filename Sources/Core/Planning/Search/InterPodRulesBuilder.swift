@@ -7,7 +7,7 @@ struct InterPodRulesBuilder {
     /// rules.
     private let templateNumbers: [Int32]
     /// For each pod: the index of its entry in `ruleSets`. -1 if the pod has no entry.
-    private var slots: [Int]
+    private var ruleSetIndexOfPod: [Int]
     private var ruleSets: [InterPodRules.RuleSet] = []
     private var counters: [InterPodRules.TopologyDomainCounter] = []
     private var domains: [TopologyDomains] = []
@@ -16,14 +16,13 @@ struct InterPodRulesBuilder {
     private var setNumbers: [SchedulingRequirements: Int] = [:]
     private var width = 0
 
-    /// The index of a special topology that treats each node as a separate topology domain. Per-node rules, such as
-    /// host ports, use this topology.
-    private static let byNode = 0
+    /// The index of the topology in which each node is its own domain. Used for rules such as host ports.
+    private static let perNodeTopology = 0
 
     private init(_ cluster: Cluster) {
         self.cluster = cluster
         templateNumbers = cluster.templateNumbers
-        slots = Array(repeating: -1, count: cluster.pods.count)
+        ruleSetIndexOfPod = Array(repeating: -1, count: cluster.pods.count)
         domains = [TopologyDomains(nodes: cluster.nodes.count)]
     }
 
@@ -56,7 +55,7 @@ struct InterPodRulesBuilder {
         var distinct = [InterPodRules.RuleSet()]
         var kindOf = Array(repeating: Int32(0), count: cluster.pods.count)
         var last: (slot: Int, number: Int32)?
-        for (pod, slot) in slots.enumerated() where slot >= 0 {
+        for (pod, slot) in ruleSetIndexOfPod.enumerated() where slot >= 0 {
             // Replicas are next to each other in the pod list, and usually have equal rules. So compare with the
             // previous pod first, which is faster than hashing.
             if let last, ruleSets[last.slot] == ruleSets[slot] {
@@ -83,19 +82,17 @@ struct InterPodRulesBuilder {
         )
     }
 
-    /// Adds a counter, which holds the number of matching pods in each topology domain. Returns the index of the
-    /// counter.
+    /// Adds a counter of matching pods per topology domain, and returns its index.
     ///
-    /// - Parameter eligible: For a topology spread constraint: the index of the set of nodes that it includes. -1 means
-    ///   all nodes.
+    /// - Parameter eligible: The index of the set of nodes whose pods are counted. -1 means all nodes.
     private mutating func addCounter(over domains: Int, eligible: Int = -1, leavesWithNode: Bool = false) -> Int {
         let count = self.domains[domains].count
         counters.append(
             InterPodRules.TopologyDomainCounter(
                 domains: domains,
                 offset: width,
-                width: count,
-                eligible: eligible,
+                domainCount: count,
+                eligibleNodeSet: eligible,
                 isSpread: eligible >= 0,
                 ignoresCordonedNodes: leavesWithNode
             )
@@ -112,11 +109,11 @@ struct InterPodRulesBuilder {
     }
 
     private mutating func updateRules(_ pod: Int, _ change: (inout InterPodRules.RuleSet) -> Void) {
-        if slots[pod] < 0 {
-            slots[pod] = ruleSets.count
+        if ruleSetIndexOfPod[pod] < 0 {
+            ruleSetIndexOfPod[pod] = ruleSets.count
             ruleSets.append(InterPodRules.RuleSet())
         }
-        change(&ruleSets[slots[pod]])
+        change(&ruleSets[ruleSetIndexOfPod[pod]])
     }
 
     /// Groups the unfinished pods by their affinity or anti-affinity terms. Equal terms share one entry. The entries
@@ -162,15 +159,15 @@ struct InterPodRulesBuilder {
             let holders = selected == owners ? targets : addCounter(over: domains)
             for pod in selected {
                 updateRules(pod) { rules in
-                    rules.increments.append(targets)
-                    rules.avoids.append(holders)
+                    rules.incrementedCounters.append(targets)
+                    rules.antiAffinityCounters.append(holders)
                 }
             }
             if selected == owners { continue }
             for pod in owners {
                 updateRules(pod) { rules in
-                    rules.increments.append(holders)
-                    rules.avoids.append(targets)
+                    rules.incrementedCounters.append(holders)
+                    rules.antiAffinityCounters.append(targets)
                 }
             }
         }
@@ -182,8 +179,8 @@ struct InterPodRulesBuilder {
         for (term, pods) in owners {
             let selected = selected(by: term, index)
             let anchors = addCounter(over: domains(of: term.topologyKey))
-            for pod in selected { updateRules(pod) { $0.satisfies.append(anchors) } }
-            for pod in pods { updateRules(pod) { $0.needs.append(anchors) } }
+            for pod in selected { updateRules(pod) { $0.satisfiedAffinityCounters.append(anchors) } }
+            for pod in pods { updateRules(pod) { $0.affinityCounters.append(anchors) } }
             missesItself.formUnion(Set(pods).subtracting(selected))
         }
         for pod in Set(owners.flatMap(\.pods)) {
@@ -247,7 +244,7 @@ extension InterPodRulesBuilder {
             eligible: nodeSet(constraint.nodes),
             leavesWithNode: constraint.nodes.honorsTaints
         )
-        for pod in counted { updateRules(pod) { $0.increments.append(counter) } }
+        for pod in counted { updateRules(pod) { $0.incrementedCounters.append(counter) } }
         let selected = Set(counted)
         for pod in pods {
             let rule = InterPodRules.SpreadRule(
@@ -273,7 +270,7 @@ extension InterPodRulesBuilder {
         let binders = cluster.podIndices { !$0.hostPorts.isEmpty }.filter { !cluster.pods[$0].isFinished }
         for index in binders {
             for port in cluster.pods[index].hostPorts where numbers[port] == nil {
-                numbers[port] = addCounter(over: Self.byNode)
+                numbers[port] = addCounter(over: Self.perNodeTopology)
             }
         }
         let ports = numbers.sorted { $0.value < $1.value }
@@ -281,14 +278,14 @@ extension InterPodRulesBuilder {
             let own = Set(cluster.pods[index].hostPorts)
             let taken = ports.filter { port, _ in own.contains { $0.conflicts(with: port) } }.map(\.value)
             updateRules(index) { rules in
-                rules.increments += own.compactMap { numbers[$0] }.sorted()
-                rules.ports += taken
+                rules.incrementedCounters += own.compactMap { numbers[$0] }.sorted()
+                rules.hostPortCounters += taken
             }
         }
     }
 
-    /// Adds counters of the pods that use each inline disk volume. While one pod writes to such a disk, no other pod on
-    /// the same node may use it. So each disk gets two counters: one for all its pods, and one for the writing pods.
+    /// Adds two counters for each inline disk volume: all its pods, and its writers. While one pod writes to such a
+    /// disk, no other pod on the node may use it.
     private mutating func addDisks() {
         var users: [String: [Int]] = [:]
         for index in cluster.podIndices(whereTemplate: { !$0.exclusiveDisks.isEmpty })
@@ -296,12 +293,12 @@ extension InterPodRulesBuilder {
             for disk in cluster.pods[index].exclusiveDisks { users[disk.name, default: []].append(index) }
         }
         for (name, pods) in users.sorted(by: { $0.key < $1.key }) where pods.count > 1 {
-            let (all, writers) = (addCounter(over: Self.byNode), addCounter(over: Self.byNode))
+            let (all, writers) = (addCounter(over: Self.perNodeTopology), addCounter(over: Self.perNodeTopology))
             for pod in pods {
                 let isWriter = cluster.pods[pod].exclusiveDisks.contains { $0.name == name && !$0.isReadOnly }
                 updateRules(pod) { rules in
-                    rules.increments += isWriter ? [all, writers] : [all]
-                    rules.avoids.append(isWriter ? all : writers)
+                    rules.incrementedCounters += isWriter ? [all, writers] : [all]
+                    rules.antiAffinityCounters.append(isWriter ? all : writers)
                 }
             }
         }
@@ -318,17 +315,16 @@ extension InterPodRulesBuilder {
             }
         }
         for (_, all) in users.sorted(by: { $0.key < $1.key }) where all.count > 1 {
-            // Find the nodes of the pods that share the volume, but ignore terminating pods. A terminating pod keeps
-            // the volume attached only until the pod is gone. The other pods must wait for that on any node, so it does
-            // not matter where they are placed.
+            // Ignore terminating pods, because they will soon release the volume. The other pods must wait for that on
+            // any node.
             let homes = Set(all.map { cluster.pods[$0] }.filter { !$0.terminating }.compactMap(\.node))
             let pods = all.filter { !cluster.pods[$0].terminating || cluster.pods[$0].node.map(homes.contains) == true }
             if pods.count < 2 { continue }
-            let counter = addCounter(over: Self.byNode)
+            let counter = addCounter(over: Self.perNodeTopology)
             for pod in pods {
                 updateRules(pod) { rules in
-                    rules.increments.append(counter)
-                    rules.sharedVolumes.append(counter)
+                    rules.incrementedCounters.append(counter)
+                    rules.sharedVolumeCounters.append(counter)
                 }
             }
         }

@@ -21,13 +21,13 @@ enum InterdependentNodeFinder {
         while true {
             let before = group.count
             for pod in group.flatMap({ state.podsOnNode[$0] }) where !state.relations.hasNoRules(pod) {
-                needs.formUnion(state.relations.ruleSet(of: pod).needs)
+                needs.formUnion(state.relations.ruleSet(of: pod).affinityCounters)
             }
             if needs.isEmpty { return [node] }
             for other in waiting where !group.contains(other) {
                 let isNeeded = state.podsOnNode[other].contains { pod in
                     !state.relations.hasNoRules(pod)
-                        && !needs.isDisjoint(with: state.relations.ruleSet(of: pod).satisfies)
+                        && !needs.isDisjoint(with: state.relations.ruleSet(of: pod).satisfiedAffinityCounters)
                 }
                 if isNeeded { group.insert(other) }
             }

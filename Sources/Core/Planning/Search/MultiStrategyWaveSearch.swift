@@ -1,12 +1,11 @@
-/// Searches for the best division of the nodes into waves, for one pass such as one version step of an upgrade. Tries
-/// many strategies, and keeps the best result.
+/// Divides the nodes into waves. Tries many strategies, and keeps the best result.
 struct MultiStrategyWaveSearch {
     let indexed: IndexedCluster
     let ledger: DisruptionLimitTable
     /// The maximum number of strategies to try. Large clusters use fewer.
     var effort: Int
-    /// The maximum number of rounds of evictions that fit into the drain timeout. In one round, as many pods are
-    /// evicted as the PDBs allow, and their replacements become Ready.
+    /// How many batches of evictions fit into the drain timeout. A batch is as large as the PDBs allow, and ends when
+    /// its replacement pods are Ready.
     var maxRounds: Int
     /// Checks a candidate plan. A candidate that fails does not replace the best candidate so far.
     var isValid: (PlanDraft) -> Bool
@@ -31,9 +30,8 @@ struct MultiStrategyWaveSearch {
         found.flatMap { isValid($0.draft) ? $0 : nil }
     }
 
-    /// Moves heavily loaded nodes to earlier waves. During a run, the scheduler places pods differently from the plan,
-    /// and the difference grows with each wave. In a nearly full cluster, the pods of a heavily loaded node may then
-    /// fit nowhere in a late wave.
+    /// Moves heavily loaded nodes to earlier waves. The real scheduler deviates from the plan more with each wave, so
+    /// their pods might fit nowhere later.
     private func withFullNodesFirst(
         _ found: (draft: PlanDraft, end: WaveSearchState),
         from ready: WaveSearchState
@@ -52,8 +50,8 @@ struct MultiStrategyWaveSearch {
         return improvement.best
     }
 
-    /// Finds the best candidate plan, before `WaveMerger` combines waves. In this plan, sharing a wave must not slow
-    /// down the evictions. So a wave has no more eviction rounds than its slowest node would need alone.
+    /// Finds the best plan before `WaveMerger` combines waves. In this plan, no wave drains more slowly than its
+    /// slowest node would alone.
     private func searchUnmerged(from start: WaveSearchState) -> (draft: PlanDraft, end: WaveSearchState) {
         var start = start
         var found = search(from: start)
@@ -84,15 +82,13 @@ struct MultiStrategyWaveSearch {
         return wider.draft.unplanned.count < found.draft.unplanned.count ? wider : found
     }
 
-    /// The maximum number of retries of a failed search. Each retry lets more pods stay Pending until their own node is
-    /// back. One retry is not enough. The search reaches the workers only after the control-plane nodes are planned, so
-    /// it finds their problems later.
+    /// How often a failed search is retried, each time with more pods allowed to stay Pending. One retry is not enough,
+    /// because problems of workers appear only after the control plane is planned.
     private static let maxWaitingRetries = 4
 
-    /// Runs the search strategies. Returns the best candidate plan, and the simulated cluster after its last wave.
+    /// Runs the strategies. Returns the best plan, and the simulated cluster after its last wave.
     ///
-    /// - Parameter known: The result of an earlier search. That search allowed fewer pods to stay Pending until their
-    ///   node is back. In a large cluster, only the strategy of that result is tried again.
+    /// - Parameter known: The result of an earlier search. A large cluster retries only the strategy of that result.
     private func search(
         from start: WaveSearchState,
         like known: PlanDraft? = nil
@@ -109,7 +105,7 @@ struct MultiStrategyWaveSearch {
         let all = SearchStrategy.all(pods: pods, nodes: start.phase.count, effort: effort)
         let styles = isBig ? known?.strategy.map { [$0] } ?? all : all
         var tries = 0
-        for style in styles where tries <= Self.triesPerNode * start.phase.count || !isBig {
+        for style in styles where tries <= Self.maxAttemptsPerNode * start.phase.count || !isBig {
             let enough = best.map { $0.draft.unplanned.isEmpty ? $0.draft.waves.count : Int.max } ?? Int.max
             var search = WaveSearch(start: start, strategy: style, maxWaves: enough)
             let outcome = search.run()
@@ -122,16 +118,15 @@ struct MultiStrategyWaveSearch {
             if isBig ? bounds.areNearlyMet(by: draft) : bounds.areMet(by: draft) { break }
         }
         var found = best ?? (PlanDraft(unplanned: start.task.nodes), start)
-        if isBig || bounds.areMet(by: found.draft) || found.draft.workersWait { return found }
+        if isBig || bounds.areMet(by: found.draft) || found.draft.areWorkersBlocked { return found }
         if start.task.workers.count > 1 { found = improved(found, from: start, bounds, pods: pods) }
         return found.draft.unplanned.isEmpty ? found : searchedExhaustively(found, from: start, pods: pods)
     }
 
     private static let largeClusterPods = 1_000
-    /// Limits the search time in a large cluster. The search counts its attempts to add a node to a wave. Once the
-    /// count exceeds this value times the number of nodes, no further strategy starts. Without this limit, every
-    /// strategy would retry the nodes that cannot be drained.
-    private static let triesPerNode = 20
+    /// Limits the search time: no new strategy starts after this many attempts per node. Otherwise every strategy would
+    /// retry the nodes that cannot be drained.
+    private static let maxAttemptsPerNode = 20
 
     private func searchedExhaustively(
         _ found: (draft: PlanDraft, end: WaveSearchState),

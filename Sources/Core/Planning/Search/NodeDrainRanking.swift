@@ -1,25 +1,24 @@
-/// Decides in which order the search tries to add nodes to waves. Some PDBs still need many rounds of evictions. Nodes
-/// with pods under those PDBs go first.
+/// Decides in which order the search adds nodes to waves. Nodes under the slowest PDBs go first.
 struct NodeDrainRanking {
-    /// For each disruption limit, such as a PDB: how many rounds of evictions its pods still need. For example, 6
-    /// remaining evictions with 2 allowed at once need 3 rounds.
-    private var pressure: [Double]
+    /// For each PDB or other disruption limit: how many batches of evictions remain. For example, 6 evictions with 2
+    /// allowed at once need 3 batches.
+    private var remainingRounds: [Double]
     /// A random offset for each node's rank, so that search strategies try the nodes in different orders. It is scaled
     /// by `SearchStrategy.noise`.
     let noise: [Double]
 
     init(_ state: WaveSearchState, style: SearchStrategy) {
-        pressure = Array(repeating: 0, count: state.ledger.limits.count)
+        remainingRounds = Array(repeating: 0, count: state.ledger.limits.count)
         var generator = SeededRandomGenerator(seed: style.seed)
         noise = state.phase.map { _ in style.noise * (generator.fraction() - 0.5) }
     }
 
     mutating func order(_ waiting: [Int], in state: WaveSearchState) -> [Int] {
-        for limit in pressure.indices { pressure[limit] = 0 }
+        for limit in remainingRounds.indices { remainingRounds[limit] = 0 }
         for node in waiting {
-            for need in state.limitUsage[node] { pressure[need.limit] += share(need, state) }
+            for need in state.limitUsage[node] { remainingRounds[need.limit] += share(need, state) }
         }
-        let maxPressure = pressure.max() ?? 0
+        let maxPressure = remainingRounds.max() ?? 0
         let keyed = waiting.map { node in
             (
                 node: node, rounds: state.rounds(of: node),
@@ -33,16 +32,15 @@ struct NodeDrainRanking {
         return late.isEmpty ? order : order.filter { !late.contains($0) } + order.filter(late.contains)
     }
 
-    /// How urgent it is to drain the node. Each disruption limit, such as a PDB, still needs some number of eviction
-    /// rounds. The result is the highest such number among the limits of the node's pods.
-    func pressure(of node: Int, in state: WaveSearchState) -> Double {
-        state.limitUsage[node].reduce(0) { max($0, pressure[$1.limit]) }
+    /// How urgent the node's drain is: the highest `remainingRounds` among the disruption limits of its pods.
+    func urgency(of node: Int, in state: WaveSearchState) -> Double {
+        state.limitUsage[node].reduce(0) { max($0, remainingRounds[$1.limit]) }
     }
 
     private func weight(of node: Int, in state: WaveSearchState, maxPressure: Double) -> Double {
         var sum = 0.0
         for need in state.limitUsage[node] {
-            let tightness = pressure[need.limit] / maxPressure
+            let tightness = remainingRounds[need.limit] / maxPressure
             sum += share(need, state) * tightness * tightness * tightness
         }
         return sum * (1 + noise[node]) + Double(state.podsOnNode[node].count) / 1000 + max(0, noise[node]) / 10

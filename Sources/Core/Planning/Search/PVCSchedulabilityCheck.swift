@@ -12,7 +12,7 @@ struct PVCSchedulabilityCheck {
     private let cluster: Cluster
     private let isKnown: Bool
     /// The number of unfinished pods that use each `ReadWriteOncePod` claim.
-    private var users: [ClaimID: Int] = [:]
+    private var podCountByClaim: [ClaimID: Int] = [:]
 
     init(_ cluster: Cluster) {
         self.cluster = cluster
@@ -21,7 +21,7 @@ struct PVCSchedulabilityCheck {
         for pod in cluster.podIndices(whereTemplate: { !$0.claims.isEmpty }).map({ cluster.pods[$0] })
         where !pod.isFinished {
             for claim in Self.claims(of: pod) where cluster.volumes[claim]?.isForOnePod == true {
-                users[claim, default: 0] += 1
+                podCountByClaim[claim, default: 0] += 1
             }
         }
     }
@@ -34,7 +34,7 @@ struct PVCSchedulabilityCheck {
                 continue
             }
             if volume.binding == .unbound { return .unbound(claim) }
-            if users[claim, default: 0] > 1 { return .inUse(claim) }
+            if podCountByClaim[claim, default: 0] > 1 { return .inUse(claim) }
         }
         return nil
     }

@@ -17,8 +17,8 @@ struct DraftWave {
     var isControlPlane: Bool
     var isCanary = false
     /// How many nodes of this wave run a database primary.
-    var primaryNodes = 0
-    /// The additional eviction rounds that this wave needs because earlier waves have moved pods onto its nodes.
+    var primaryNodeCount = 0
+    /// How many extra batches of evictions this wave needs, because earlier waves moved pods onto its nodes.
     var extraRounds = 0
 }
 
@@ -27,9 +27,8 @@ struct PlanDraft {
     var waves: [DraftWave] = []
     /// The nodes that are in no wave, because their pods could not be placed on other nodes.
     var unplanned: [Int] = []
-    /// True if the workers are not planned, because the control-plane nodes must go first and some of those could not
-    /// be planned.
-    var workersWait = false
+    /// True if no worker is planned, because a control-plane node that must go first could not be planned.
+    var areWorkersBlocked = false
     /// The search strategy that produced this candidate plan.
     var strategy: SearchStrategy?
 
@@ -40,18 +39,16 @@ struct PlanDraft {
 
     var extraRounds: Int { waves.reduce(0) { $0 + $1.extraRounds } }
 
-    /// How many nodes with a database primary are drained too early. Such nodes should go last. A node is too early if
-    /// a later wave still drains a worker without a primary.
+    /// How many nodes with a database primary are drained before some other worker. Such nodes should go last.
     var earlyPrimaries: Int { waves.earlyPrimaries }
 
-    /// The number of canary waves minus one, and at least zero. A canary wave is a small early wave that is observed
-    /// afterwards. Each extra one adds the full observation time to the run.
+    /// The number of canary waves after the first one. Each adds its observation time to the run.
     private var extraCanaries: Int { max(0, waves.count(where: \.isCanary) - 1) }
 
-    /// The cost of the candidate plan; lower is better. The values are compared in this order: unplanned nodes, pods
-    /// that stay Pending, waves, database primaries drained too early, rounds of evictions, evictions.
+    /// The cost of the plan; lower is better.
     ///
-    /// Pods that move twice can cause extra rounds of evictions. Each extra round counts as two more waves.
+    /// Compared in order: unplanned nodes, Pending pods, waves, database primaries drained too early, eviction batches,
+    /// evictions. An extra batch for pods that move twice counts as two waves.
     var cost: (Int, Int, Int, Int, Int, Int) {
         (
             unplanned.count, waitingPodCount, waves.count + 2 * extraRounds + extraCanaries, earlyPrimaries, rounds,
@@ -61,10 +58,9 @@ struct PlanDraft {
 }
 
 extension [DraftWave] {
-    /// How many nodes with a database primary are drained too early. Such nodes should go last. A node is too early if
-    /// a later wave still drains a worker without a primary.
+    /// How many nodes with a database primary are drained before some other worker. Such nodes should go last.
     var earlyPrimaries: Int {
-        let last = lastIndex { !$0.isControlPlane && $0.primaryNodes < $0.nodes.count } ?? 0
-        return prefix(last).reduce(0) { $0 + $1.primaryNodes }
+        let last = lastIndex { !$0.isControlPlane && $0.primaryNodeCount < $0.nodes.count } ?? 0
+        return prefix(last).reduce(0) { $0 + $1.primaryNodeCount }
     }
 }

@@ -3,8 +3,7 @@
 /// The bounds assume that only the pods in `podsWaitingForNode` may stay Pending until their own node is back.
 struct PlanLowerBoundsCalculator {
     let bounds: PlanLowerBounds
-    /// The minimum number of evictions among all plans that have the minimum number of waves. A plan with fewer
-    /// evictions would need more waves.
+    /// The minimum number of evictions in a plan that has the fewest waves.
     private let evictionsInFewestWaves: Int
     /// The number of pods that may stay Pending until their own node is back.
     private let maxWaitingPods: Int
@@ -13,11 +12,15 @@ struct PlanLowerBoundsCalculator {
         let nodes = task.nodes
         let waves = max(
             task.controlPlane.count + Self.workerWaves(indexed, task),
-            Self.capacityWaves(indexed, nodes, podsWaitingForNode)
+            Self.minWavesForCapacity(indexed, nodes, podsWaitingForNode)
         )
         bounds = PlanLowerBounds(
             waves: waves,
-            rounds: max(waves, Self.budgetRounds(indexed, ledger, nodes), Self.nodeRounds(indexed, ledger, task)),
+            rounds: max(
+                waves,
+                Self.minRoundsForBudgets(indexed, ledger, nodes),
+                Self.minRoundsForNodes(indexed, ledger, task)
+            ),
             evictions: Self.evictions(indexed, task, podsWaitingForNode, firstWorkers: 1)
         )
         let later = waves - task.controlPlane.count - 1
@@ -32,9 +35,8 @@ struct PlanLowerBoundsCalculator {
 
     /// The minimum number of evictions. Every pod moves at least once.
     ///
-    /// If the plan drains every schedulable node, some pods must move twice. The first evicted pods can only go to
-    /// nodes that are drained later. This affects the pods of the first control-plane node. It also affects the pods of
-    /// the first worker wave, unless they can run on a control-plane node.
+    /// If the plan drains every node, the first evicted pods move twice: they can only go to nodes that are drained
+    /// later.
     ///
     /// - Parameter firstWorkers: The minimum number of workers in the first worker wave.
     private static func evictions(
@@ -94,9 +96,12 @@ struct PlanLowerBoundsCalculator {
         return bound
     }
 
-    /// The minimum number of eviction rounds that the PDBs require. Each pod is evicted at least once, and one round
-    /// evicts only as many pods as a PDB allows at once.
-    private static func budgetRounds(_ indexed: IndexedCluster, _ ledger: DisruptionLimitTable, _ nodes: [Int]) -> Int {
+    /// The minimum number of eviction batches that the PDBs require, if each pod is evicted once.
+    private static func minRoundsForBudgets(
+        _ indexed: IndexedCluster,
+        _ ledger: DisruptionLimitTable,
+        _ nodes: [Int]
+    ) -> Int {
         var counts: [Int: Int] = [:]
         for pod in nodes.lazy.flatMap({ indexed.evictablePods[$0] }) {
             ledger.forEachLimit(of: pod) { counts[$0, default: 0] += 1 }
@@ -104,12 +109,10 @@ struct PlanLowerBoundsCalculator {
         return counts.reduce(0) { max($0, ledger.limits[$1.key].rounds(for: $1.value) ?? 0) }
     }
 
-    /// A lower bound for the total rounds of evictions in a plan. Adds up the rounds that each node needs alone. Then
-    /// divides the sum by the maximum number of nodes in a wave.
+    /// The minimum number of eviction batches: the sum over all nodes, divided by the maximum wave size.
     ///
-    /// No plan can need fewer rounds. A wave needs as many rounds as its slowest node, and so at least the average of
-    /// its nodes.
-    private static func nodeRounds(
+    /// This is a lower bound, because a wave needs at least the average of its nodes.
+    private static func minRoundsForNodes(
         _ indexed: IndexedCluster,
         _ ledger: DisruptionLimitTable,
         _ task: WaveSearchInput
@@ -122,13 +125,13 @@ struct PlanLowerBoundsCalculator {
         return (sum + task.limits.maxOut - 1) / task.limits.maxOut
     }
 
-    /// The minimum number of waves, given the cluster's free capacity. The total capacity of a wave's nodes must not
-    /// exceed the free capacity of the whole cluster.
-    ///
-    /// Considers only nodes that are schedulable or in the plan. Ignores a resource that is overcommitted on any of
-    /// those nodes.
-    private static func capacityWaves(_ indexed: IndexedCluster, _ nodes: [Int], _ podsWaitingForNode: Set<Int>) -> Int
-    {
+    /// The minimum number of waves, given that a wave's nodes must not exceed the cluster's free capacity. Ignores
+    /// overcommitted resources.
+    private static func minWavesForCapacity(
+        _ indexed: IndexedCluster,
+        _ nodes: [Int],
+        _ podsWaitingForNode: Set<Int>
+    ) -> Int {
         let planned = Set(nodes)
         let all = indexed.isSchedulable.indices.filter { indexed.isSchedulable[$0] || planned.contains($0) }
         return (0..<indexed.resources.count).reduce(nodes.isEmpty ? 0 : 1) { bound, column in

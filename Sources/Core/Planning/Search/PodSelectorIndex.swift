@@ -13,8 +13,8 @@ struct PodSelectorIndex {
     private let templateNumbers: [Int32]
     private let live: [Int]
     private var numbers: [Label: Int] = [:]
-    /// For each label in the index: the pods that have this label. Labels are identified by number.
-    private var labelled: [[Int]] = []
+    /// Indexed by the number of the label.
+    private var podsByLabel: [[Int]] = []
 
     /// Builds an index of the pods by label.
     ///
@@ -33,16 +33,16 @@ struct PodSelectorIndex {
                     row = templateNumbers[pod]
                     number = pods[pod].labels[key].map { self.number(of: Label(key: key, value: $0)) }
                 }
-                if let number { labelled[number].append(pod) }
+                if let number { podsByLabel[number].append(pod) }
             }
         }
     }
 
     private mutating func number(of label: Label) -> Int {
         if let known = numbers[label] { return known }
-        numbers[label] = labelled.count
-        labelled.append([])
-        return labelled.count - 1
+        numbers[label] = podsByLabel.count
+        podsByLabel.append([])
+        return podsByLabel.count - 1
     }
 
     private static func indexLabel(of selector: LabelSelector) -> Label? {
@@ -52,7 +52,7 @@ struct PodSelectorIndex {
     /// The indices of the matching pods, in ascending order.
     func pods(matching selector: LabelSelector, where isIncluded: (Pod) -> Bool) -> [Int] {
         let candidates =
-            Self.indexLabel(of: selector).map { label in numbers[label].map { labelled[$0] } ?? [] } ?? live
+            Self.indexLabel(of: selector).map { label in numbers[label].map { podsByLabel[$0] } ?? [] } ?? live
         var last: (row: Int32, matches: Bool) = (-1, false)
         return candidates.filter { pod in
             if templateNumbers[pod] != last.row { last = (templateNumbers[pod], selector.matches(pods[pod].labels)) }

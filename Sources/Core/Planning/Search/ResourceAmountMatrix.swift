@@ -38,8 +38,8 @@ struct ResourceAmountMatrix {
         for column in 0..<width { values[target * width + column] -= other.values[row * width + column] }
     }
 
-    /// Whether the amounts in row `target` of this table are enough for the requests in row `row` of `requests`. For
-    /// example, whether a node has room for a pod. Resources that are not requested are ignored.
+    /// Whether row `target` has enough of every resource that one row of `requests` asks for. For example, whether a
+    /// node has room for a pod.
     func covers(_ requests: ResourceAmountMatrix, _ row: Int, at target: Int) -> Bool {
         for column in 0..<width {
             let wanted = requests.values[row * width + column]

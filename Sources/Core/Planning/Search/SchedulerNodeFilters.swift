@@ -12,11 +12,10 @@ struct SchedulerNodeFilters: Sendable {
     }
 
     /// For each pod: the index of its set of node requirements. Pods with equal requirements share one set.
-    let rules: [Int32]
+    let requirementSetOfPod: [Int32]
     /// For each set of node requirements: the schedulable nodes that satisfy it, in ascending order.
     let nodes: [[Int]]
-    /// For each set of node requirements: a node where pods with these requirements would be scheduled but could not
-    /// start. The node passes the scheduler's filters, but cannot run the pods' images.
+    /// For each set of node requirements: a node that the scheduler accepts, but that cannot run the pods' images.
     private let misschedulingNodes: [Int32: Int]
     private let distinct: [PodRequirementsKey]
     /// Whether a node satisfies a set of node requirements. Indexed by set and node.
@@ -30,7 +29,7 @@ struct SchedulerNodeFilters: Sendable {
         var last: (rules: PodRequirementsKey, number: Int32)?
         let rows = cluster.templateNumbers
         var known = Int32(-1)
-        rules = cluster.pods.indices.map { index in
+        requirementSetOfPod = cluster.pods.indices.map { index in
             if let last, rows[index] == known { return last.number }
             let pod = cluster.pods[index]
             known = pod.claims.isEmpty && images.isUniform ? rows[index] : -1
@@ -72,14 +71,14 @@ struct SchedulerNodeFilters: Sendable {
     }
 
     /// The schedulable nodes that accept the pod, in ascending order.
-    func nodes(for pod: Int) -> [Int] { nodes[Int(rules[pod])] }
+    func nodes(for pod: Int) -> [Int] { nodes[Int(requirementSetOfPod[pod])] }
 
-    func admits(_ pod: Int, on node: Int) -> Bool { admits[Int(rules[pod]) * width + node] }
+    func admits(_ pod: Int, on node: Int) -> Bool { admits[Int(requirementSetOfPod[pod]) * width + node] }
 
-    func requirements(of pod: Int) -> SchedulingRequirements { distinct[Int(rules[pod])].requirements }
+    func requirements(of pod: Int) -> SchedulingRequirements { distinct[Int(requirementSetOfPod[pod])].requirements }
 
     /// A node that the scheduler would accept, but on which the pod cannot start. Nil if there is none.
-    func misschedulingNode(for pod: Int) -> Int? { misschedulingNodes[rules[pod]] }
+    func misschedulingNode(for pod: Int) -> Int? { misschedulingNodes[requirementSetOfPod[pod]] }
 
     var hasMisschedulingNodes: Bool { !misschedulingNodes.isEmpty }
 
@@ -88,8 +87,8 @@ struct SchedulerNodeFilters: Sendable {
     /// - Parameter isUncordoned: If true, a cordon that another user or tool has set is ignored.
     func admits(_ pod: Int, onReturnOf node: Node, isUncordoned: Bool = false) -> Bool {
         if node.staysCordoned, !isUncordoned { return false }
-        let rules = distinct[Int(rules[pod])]
-        return !rules.hasClaimProblem && rules.requirements.mismatch(with: node, isBack: true) == nil
+        let rules = distinct[Int(requirementSetOfPod[pod])]
+        return !rules.hasClaimProblem && rules.requirements.mismatch(with: node, afterMaintenance: true) == nil
     }
 }
 

@@ -53,15 +53,14 @@ struct SchedulerResourceModel {
     /// A value that means "no limit", but is small enough to be summed without overflow.
     private static let unlimited: Int64 = 1 << 40
 
-    /// Adds each pod's volumes to its resource requests. A volume requests one unit of its CSI driver's attach limit.
-    /// Only volumes of the given drivers are added.
+    /// Adds each pod's volumes to its requests. A volume uses one unit of its CSI driver's attach limit.
     ///
-    /// - Parameter isOnce: Returns true if a volume must be counted only once, even if several pods on the node use it.
+    /// - Parameter isCountedOnce: Whether a volume counts only once when several pods on a node use it.
     private static func adding(
         _ drivers: Set<String>,
         of cluster: Cluster,
         to requests: [ResourceAmounts],
-        isOnce: (Volume) -> Bool
+        isCountedOnce: (Volume) -> Bool
     ) -> [ResourceAmounts] {
         var requests = requests
         var counted: Set<VolumeOnNode> = []
@@ -70,7 +69,7 @@ struct SchedulerResourceModel {
             for volume in Set(cluster.volumes(of: pod)) {
                 guard let driver = volume.driver, drivers.contains(driver) else { continue }
                 let key = VolumeOnNode(volume, on: pod.node)
-                if isOnce(volume), !counted.insert(key).inserted { continue }
+                if isCountedOnce(volume), !counted.insert(key).inserted { continue }
                 requests[index].extended[resource(of: driver), default: 0] += 1
             }
         }

@@ -13,11 +13,9 @@ struct SearchStrategy {
     var firstWave: FirstWaveStrategy
     /// If true, waves are filled first with nodes whose pods need to move only once.
     var prefersSingleMoves: Bool
-    /// If true, the search postpones a node to a later wave when the node's pods would have to move twice. Exception:
-    /// the node joins the current wave if the remaining waves could not hold all remaining nodes.
+    /// If true, a node whose pods would move twice is left for a later wave, if the later waves have room.
     var defersDoubleMoves: Bool
-    /// If true, a wave may move pods to a node even if this slows down that node's later drain. The later drain then
-    /// needs an extra round of evictions. This can save a wave if the extra round is unavoidable anyway.
+    /// If true, pods may move to a node even if that slows down its later drain. This can save a wave.
     var allowsExtraRounds = false
     /// The amount of randomness in the order of nodes.
     var noise: Double

@@ -4,9 +4,8 @@ import ClusterModel
 struct UnavailableNodeLimits: Sendable {
     var maxOut: Int
     var oneZoneAtATime: Bool
-    /// Groups of nodes. Each group has a limit on how many of its nodes may be out of service at once. Zones come
-    /// first, then node pools. Last comes one group for each service that a drain does not evict, such as a DaemonSet.
-    /// That group has the nodes that run the service.
+    /// Groups of nodes, each with the number that may be out of service at once. A group is a zone, a pool, or the
+    /// nodes of a service such as a DaemonSet.
     private(set) var groups: [(nodes: [Int], limit: Int)] = []
     /// For each node: the indices of the entries in `groups` (such as a zone or a pool) that contain the node.
     private(set) var groupsOf: [[Int]]
@@ -38,8 +37,8 @@ struct UnavailableNodeLimits: Sendable {
 
 /// The input of the search for waves: the nodes to drain, their order, and how many may be out of service at once.
 struct WaveSearchInput: Sendable {
-    /// The nodes with an API server, in drain order.
-    var servers: [Int]
+    /// In drain order.
+    var apiServerNodes: [Int]
     /// The nodes with an etcd member but no API server.
     var etcdNodes: [Int] = []
     var workers: [Int]
@@ -55,22 +54,20 @@ struct WaveSearchInput: Sendable {
     /// The number of canary nodes: workers that are maintained first, and are then observed before a larger wave
     /// begins. Nil if the policy asks for none.
     var canary: Int?
-    /// True if the drained nodes return to service after their maintenance. False if they are removed.
+    /// True if the drained nodes return to service. False if they are removed.
     var returnsNodes = true
 
     /// The control-plane nodes. Each gets its own wave.
-    var controlPlane: [Int] { servers + etcdNodes }
+    var controlPlane: [Int] { apiServerNodes + etcdNodes }
     var nodes: [Int] { controlPlane + workers }
 
-    /// Returns the maximum size of the next worker wave, and whether it is a canary wave. A canary wave is a small wave
-    /// that is observed before the others start.
+    /// The maximum size of the next worker wave, and whether it is a canary (a small test wave).
     ///
-    /// PDBs or missing capacity may make a canary wave smaller than the policy asks. The next wave is then a canary
-    /// wave too, with the missing number of nodes.
+    /// If a canary wave was smaller than the policy asks, another one follows with the missing nodes.
     func nextWave(after waves: [DraftWave]) -> (most: Int, isCanary: Bool) {
         guard let canary else { return (limits.maxOut, false) }
         let watched = waves.reduce(0) { $0 + ($1.isCanary ? $1.nodes.count : 0) }
-        guard let missing = CanaryPolicy.missing(of: canary, after: watched, maxOut: limits.maxOut) else {
+        guard let missing = CanaryPolicy.remainingNodes(of: canary, completed: watched, maxOut: limits.maxOut) else {
             return (limits.maxOut, false)
         }
         return (min(limits.maxOut, missing), true)

@@ -1,14 +1,11 @@
-/// Merges waves that are separate only because of a PDB. In a merged wave, the pods are still evicted one after
-/// another, but the nodes are maintained at the same time.
-///
-/// The evictions of a merged wave take as long as those of the original waves together. But each merge saves the time
-/// of one node maintenance.
+/// Merges waves that only a PDB keeps apart. Their pods are still evicted in turn, but their nodes are maintained in
+/// parallel. Each merge saves the time of one node maintenance.
 struct WaveMerger {
     let draft: PlanDraft
     /// The simulated cluster after the control-plane waves, and before the first worker wave.
     let start: WaveSearchState
-    /// The maximum number of rounds of evictions that fit into the drain timeout. In one round, as many pods are
-    /// evicted as the PDBs allow, and their replacements become Ready.
+    /// How many batches of evictions fit into the drain timeout. A batch is as large as the PDBs allow, and ends when
+    /// its replacement pods are Ready.
     let maxRounds: Int
 
     /// True if the two smallest worker waves are small enough to be merged.
@@ -24,19 +21,17 @@ struct WaveMerger {
             && parts.reduce(0) { $0 + $1.rounds } <= maxRounds && !parts.contains(where: \.isCanary)
     }
 
-    /// A candidate plan with the same nodes in fewer waves. Nil if merging costs too much. The eviction rounds may grow
-    /// by at most 5%. The evictions may grow by 1%, or by one for each saved wave if that is more.
+    /// The same plan in fewer waves, or nil if merging costs too much. Eviction batches may grow by 5%. Evictions may
+    /// grow by 1%, or by one per saved wave.
     func merged() -> (draft: PlanDraft, end: WaveSearchState)? {
-        let found = [true, false].compactMap { merged(asDrafted: $0) }
+        let found = [true, false].compactMap { merged(keepsOriginalMoves: $0) }
         return found.min { $0.draft.cost < $1.draft.cost }
     }
 
-    /// Merges worker waves where possible, and returns the shorter candidate plan. Nil if merging saves no wave, or
-    /// adds too many evictions or eviction rounds.
+    /// Merges worker waves. Nil if that saves no wave, or costs too many evictions.
     ///
-    /// - Parameter asDrafted: If true, the waves before the first merge keep their original pod moves. The following
-    ///   waves then find the pods on the same nodes as in the original plan.
-    private func merged(asDrafted: Bool) -> (draft: PlanDraft, end: WaveSearchState)? {
+    /// - Parameter keepsOriginalMoves: If true, the waves before the first merge keep their pod moves.
+    private func merged(keepsOriginalMoves: Bool) -> (draft: PlanDraft, end: WaveSearchState)? {
         var result = draft
         result.waves = draft.waves.filter(\.isControlPlane)
         var parts = draft.waves.filter { !$0.isControlPlane }
@@ -44,12 +39,12 @@ struct WaveMerger {
         for (position, part) in parts.enumerated() {
             for node in part.nodes { state.drainPosition[node] = position }
         }
-        var isAsDrafted = asDrafted
+        var hasOriginalMoves = keepsOriginalMoves
         while !parts.isEmpty {
             let nodes = parts[0].nodes
-            guard let wave = nextWave(&parts, &state, isAsDrafted) else { return nil }
+            guard let wave = nextWave(&parts, &state, hasOriginalMoves) else { return nil }
             result.waves.append(wave)
-            isAsDrafted = isAsDrafted && wave.nodes == nodes
+            hasOriginalMoves = hasOriginalMoves && wave.nodes == nodes
         }
         guard result.waves.count < draft.waves.count, result.waitingPodCount <= draft.waitingPodCount,
             result.rounds <= draft.rounds + draft.rounds / 20,
@@ -58,15 +53,13 @@ struct WaveMerger {
         return (result, state)
     }
 
-    /// Builds the next merged wave. `parts` lists the original waves that are not yet used. Takes the first of them
-    /// whose pods fit, and adds all later waves that can join it. Nil if no wave has room for its pods.
+    /// Takes the first wave in `parts` whose pods fit, and merges later waves into it. Nil if no wave fits.
     ///
-    /// - Parameter isAsDrafted: True if no pod has moved differently from the original plan so far. The pod moves of
-    ///   the first wave in `parts` can then be reused.
+    /// - Parameter hasOriginalMoves: True if all pods have moved as in the original plan so far.
     private func nextWave(
         _ parts: inout [DraftWave],
         _ state: inout WaveSearchState,
-        _ isAsDrafted: Bool
+        _ hasOriginalMoves: Bool
     ) -> DraftWave? {
         var chosen: [Int] = []
         var best: (wave: DraftWave, end: WaveSearchState)?
@@ -74,11 +67,13 @@ struct WaveMerger {
             let together = (chosen + [index]).map { parts[$0] }
             if !chosen.isEmpty, !mayMerge(together) { continue }
             var trial = state
-            if isAsDrafted, index == 0 {
+            if hasOriginalMoves, index == 0 {
                 trial.replay(parts[0])
                 best = (parts[0], trial)
                 chosen.append(0)
-            } else if let wave = trial.simulateMerged(together), !costsMoves(wave, trial, beyond: best, parts[index]) {
+            } else if let wave = trial.simulateMerged(together),
+                !causesMoreDoubleMoves(wave, trial, beyond: best, parts[index])
+            {
                 best = (wave, trial)
                 chosen.append(index)
             }
@@ -91,9 +86,8 @@ struct WaveMerger {
         return best.wave
     }
 
-    /// Whether merging two waves makes more pods move twice than draining the waves separately. The parameter `part` is
-    /// the wave to add. Without the merge, it is drained after the wave in the parameter `others`.
-    private func costsMoves(
+    /// Whether more pods move twice if `part` is merged with `others`, instead of drained after them.
+    private func causesMoreDoubleMoves(
         _ wave: DraftWave,
         _ end: WaveSearchState,
         beyond others: (wave: DraftWave, end: WaveSearchState)?,
@@ -119,6 +113,6 @@ extension WaveSearchState {
                 return nil
             }
         }
-        return finish(isControlPlane: false, isCanary: parts.contains(where: \.isCanary))
+        return completeWave(isControlPlane: false, isCanary: parts.contains(where: \.isCanary))
     }
 }

@@ -12,8 +12,7 @@ struct WaveOptimizer {
     /// Verifies a candidate plan. The optimizer keeps a better candidate only if it passes this check.
     var isValid: (PlanDraft) -> Bool = { _ in true }
 
-    /// Creates an optimizer for the candidate plan `draft`. `start` is the simulated cluster after the control-plane
-    /// waves. `remainingSteps` limits how many variants of the plan are simulated.
+    /// Creates an optimizer for `draft`. `start` is the simulated cluster after the control-plane waves.
     init(
         _ draft: PlanDraft,
         end: WaveSearchState,
@@ -46,8 +45,7 @@ struct WaveOptimizer {
         for _ in 0..<5 where remainingSteps > 0 && !bounds.areMet(by: best.draft) { tryFewerEvictions(maxIdle) }
     }
 
-    /// Tries to improve the plan with one more wave. The extra wave may make room for nodes that are not yet planned,
-    /// or avoid extra rounds of evictions.
+    /// Tries the plan with one more wave. That may make room for unplanned nodes, or speed up the drains.
     private mutating func tryExtraWave(_ limit: Int) {
         var assignment = currentAssignment
         if best.draft.unplanned.isEmpty { assignment.appendWave() }
@@ -102,7 +100,7 @@ struct WaveOptimizer {
                 continue
             }
             assignment = trial
-            assignment.waves = Self.assigned(outcome, trial)
+            assignment.waves = Self.drainedNodesByWave(outcome, trial)
             current = outcome
             cost = outcome.cost
             if cost < lowest {
@@ -122,7 +120,10 @@ struct WaveOptimizer {
 
     /// The nodes that each wave really drained in the simulation. Nodes that fit into no wave are added to the last
     /// wave.
-    private static func assigned(_ outcome: NodeToWaveAssignmentResult, _ trial: NodeToWaveAssignment) -> [[Int]] {
+    private static func drainedNodesByWave(
+        _ outcome: NodeToWaveAssignmentResult,
+        _ trial: NodeToWaveAssignment
+    ) -> [[Int]] {
         var waves = outcome.waves.map(\.nodes)
         while waves.count < trial.waves.count { waves.append([]) }
         if let last = waves.indices.last { waves[last] += outcome.unplanned }
@@ -143,9 +144,7 @@ struct WaveOptimizer {
         return draft
     }
 
-    /// Simulates the waves of an assignment of workers to waves. Starts at the wave with index `first`.
-    ///
-    /// - Parameter current: The result of an earlier simulation. The waves before index `first` are copied from it.
+    /// Simulates the waves from index `first` on. Earlier waves are copied from `current`.
     mutating func simulate(
         _ assignment: NodeToWaveAssignment,
         from first: Int,
@@ -168,21 +167,20 @@ struct WaveOptimizer {
         for wave in assignment.waves[..<first] { carried += wave.filter { !done.contains($0) } }
         for wave in first..<assignment.waves.count {
             outcome.starts.append(state)
-            let nodes = order(carried + assignment.waves[wave], in: state)
-            // Use the waves simulated so far to decide whether this wave is the canary (the small first wave). The
-            // wave's index is not enough, because a random change may have left an earlier wave empty.
+            let nodes = sortedSlowestFirst(carried + assignment.waves[wave], in: state)
+            // The wave's index does not tell whether it is the canary (the small first wave), because an earlier wave
+            // may be empty.
             let (maxNodes, isCanary) = start.task.nextWave(after: outcome.waves)
-            carried = build(nodes, upTo: maxNodes, assignment.seeds[wave], &state)
-            outcome.waves.append(state.finish(isControlPlane: false, isCanary: isCanary))
+            carried = fillWave(with: nodes, upTo: maxNodes, assignment.seeds[wave], &state)
+            outcome.waves.append(state.completeWave(isControlPlane: false, isCanary: isCanary))
         }
         outcome.unplanned = carried
         outcome.end = state
         return outcome
     }
 
-    /// Sorts the nodes so that those that need the most rounds of evictions come first. A wave has as many rounds as
-    /// its slowest node, so that node should join the wave first.
-    private func order(_ nodes: [Int], in state: WaveSearchState) -> [Int] {
+    /// Puts the nodes with the slowest drains first, because a wave takes as long as its slowest node.
+    private func sortedSlowestFirst(_ nodes: [Int], in state: WaveSearchState) -> [Int] {
         if nodes.count < 2 { return nodes }
         let keyed = nodes.enumerated().map { (rounds: state.rounds(of: $1), place: $0, node: $1) }
         return keyed.sorted { ($1.rounds, $0.place) < ($0.rounds, $1.place) }.map(\.node)
@@ -191,7 +189,12 @@ struct WaveOptimizer {
     /// Adds as many of the `nodes` as possible to the current wave, up to `maxNodes`.
     ///
     /// - Returns: The nodes that could not be added.
-    private func build(_ nodes: [Int], upTo maxNodes: Int, _ seed: UInt64, _ state: inout WaveSearchState) -> [Int] {
+    private func fillWave(
+        with nodes: [Int],
+        upTo maxNodes: Int,
+        _ seed: UInt64,
+        _ state: inout WaveSearchState
+    ) -> [Int] {
         let options = WaveSearchState.PlacementOptions(noise: seed == 0 ? 0 : 0.5, seed: seed)
         var refused: [Int] = []
         for node in nodes {

@@ -31,7 +31,7 @@ struct WaveSearch {
         rank()
         planControlPlane()
         if task.controlPlaneFirst && hasUnplannedServer {
-            draft.workersWait = true
+            draft.areWorkersBlocked = true
             return (draft, state)
         }
         rank()
@@ -56,13 +56,13 @@ struct WaveSearch {
     /// How often this search has tried to add a node to a wave.
     var tries: Int { state.tries }
 
-    private var hasUnplannedServer: Bool { draft.unplanned.contains { task.servers.contains($0) } }
+    private var hasUnplannedServer: Bool { draft.unplanned.contains { task.apiServerNodes.contains($0) } }
 
     /// Plans the waves for the API server nodes, and then for the nodes that run only etcd. In an upgrade, the etcd
     /// nodes are planned only if all API server nodes could be planned.
     private mutating func planControlPlane() {
-        planOneByOne(task.servers.filter { !task.leaders.contains($0) })
-        planOneByOne(task.servers.filter { task.leaders.contains($0) })
+        planOneByOne(task.apiServerNodes.filter { !task.leaders.contains($0) })
+        planOneByOne(task.apiServerNodes.filter { task.leaders.contains($0) })
         if !task.controlPlaneFirst || !hasUnplannedServer { planOneByOne(task.etcdNodes) }
     }
 
@@ -73,7 +73,7 @@ struct WaveSearch {
             let before = remaining.count
             remaining = remaining.filter { node in
                 guard state.join(node, WaveSearchState.PlacementOptions(allowsExtraRounds: true)) else { return true }
-                draft.waves.append(state.finish(isControlPlane: true))
+                draft.waves.append(state.completeWave(isControlPlane: true))
                 return false
             }
             if remaining.isEmpty || remaining.count == before { break }
@@ -104,7 +104,7 @@ struct WaveSearch {
                     from: opening,
                     WaveSearchState.PlacementOptions(),
                     maxFailures: .max,
-                    upTo: min(limit, nodesNeeded)
+                    upTo: min(limit, minWaveSize)
                 )
             }
         } else if strategy.prefersSingleMoves {
@@ -113,7 +113,7 @@ struct WaveSearch {
         if state.wave.nodes.isEmpty {
             fill(from: candidates, WaveSearchState.PlacementOptions(), maxFailures: maxFailures, upTo: 1)
         }
-        let maxNodes = defersDoubleMoves ? min(limit, nodesNeeded) : limit
+        let maxNodes = defersDoubleMoves ? min(limit, minWaveSize) : limit
         fill(from: candidates, WaveSearchState.PlacementOptions(), maxFailures: maxFailures, upTo: maxNodes)
         if strategy.allowsExtraRounds {
             fill(
@@ -132,7 +132,7 @@ struct WaveSearch {
             )
         }
         if state.wave.nodes.isEmpty { startTogether(upTo: limit) }
-        return state.wave.nodes.isEmpty ? nil : state.finish(isControlPlane: false, isCanary: isCanary)
+        return state.wave.nodes.isEmpty ? nil : state.completeWave(isControlPlane: false, isCanary: isCanary)
     }
 
     /// The nodes that may join this wave. Nodes with a database primary are left for later waves, as long as enough
@@ -155,7 +155,7 @@ struct WaveSearch {
 
     /// The minimum number of nodes that the current wave must take, so that the remaining nodes fit into the remaining
     /// waves.
-    private var nodesNeeded: Int {
+    private var minWaveSize: Int {
         guard let first = state.wave.nodes.first else { return 1 }
         func waves(_ count: Int) -> Int { (count + task.limits.maxOut - 1) / task.limits.maxOut }
         var later = maxWaves - draft.waves.count - 1
@@ -186,16 +186,15 @@ struct WaveSearch {
         }
     }
 
-    /// Fills the wave with nodes whose pods move only once. The target nodes of those pods need no further drain.
+    /// Fills the wave with nodes whose pods need to move only once.
     ///
-    /// Also adds urgent nodes, even if their pods must move twice. A node is urgent if one of its PDBs still needs as
-    /// many eviction rounds as there are waves left, or more.
+    /// Also adds urgent nodes: those with a PDB that needs a batch of evictions in every remaining wave.
     private mutating func fillWithSingleMoves(from candidates: [Int], upTo maxNodes: Int) {
         let wavesLeft = (pending.count + task.limits.maxOut - 1) / task.limits.maxOut
         var failures = 0
         for node in candidates where state.phase[node] == .pending && state.mayJoin(node) {
-            let isUrgent = ranking.pressure(of: node, in: state) >= Double(wavesLeft)
-            if state.join(node, WaveSearchState.PlacementOptions(settledOnly: !isUrgent)) {
+            let isUrgent = ranking.urgency(of: node, in: state) >= Double(wavesLeft)
+            if state.join(node, WaveSearchState.PlacementOptions(forbidsSecondMove: !isUrgent)) {
                 if state.wave.nodes.count >= maxNodes { return }
             } else {
                 failures += 1

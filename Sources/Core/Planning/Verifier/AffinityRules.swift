@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Verifies the rules of the scheduler plugin InterPodAffinity.
 extension PlanVerifier.WaveReplay {
-    /// Checks required pod anti-affinity in both directions. The pod must not select a pod in the node's topology
-    /// domain, and no pod in that domain may select this pod. A node without the topology label is in no domain.
+    /// Checks required anti-affinity in both directions: from this pod to the pods in the node's topology domain, and
+    /// back.
     func antiAffinityViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let interPodAffinity = verifier.interPodAffinity
         if interPodAffinity.antiAffinityTerms.isEmpty { return [] }
@@ -14,18 +14,18 @@ extension PlanVerifier.WaveReplay {
         for number in held {
             guard let domain = interPodAffinity.antiAffinityTerms[number].domains.ofNode[node] else { continue }
             let itself = matchingAntiAffinity.contains(number) ? 1 : 0
-            if matchCounts.selected[number][domain, default: 0] <= itself { continue }
+            if matchCounts.selectedPodCounts[number][domain, default: 0] <= itself { continue }
             let antiAffinityTerm = interPodAffinity.antiAffinityTerms[number]
-            violations += other(than: pod, in: antiAffinityTerm.selected, domain, antiAffinityTerm.domains).map {
+            violations += other(than: pod, in: antiAffinityTerm.selectedPods, domain, antiAffinityTerm.domains).map {
                 .antiAffinity(to: $0, in: labelledDomain(antiAffinityTerm.term, antiAffinityTerm.domains, domain))
             }
         }
         for number in matchingAntiAffinity {
             guard let domain = interPodAffinity.antiAffinityTerms[number].domains.ofNode[node] else { continue }
             let itself = held.contains(number) ? 1 : 0
-            if matchCounts.holders[number][domain, default: 0] <= itself { continue }
+            if matchCounts.podsWithTermCounts[number][domain, default: 0] <= itself { continue }
             let antiAffinityTerm = interPodAffinity.antiAffinityTerms[number]
-            violations += other(than: pod, in: antiAffinityTerm.holders, domain, antiAffinityTerm.domains).map {
+            violations += other(than: pod, in: antiAffinityTerm.podsWithTerm, domain, antiAffinityTerm.domains).map {
                 .existingAntiAffinity(
                     of: $0,
                     in: labelledDomain(antiAffinityTerm.term, antiAffinityTerm.domains, domain)
@@ -49,13 +49,10 @@ extension PlanVerifier.WaveReplay {
         PlanViolation.TopologyDomain(key: term.topologyKey, value: domains.values[domain])
     }
 
-    /// Checks that the pods can move in some order in which each pod's required affinity is satisfied.
+    /// Checks that the pods can move in some order that satisfies each pod's required affinity. As in the scheduler,
+    /// only pods that match all terms count.
     ///
-    /// As in the scheduler, only pods that match all affinity terms are counted. For each term, one such pod must be in
-    /// the target node's topology domain.
-    ///
-    /// - Parameter mayBeFirst: True if all pods leave at once. A pod that matches its own terms may then start first,
-    ///   without another matching pod.
+    /// - Parameter mayBeFirst: True if all pods leave at once. A pod that matches its own terms may then start first.
     func affinityViolations(
         _ moves: WaveEvictions,
         mayBeFirst: Bool
@@ -65,11 +62,11 @@ extension PlanVerifier.WaveReplay {
         var matches = PodAffinityMatchCounts(of: withAffinity, verifier.interPodAffinity)
         let matchingPods = matches.matchingPods
         countExisting(matchingPods, in: &matches, moves)
-        for termDomain in keptDomains(by: matchingPods, matches, moves) { matches.keepOne(at: termDomain) }
+        for termDomain in keptDomains(by: matchingPods, matches, moves) { matches.addAlwaysRunningPod(at: termDomain) }
         var waiting = moves.arrivals.filter {
             matchingPods.contains($0.pod) || verifier.interPodAffinity.ownAffinityTerms[$0.pod] != nil
         }
-        while let next = matches.next(of: waiting, mayBeFirst: mayBeFirst) {
+        while let next = matches.nextPodToStart(of: waiting, mayBeFirst: mayBeFirst) {
             let arrival = waiting.remove(at: next)
             matches.add(arrival.pod, on: arrival.node)
         }
@@ -80,9 +77,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Finds topology domains that never lose all the pods that satisfy an affinity term, although these pods move. In
-    /// such a domain, the pods move only between the domain's own nodes. Their PDB also keeps at least one of them
-    /// running at every moment.
+    /// Finds the topology domains that always keep a pod that satisfies an affinity term. The pods move only within the
+    /// domain, and their PDB keeps one of them running.
     private func keptDomains(
         by matchingPods: Set<Int>,
         _ matches: PodAffinityMatchCounts,
@@ -96,14 +92,13 @@ extension PlanVerifier.WaveReplay {
                 for termDomain in termDomains { moving[limit, default: [:]][termDomain, default: 0] += 1 }
             }
         }
-        return moving.flatMap { limit, termDomains in termDomains.filter { $0.value > allowed[limit] }.keys }
+        return moving.flatMap { limit, termDomains in termDomains.filter { $0.value > allowedEvictions[limit] }.keys }
     }
 
-    /// Counts the pods that satisfy a required pod affinity at the start of the wave's moves.
+    /// Counts the pods that satisfy a required affinity before the wave's pods move.
     ///
-    /// A pod that is leaving its node satisfies no affinity, but is recorded because it still exists. While a matching
-    /// pod exists, the scheduler does not apply its exception for the first pod of a group. That exception lets a pod
-    /// start if it matches its own affinity terms.
+    /// Leaving pods are recorded separately. They matter, because the scheduler ignores an unmet affinity only while no
+    /// matching pod exists at all.
     private func countExisting(
         _ matchingPods: Set<Int>,
         in matches: inout PodAffinityMatchCounts,
@@ -113,7 +108,7 @@ extension PlanVerifier.WaveReplay {
         for matchingPod in matchingPods.subtracting(moved) {
             guard let node = nodeOfPod[matchingPod] else { continue }
             let isTerminating = verifier.cluster.pods[matchingPod].terminating
-            let leaves = isTerminating || moves.members.contains(node) && !verifier.needsNoTarget[matchingPod]
+            let leaves = isTerminating || moves.waveNodes.contains(node) && !verifier.needsNoTarget[matchingPod]
             if leaves { matches.addLeaving(matchingPod, on: node) } else { matches.add(matchingPod, on: node) }
         }
     }

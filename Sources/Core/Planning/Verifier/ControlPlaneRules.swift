@@ -55,8 +55,8 @@ extension PlanVerifier.WaveReplay {
         return inServiceCount(in: servers, without: leaving) == 0 ? .noServer(besides: node(last).name) : nil
     }
 
-    /// Counts the healthy control-plane members in `nodes` that stay in service while the `leaving` nodes are down. If
-    /// a member's node is missing from the snapshot, only the health of the member's pod decides.
+    /// Counts the healthy control-plane members that stay up while the `leaving` nodes are down. If a member's node is
+    /// unknown, its pod's health decides.
     private func inServiceCount(in nodes: [String: ControlPlane.ComponentHealth], without leaving: [Int]) -> Int {
         nodes.count { name, health in
             guard health == .healthy else { return false }
@@ -71,18 +71,20 @@ extension PlanVerifier.WaveReplay {
         guard let version = version(of: wave) else { return false }
         return maintained.contains { name in
             guard let index = verifier.nodeIndices[name], !isControlPlane(index) else { return false }
-            guard let reached = versions[index] else { return false }
+            guard let reached = kubeletVersions[index] else { return false }
             return !version.hasLaterMinor(than: reached)
         }
     }
 
-    /// Checks the drain order of the API server nodes on the live cluster. One of these nodes runs the leader of the
-    /// controller manager or scheduler. That node must be drained last. `remaining` names the nodes of later waves.
+    /// Checks that the API server node with the leading controller manager or scheduler is drained last. `remaining`
+    /// names the nodes of later waves.
     func leaderViolations(_ wave: Wave, remaining: Set<String>) -> [PlanViolation] {
         guard let leader = verifier.leader(of: wave) else { return [] }
         let waiting = remaining.subtracting(wave.nodes).sorted().first { name in
             guard verifier.isFollower(name), let index = verifier.nodeIndices[name] else { return false }
-            guard let version = version(of: wave), let kubelet = versions[index], let server = servers[index] else {
+            guard let version = version(of: wave), let kubelet = kubeletVersions[index],
+                let server = serverVersionOfNode[index]
+            else {
                 return true
             }
             return kubelet < version || server < version
@@ -96,10 +98,8 @@ extension PlanVerifier.WaveReplay {
 }
 
 extension PlanVerifier {
-    /// Explains why the control plane would lose its quorum if `nodes` went down now. Nil if enough members would
-    /// remain, or if the nodes are already down.
-    ///
-    /// - Parameter moment: The current time. Waivers (accepted findings) that have expired by then are ignored.
+    /// Explains why the control plane would lose its quorum if `nodes` went down now. Nil if it would keep the quorum,
+    /// or if the nodes are already down.
     package func quorumViolation(without nodes: [String], at moment: Instant) -> String? {
         let replay = WaveReplay(of: self, at: moment)
         let leaving = nodes.compactMap { nodeIndices[$0] }.filter(replay.isControlPlane)

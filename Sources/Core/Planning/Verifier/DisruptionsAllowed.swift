@@ -10,9 +10,8 @@ extension PlanVerifier {
         /// PDB.
         struct BudgetAllowance: Sendable {
             var name: String
-            /// The `NAMESPACE/NAME` of the PDB or workload. To override this disruption limit, the user writes this
-            /// name in a waiver. A waiver accepts a finding that would block a drain.
-            var subject: String
+            /// The name that the user writes to override this limit: the `NAMESPACE/NAME` of the PDB or workload.
+            var waiverSubject: String
             var allowed: Int
             var isDefault: Bool
             /// True if an unready pod may be evicted without counting against the limit.
@@ -24,12 +23,11 @@ extension PlanVerifier {
             var isPerNode = false
             /// How many pods on a single node this disruption limit allows to be down together.
             var allowedOnNode = 0
-            /// True if this disruption limit tolerates the outage of a whole node. The limit's pods on that node may
-            /// then all stay down until the node's maintenance ends.
+            /// True if all pods on one node may be down during that node's maintenance.
             var toleratesNodeOutage = false
         }
 
-        enum DisruptionLimitsUsedByEviction: Sendable {
+        enum ApplicableDisruptionLimits: Sendable {
             case free
             case counted(limit: Int)
             /// Several PDBs select the pod, so the API server refuses the eviction. If the user has accepted this
@@ -40,10 +38,10 @@ extension PlanVerifier {
         /// The limits of all PDBs, followed by Evenkeel's default limits for workloads without a PDB.
         private(set) var limits: [BudgetAllowance]
         /// For each pod: the disruption limits, such as PDBs, that its eviction counts against.
-        private var evictions: [DisruptionLimitsUsedByEviction] = []
+        private var limitsOfPod: [ApplicableDisruptionLimits] = []
 
-        /// Computes how many evictions each disruption limit, such as a PDB, allows in the cluster. If `letsJobsEnd` is
-        /// true, drains wait for Job pods to finish, so Job pods count against no limit.
+        /// Computes how many evictions each limit allows. If `letsJobsEnd` is true, Job pods count against no limit,
+        /// because drains wait for them.
         init(cluster: Cluster, defaultBudget: CountOrPercent?, letsJobsEnd: Bool = false) {
             let selection = DisruptionBudgetIndex(cluster.budgets)
             var memo = SelectorMatchCache()
@@ -53,12 +51,12 @@ extension PlanVerifier {
             for row in cluster.templateRanges {
                 let counts = PodCountsPerTemplate(row, in: cluster)
                 let budgets = budgetsOfPod[row.lowerBound]
-                if counts.pods < row.count, counts.first.owner?.isCountable == false {
+                if counts.pods < row.count, counts.examplePod.owner?.hasKnownReplicaCount == false {
                     for budget in budgets { allCounts[budget].isUncountable = true }
                 }
                 if counts.pods == 0 { continue }
                 for budget in budgets { allCounts[budget].add(counts, in: cluster) }
-                if budgets.isEmpty, counts.first.mayBeReplica, let workload = counts.first.workload {
+                if budgets.isEmpty, counts.examplePod.mayBeReplica, let workload = counts.examplePod.workload {
                     unprotected.insert(workload)
                 }
             }
@@ -78,16 +76,17 @@ extension PlanVerifier {
                     limits.append(BudgetAllowance(id, limitCounts, defaultBudget, in: cluster))
                 }
             }
-            evictions = Array(repeating: .free, count: cluster.pods.count)
+            limitsOfPod = Array(repeating: .free, count: cluster.pods.count)
             for row in cluster.templateRanges {
                 let pod = cluster.pods[row.lowerBound]
                 if letsJobsEnd, pod.owner?.kind == "Job" { continue }
-                let own = pod.mayBeReplica ? pod.workload.flatMap { defaults[cluster.defaultBudgetOwner(of: $0)] } : nil
+                let defaultLimit =
+                    pod.mayBeReplica ? pod.workload.flatMap { defaults[cluster.defaultBudgetOwner(of: $0)] } : nil
                 let budgets = budgetsOfPod[row.lowerBound]
-                let costs = [false, true].map { cost(isReady: $0, budgets, own, of: cluster.budgets) }
+                let costs = [false, true].map { selectLimits(isReady: $0, budgets, defaultLimit, of: cluster.budgets) }
                 // Skip Pending pods. Their eviction does not count against any disruption limit, such as a PDB.
                 for index in row where cluster.pods[index].phase != .pending {
-                    evictions[index] = costs[cluster.pods[index].ready ? 1 : 0]
+                    limitsOfPod[index] = costs[cluster.pods[index].ready ? 1 : 0]
                 }
             }
         }
@@ -95,12 +94,11 @@ extension PlanVerifier {
         /// Creates an instance without any disruption limits, so that every pod may be evicted at any time.
         init(unlimited pods: Int) {
             limits = []
-            evictions = Array(repeating: .free, count: pods)
+            limitsOfPod = Array(repeating: .free, count: pods)
         }
 
-        /// Counts the pods of each workload that has no PDB. Evenkeel applies its own default disruption limit to such
-        /// workloads. The result is sorted by workload. Several workloads can share one limit; they then have a single
-        /// entry, under the first workload.
+        /// Counts the pods of each workload without a PDB, sorted by workload. Workloads that share a limit have one
+        /// entry, under the first of them.
         private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
@@ -121,34 +119,31 @@ extension PlanVerifier {
             return allCounts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
         }
 
-        /// Decides which disruption limits, such as PDBs, the eviction of a pod counts against.
-        ///
-        /// - Parameter own: The index of Evenkeel's default limit for the pod's workload. It is used only if no PDB
-        ///   selects the pod.
-        private func cost(
+        /// Decides which disruption limits a pod's eviction counts against. `defaultLimit` applies only if no PDB
+        /// selects the pod.
+        private func selectLimits(
             isReady: Bool,
             _ budgets: [Int],
-            _ own: Int?,
+            _ defaultLimit: Int?,
             of all: [DisruptionBudget]
-        ) -> DisruptionLimitsUsedByEviction {
+        ) -> ApplicableDisruptionLimits {
             func counts(_ limit: Int) -> Bool { isReady || !limits[limit].allowsEvictingUnready }
             if budgets.count > 1 {
                 return .several(budgets.map { all[$0].id }, limits: budgets.filter(counts))
             }
-            guard let limit = budgets.first ?? own, counts(limit) else { return .free }
+            guard let limit = budgets.first ?? defaultLimit, counts(limit) else { return .free }
             return .counted(limit: limit)
         }
 
         /// The disruption limits, such as PDBs, that the pod's eviction counts against.
-        func eviction(of pod: Int) -> DisruptionLimitsUsedByEviction { evictions[pod] }
+        func applicableLimits(for pod: Int) -> ApplicableDisruptionLimits { limitsOfPod[pod] }
     }
 }
 
-/// Pod counts for a group of replicas: pods that are next to each other in the pod list and have the same pod template.
-/// Finished pods are not counted.
+/// Counts of the unfinished pods in one group of replicas.
 private struct PodCountsPerTemplate {
-    /// A pod that represents this group of replicas: the first unfinished pod, or any pod if all are finished.
-    let first: Pod
+    /// The first unfinished replica, or any replica if all are finished.
+    let examplePod: Pod
     var pods = 0
     var healthy = 0
     /// The number of pods that are not terminating, healthy or not.
@@ -157,10 +152,10 @@ private struct PodCountsPerTemplate {
     private(set) var isOnOneNode = true
 
     init(_ row: Range<Int>, in cluster: Cluster) {
-        first = cluster.pods[row.first { !cluster.pods[$0].isFinished } ?? row.lowerBound]
+        examplePod = cluster.pods[row.first { !cluster.pods[$0].isFinished } ?? row.lowerBound]
         for index in row where !cluster.pods[index].isFinished {
             pods += 1
-            if isOnOneNode, cluster.pods[index].node != first.node { isOnOneNode = false }
+            if isOnOneNode, cluster.pods[index].node != examplePod.node { isOnOneNode = false }
             if cluster.pods[index].isHealthy { healthy += 1 }
             if !cluster.pods[index].terminating { nonTerminating += 1 }
         }
@@ -172,8 +167,8 @@ private struct PodCountsPerDisruptionLimit {
     var healthy = 0
     var pods = 0
     var nonTerminating = 0
-    /// The expected number of pods: the sum of the workloads' desired replicas. If a workload has no replica count,
-    /// each of its pods adds one. A pod without a controller adds nothing.
+    /// The sum of the workloads' desired replicas. For a workload without a replica count, its pods are counted
+    /// instead.
     var expected = 0
     /// True if the expected number of pods cannot be computed, because the controller of some pod may have no replica
     /// count.
@@ -184,21 +179,21 @@ private struct PodCountsPerDisruptionLimit {
     /// The node on which all counted pods run. Nil if they run on several nodes.
     private var onlyNode: String?
     private var known: Set<WorkloadID> = []
-    /// The first pod that was counted. It serves as an example of the pods that the disruption limit covers.
-    private var example: Pod?
+    /// The first pod that was counted.
+    private var examplePod: Pod?
 
     /// Lowers the `allowed` evictions so that a workload keeps its quorum, or a webhook keeps at least one pod.
     func cappedForQuorum(_ allowed: Int, in cluster: Cluster) -> Int {
-        guard known.count == 1, let example else { return allowed }
-        return cluster.maxConcurrentEvictions(allowed, of: healthy, like: example)
+        guard known.count == 1, let examplePod else { return allowed }
+        return cluster.maxConcurrentEvictions(allowedByPDB: allowed, healthy: healthy, workloadOf: examplePod)
     }
 
     /// True if all pods are on one node.
     var isOnOneNode: Bool { pods == 0 || onlyNode != nil }
 
     mutating func add(_ counts: PodCountsPerTemplate, in cluster: Cluster) {
-        let pod = counts.first
-        example = example ?? pod
+        let pod = counts.examplePod
+        examplePod = examplePod ?? pod
         let isAtHome = counts.isOnOneNode && (pods == 0 || onlyNode == pod.node)
         onlyNode = isAtHome ? pod.node : nil
         pods += counts.pods
@@ -208,7 +203,7 @@ private struct PodCountsPerDisruptionLimit {
             hasVolumeForOneNode = cluster.volumes(of: pod).contains { !$0.isForManyNodes }
         }
         guard let owner = pod.owner else { return }
-        if !owner.isCountable { isUncountable = true }
+        if !owner.hasKnownReplicaCount { isUncountable = true }
         if let id = pod.workload {
             if known.contains(id) { return }
             if let replicas = cluster.workloads[id]?.replicas {
@@ -234,7 +229,7 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         let isCurrent = budget.status?.isCurrent ?? !(budget.rule.usesControllerScale && limitCounts.isUncountable)
         let ceiling = isCurrent ? budget.status?.disruptionsAllowed ?? .max : 0
         name = "\(budget.id)"
-        subject = name
+        waiverSubject = name
         allowed = expected > 0 ? max(0, min(limitCounts.healthy - desired, ceiling)) : 0
         isImpossible = desired >= expected
         isDefault = false
@@ -244,9 +239,8 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         }
     }
 
-    /// Handles a PDB that a Kubernetes operator manages and relaxes for a cordoned node. The disruption limit then
-    /// allows all pods of one node to be evicted, one node at a time. This applies only if the operator can fail over
-    /// to another pod.
+    /// Allows one whole node to be drained at a time, if a Kubernetes operator relaxes the PDB for cordoned nodes. The
+    /// operator must have another pod to fail over to.
     fileprivate mutating func delegateToOperator(
         of budget: DisruptionBudget,
         in cluster: Cluster,
@@ -254,7 +248,7 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
     ) {
         guard let manager = budget.managingOperator, manager.condition == nil else { return }
         guard isImpossible || manager.releasesWholeNodes && allowed == 1 else { return }
-        let peers = manager.peers.map { peers in
+        let peers = manager.failoverPeers.map { peers in
             cluster.pods.count { $0.id.namespace == budget.id.namespace && !$0.isFinished && peers.matches($0.labels) }
         }
         if let peers, peers < 2 { return }
@@ -269,18 +263,17 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         _ budget: CountOrPercent,
         in cluster: Cluster
     ) {
-        let groups = cluster.groups(ledBy: workload)
+        let groups = cluster.podGroupCounts(ledBy: workload)
         let (expected, healthy) = groups.map { ($0.desired, $0.healthy) } ?? (limitCounts.expected, limitCounts.healthy)
         name = cluster.defaultBudgetName(of: workload)
-        subject = "\(PodID(namespace: workload.namespace, name: workload.name))"
+        waiverSubject = "\(PodID(namespace: workload.namespace, name: workload.name))"
         let maxUnavailable = budget.roundedUp(of: expected)
         let isShared = groups == nil && cluster.serviceGroups[workload] != nil
-        // This is Evenkeel's default disruption limit for a workload without a PDB. The user did not ask for this
-        // limit, so it must not block a drain forever. For example, all pods of the workload may run on one node. They
-        // may then all be down during that node's maintenance.
+        // The user did not ask for Evenkeel's default limit, so it must not block a drain forever. For example, if all
+        // pods run on one node, they may all be down together.
         toleratesNodeOutage = isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
-        // Allow one eviction although some pods are unhealthy, if three conditions hold. All replicas must exist. At
-        // least half of them must be healthy. At least two must be healthy, so that one keeps serving.
+        // Allow one eviction despite unhealthy pods, if all replicas exist and at least half are healthy. Two must be
+        // healthy, so that one keeps serving.
         let hasEnough = healthy >= max(2, (expected + 1) / 2) && limitCounts.nonTerminating >= expected
         let keepsOne = !isShared && workload.hasInterchangeablePods && hasEnough
         allowedOnNode = max(keepsOne ? min(1, maxUnavailable) : 0, maxUnavailable - max(0, expected - healthy))

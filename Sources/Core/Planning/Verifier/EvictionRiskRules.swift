@@ -10,7 +10,7 @@ extension PlanVerifier.WaveReplay {
         return risks.filter {
             $0.preventsProof && verifier.policy.jobs.considers($0, of: pod) && !waives($0, of: index)
         }
-        .map { .unproven($0) }
+        .map { .mayNotRestart($0) }
     }
 
     private func waives(_ risk: EvictionRisk, of index: Int) -> Bool {
@@ -19,7 +19,7 @@ extension PlanVerifier.WaveReplay {
         case .unknownField(let field): waivers.covers([.unknownField], [field] + subjects)
         case .gate(let gate): waivers.covers([.schedulingGate], [gate] + subjects)
         case .devices: waivers.covers([.uncountedDevices], subjects)
-        case .forbidden: waivesForbiddenEviction(index)
+        case .forbidden: acceptsForbiddenEviction(index)
         case .immovable: false
         case .scheduler, .group, .revision: true
         }

@@ -7,10 +7,9 @@ struct InterPodAffinity: Sendable {
         var term: PodAffinityTerm
         var domains: TopologyDomainIndex
         fileprivate var query: Int
-        /// The unfinished pods that the anti-affinity term selects. In contrast, the property `holders` lists the pods
-        /// that have the term in their spec.
-        fileprivate(set) var selected: [Int] = []
-        fileprivate(set) var holders: [Int] = []
+        /// The unfinished pods that the term's selector matches.
+        fileprivate(set) var selectedPods: [Int] = []
+        fileprivate(set) var podsWithTerm: [Int] = []
     }
 
     /// The set of all required affinity terms of a pod. The scheduler needs pods that match all of them at once.
@@ -50,8 +49,8 @@ struct InterPodAffinity: Sendable {
                         AntiAffinityTerm(term: term, domains: domains, query: selections.register(term))
                     )
                 }
-                if antiAffinityTerms[number].holders.last == index { continue }
-                antiAffinityTerms[number].holders.append(index)
+                if antiAffinityTerms[number].podsWithTerm.last == index { continue }
+                antiAffinityTerms[number].podsWithTerm.append(index)
                 ownAntiAffinity[index].append(number)
             }
             let terms = cluster.pods[index].podAffinity
@@ -72,8 +71,8 @@ struct InterPodAffinity: Sendable {
     /// evaluated its pod selectors.
     mutating func fill(from selections: PodSelectorEvaluator, cluster: Cluster) {
         for number in antiAffinityTerms.indices {
-            antiAffinityTerms[number].selected = selections.pods[antiAffinityTerms[number].query]
-            for pod in antiAffinityTerms[number].selected { matchingAntiAffinity[pod].append(number) }
+            antiAffinityTerms[number].selectedPods = selections.pods[antiAffinityTerms[number].query]
+            for pod in antiAffinityTerms[number].selectedPods { matchingAntiAffinity[pod].append(number) }
         }
         for (number, ownAffinityTerms) in affinityTerms.enumerated() {
             let smallest = ownAffinityTerms.queries.map { selections.pods[$0] }.min { $0.count < $1.count } ?? []
@@ -92,25 +91,24 @@ struct InterPodAffinity: Sendable {
 extension InterPodAffinity {
     /// For each anti-affinity term: the number of pods in each topology domain. The counts are updated as pods move.
     struct MatchCounts: Sendable {
-        /// For each anti-affinity term and topology domain: the number of pods that the term selects. In contrast,
-        /// `holders` counts the pods that have the term in their spec.
-        private(set) var selected: [[Int: Int]]
-        private(set) var holders: [[Int: Int]]
+        /// For each anti-affinity term and topology domain: the number of pods that the term's selector matches.
+        private(set) var selectedPodCounts: [[Int: Int]]
+        private(set) var podsWithTermCounts: [[Int: Int]]
 
         init(_ interPodAffinity: InterPodAffinity) {
-            selected = Array(repeating: [:], count: interPodAffinity.antiAffinityTerms.count)
-            holders = selected
+            selectedPodCounts = Array(repeating: [:], count: interPodAffinity.antiAffinityTerms.count)
+            podsWithTermCounts = selectedPodCounts
         }
 
         mutating func add(_ count: Int, _ pod: Int, on node: Int, of interPodAffinity: InterPodAffinity) {
-            if selected.isEmpty { return }
+            if selectedPodCounts.isEmpty { return }
             for number in interPodAffinity.matchingAntiAffinity[pod] {
                 guard let domain = interPodAffinity.antiAffinityTerms[number].domains.ofNode[node] else { continue }
-                selected[number][domain, default: 0] += count
+                selectedPodCounts[number][domain, default: 0] += count
             }
             for number in interPodAffinity.ownAntiAffinity[pod] {
                 guard let domain = interPodAffinity.antiAffinityTerms[number].domains.ofNode[node] else { continue }
-                holders[number][domain, default: 0] += count
+                podsWithTermCounts[number][domain, default: 0] += count
             }
         }
     }

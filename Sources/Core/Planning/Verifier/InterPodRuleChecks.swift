@@ -25,8 +25,8 @@ extension PlanVerifier.WaveReplay {
         // nodes of the wave are back in service.
         let returns = WaveEvictions(
             arrivals: moves.waiting.sorted().compactMap { pod in nodeOfPod[pod].map { (pod, $0) } },
-            members: [],
-            moved: []
+            waveNodes: [],
+            podOfMove: []
         )
         if returns.arrivals.isEmpty { return violations }
         return violations + affinityViolations(returns, mayBeFirst: true).map { claim($0.arrival, $0.fault) }

@@ -15,13 +15,12 @@ extension PlanVerifier {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// Checks that the wave does not take too many nodes out of service at once. The policy sets limits for the whole
-    /// cluster, for each zone and for each node pool. Some services, such as DaemonSets, are not evicted and go down
-    /// with their node. Each of these services has a limit too.
+    /// Checks that the wave does not take too many nodes out of service. There are limits for the cluster, each zone,
+    /// each pool, and each service such as a DaemonSet.
     func limitViolations(_ wave: Wave) -> [PlanViolation] {
         var violations: [PlanViolation.WaveViolation] = []
         if wave.nodes.isEmpty { violations.append(.empty) }
-        if wave.number <= previousWave { violations.append(.number(after: previousWave)) }
+        if wave.number <= previousWave { violations.append(.numberOutOfOrder(after: previousWave)) }
         let limit = verifier.policy.nodesOut(of: verifier.cluster.nodes.count)
         if wave.nodes.count > limit { violations.append(.tooManyNodes(wave.nodes.count, limit: limit)) }
         violations +=

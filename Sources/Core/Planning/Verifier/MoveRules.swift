@@ -6,16 +6,16 @@ extension PlanVerifier.WaveReplay {
     func evictionViolations(_ evicted: [[Int]], wave: Int) -> [PlanViolation] {
         evicted.joined().flatMap { index -> [PlanViolation] in
             var problems: [PlanViolation.PodMoveViolation] = []
-            if verifier.cluster.pods[index].owner == nil, !waivesBare(index) {
+            if verifier.cluster.pods[index].owner == nil, !acceptsLossOfBarePod(index) {
                 problems.append(.bare(node: nodeName(index) ?? ""))
             }
-            if case .several(let budgets, _) = verifier.disruptionsAllowed.eviction(of: index),
-                !waivesTwoBudgets(index, budgets)
+            if case .several(let budgets, _) = verifier.disruptionsAllowed.applicableLimits(for: index),
+                !acceptsOverlappingBudgets(index, budgets)
             {
                 problems.append(.twoBudgets(budgets))
             }
             problems += riskViolations(of: index)
-            if verifier.cluster.pods[index].isEvictionForbidden, !waivesForbiddenEviction(index) {
+            if verifier.cluster.pods[index].isEvictionForbidden, !acceptsForbiddenEviction(index) {
                 problems.append(.doNotEvict)
             }
             if let claim = deletedClaim(of: index) { problems.append(.losesVolume(claim)) }
@@ -28,22 +28,22 @@ extension PlanVerifier.WaveReplay {
     /// target node. A pod that is not evicted must have no move.
     func moveViolations(_ wave: Wave, evicted: [[Int]], _ moves: WaveEvictions) -> [PlanViolation] {
         let isExpected = membership(evicted.joined())
-        let ended = Set(moves.ended)
+        let ended = Set(moves.notRecreated)
         var isSeen = membership([])
         var violations: [PlanViolation] = []
-        for (move, index) in zip(wave.moves, moves.moved) {
+        for (move, index) in zip(wave.moves, moves.podOfMove) {
             guard let index else {
                 violations.append(.move(move.pod, .unknownPod, wave: wave.number))
                 continue
             }
             if isSeen[index] { violations.append(.move(move.pod, .repeated, wave: wave.number)) }
             isSeen[index] = true
-            if !isExpected[index] { violations.append(.move(move.pod, .needless, wave: wave.number)) }
+            if !isExpected[index] { violations.append(.move(move.pod, .notEvicted, wave: wave.number)) }
             if let actual = nodeName(index), actual != move.from {
                 violations.append(.move(move.pod, .wrongOrigin(claimed: move.from, actual: actual), wave: wave.number))
             }
             if ended.contains(index) || moves.waiting.contains(index), move.to == nodeName(index) { continue }
-            violations += targetViolations(of: index, move, members: moves.members, wave: wave.number)
+            violations += targetViolations(of: index, move, members: moves.waveNodes, wave: wave.number)
         }
         let missing = evicted.joined().filter { !isSeen[$0] }
         return violations
@@ -55,7 +55,7 @@ extension PlanVerifier.WaveReplay {
     private func targetViolations(of pod: Int, _ move: PlannedPodMove, members: Set<Int>, wave: Int) -> [PlanViolation]
     {
         var violations: [PlanViolation] = []
-        if verifier.cluster.pods[pod].owner == nil, waivesBare(pod) {
+        if verifier.cluster.pods[pod].owner == nil, acceptsLossOfBarePod(pod) {
             violations.append(.move(move.pod, .notRecreated(to: move.to), wave: wave))
         }
         if let problem = targetViolation(of: pod, on: move.to, members: members) {
@@ -73,17 +73,17 @@ extension PlanVerifier.WaveReplay {
     ) -> PlanViolation.DestinationNodeViolation? {
         guard let index = verifier.nodeIndices[name] else { return .unknown }
         if members.contains(index) { return .inWave }
-        if gone.contains(index) { return .replaced }
+        if removedNodes.contains(index) { return .removed }
         let node = node(index)
         if !node.ready { return .notReady }
         if node.unschedulable { return .unschedulable }
         let pod = self.pod(pod)
         if let taint = pod.untoleratedTaint(of: node) { return .taint(taint) }
         if !pod.selectsByLabels(node) { return .nodeSelector }
-        if let missing = pod.features.first(where: { !node.features.contains($0) }) { return .feature(missing) }
+        if let missing = pod.features.first(where: { !node.features.contains($0) }) { return .missingFeature(missing) }
         if !pod.selectsByAffinity(node) { return .nodeAffinity }
         let needs = verifier.images.requirements(of: pod)
-        return needs.areMet(by: node) ? nil : .images(needs.unmet(by: node))
+        return needs.areMet(by: node) ? nil : .unmetImageRequirements(needs.unmet(by: node))
     }
 
     /// Checks the rule of the scheduler plugin NodeResourcesFit: the existing and the incoming pods must fit on each
@@ -95,14 +95,14 @@ extension PlanVerifier.WaveReplay {
         }
         return incoming.sorted { $0.key < $1.key }.compactMap { index, request in
             let node = node(index)
-            let free = verifier.cluster.totalAllocatable(of: node) - used[index]
+            let free = verifier.cluster.totalAllocatable(of: node) - requestsOnNode[index]
             let shortage = free.firstShortage(of: request) ?? nominationShortage(on: index, free, moves)
             return shortage.map { .capacity(node.name, $0, wave: wave) }
         }
     }
 
-    /// Checks that incoming pods leave room for the Pending pods that have this node as `nominatedNodeName`. An
-    /// incoming pod with a higher priority may take that room.
+    /// Checks that incoming pods leave room for Pending pods with this `nominatedNodeName`. Only a pod with a higher
+    /// priority may take that room.
     private func nominationShortage(
         on node: Int,
         _ free: ResourceAmounts,

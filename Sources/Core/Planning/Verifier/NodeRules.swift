@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Checks every node of the wave. The node must exist, be selected by the request, be planned only once, and be
-    /// Ready. Also, the node must not be under maintenance by another user or tool.
+    /// Checks that each node exists, is requested, is planned only once, and is Ready. No other user or tool may be
+    /// maintaining it.
     func nodeViolations(_ wave: Wave) -> [PlanViolation] {
         var seen: Set<String> = []
         let version = version(of: wave)
@@ -17,7 +17,9 @@ extension PlanVerifier.WaveReplay {
     /// to a higher version.
     private func wasMaintained(_ name: String, to version: Version?) -> Bool {
         guard maintained.contains(name) else { return false }
-        guard let version, let index = verifier.nodeIndices[name], let reached = versions[index] else { return true }
+        guard let version, let index = verifier.nodeIndices[name], let reached = kubeletVersions[index] else {
+            return true
+        }
         return reached >= version
     }
 
@@ -34,8 +36,7 @@ extension PlanVerifier.WaveReplay {
         return found + (externalViolation(of: node).map { [$0] } ?? [])
     }
 
-    /// The violation if another user or tool has cordoned the node or is maintaining it. Nil if the user has accepted
-    /// that with a waiver.
+    /// Reports a node that another user or tool has cordoned or is maintaining, unless the user has accepted that.
     func externalViolation(of node: Node) -> PlanViolation.NodeViolation? {
         let work = externalMaintenance(on: node)
         guard isCordonedByOthers(node) || work != nil else { return nil }

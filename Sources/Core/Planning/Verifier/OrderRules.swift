@@ -5,7 +5,7 @@ extension PlanVerifier {
     /// For each wave: the violations of the rules about the order of the waves.
     func orderViolations(_ waves: [Wave]) -> [[PlanViolation]] {
         let canary = canaryIndex(waves)
-        var workers = 0
+        var earlierWorkers = 0
         let last = Dictionary(
             waves.indices.flatMap { index in waves[index].nodes.map { ($0, index) } },
             uniquingKeysWith: max
@@ -13,37 +13,38 @@ extension PlanVerifier {
         return waves.indices.map { index in
             let wave = waves[index]
             let ending = wave.nodes.filter { last[$0] == index }
-            let violations = canaryViolations(wave, isFirst: index == canary, after: workers)
-            if wave.nodes.contains(where: { !controlPlane.contains($0) }) { workers += wave.nodes.count }
+            let violations = canaryViolations(wave, isFirst: index == canary, after: earlierWorkers)
+            if wave.nodes.contains(where: { !controlPlane.contains($0) }) { earlierWorkers += wave.nodes.count }
             return leaderViolations(waves, at: index) + violations.map { .wave($0, wave: wave.number) }
-                + leftBehind(ending, in: wave)
+                + finalVersionViolations(ending, in: wave)
         }
     }
 
-    /// The index of the first wave that has a worker node. That wave must be a canary wave: a small wave that tests the
-    /// playbook first. Nil if the policy asks for no canary wave.
+    /// The index of the wave that must be the canary (a small test wave): the first wave with a worker. Nil if the
+    /// policy asks for no canary.
     private func canaryIndex(_ waves: [Wave]) -> Int? {
         policy.canary == nil ? nil : waves.firstIndex { !$0.nodes.allSatisfy(controlPlane.contains) }
     }
 
-    /// Checks a wave's size and its `isCanary` flag. A canary wave is a small wave that tests the playbook first. The
-    /// first wave with worker nodes must be a canary wave.
+    /// Checks the size and the `isCanary` flag of a wave. The first worker wave must be a canary (a small test wave).
     ///
-    /// The policy sets the number of canary nodes. Later waves may also be canary waves, until that number is reached.
-    /// They do not have to be, because plans from older Evenkeel releases have only one canary wave.
-    ///
-    /// - Parameter workers: The number of worker nodes in earlier waves.
-    private func canaryViolations(_ wave: Wave, isFirst: Bool, after workers: Int) -> [PlanViolation.WaveViolation] {
+    /// Further canary waves are optional, because plans from older Evenkeel releases have only one.
+    private func canaryViolations(
+        _ wave: Wave,
+        isFirst: Bool,
+        after earlierWorkers: Int
+    ) -> [PlanViolation.WaveViolation] {
         guard wave.isCanary else { return isFirst ? [.noCanary] : [] }
-        guard let canary = policy.canary, workers < canary.nodes, !wave.nodes.allSatisfy(controlPlane.contains) else {
+        guard let canary = policy.canary, earlierWorkers < canary.nodes, !wave.nodes.allSatisfy(controlPlane.contains)
+        else {
             return [.needlessCanary]
         }
-        let count = workers + wave.nodes.count
+        let count = earlierWorkers + wave.nodes.count
         return count > canary.nodes ? [.canaryTooBig(count, limit: canary.nodes)] : []
     }
 
-    /// Checks the drain order of the control-plane nodes. One node runs the leader of the controller manager or
-    /// scheduler. Among the control-plane nodes with the same target version, that node must be drained last.
+    /// Checks that the node with the leading controller manager or scheduler is the last control-plane node to get each
+    /// version.
     private func leaderViolations(_ waves: [Wave], at index: Int) -> [PlanViolation] {
         guard let leader = leader(of: waves[index]) else { return [] }
         let later = waves[(index + 1)...].lazy.filter { $0.version == waves[index].version }
@@ -52,8 +53,8 @@ extension PlanVerifier {
     }
 
     /// Checks that a node's last wave upgrades it to the target version.
-    private func leftBehind(_ nodes: [String], in wave: Wave) -> [PlanViolation] {
+    private func finalVersionViolations(_ nodes: [String], in wave: Wave) -> [PlanViolation] {
         guard let wanted = request.targetVersion, let version = wave.version, version != wanted else { return [] }
-        return nodes.map { .node($0, .leftBehind(at: version, wanted: wanted), wave: wave.number) }
+        return nodes.map { .node($0, .belowTargetVersion(at: version, wanted: wanted), wave: wave.number) }
     }
 }

@@ -13,15 +13,13 @@ package struct PlanVerifier: Sendable {
     /// The ID of the run that executes the plan. Cordons that this run has set are not violations. If nil, the verifier
     /// accepts the cordons of all Evenkeel runs.
     let run: String?
-    /// The plan's author may have cordoned some nodes before planning. These waivers let the plan include those nodes.
-    /// A waiver is a finding that the user has accepted. See `MaintenancePolicy.ownCordons(in:)`.
+    /// Lets the plan include nodes that its author has cordoned. See `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver]
     let nodeIndices: [String: Int]
-    /// For each value of the hostname label: the indices of the nodes with that value, in ascending order.
-    let hosts: [String: [Int]]
-    /// For each pod: true if the plan need not find another node for the pod. This applies to terminating pods, and to
-    /// pods that a drain does not evict, such as DaemonSet pods. It also applies to pods that are recreated only on
-    /// their own node.
+    /// The node indices for each value of the hostname label, in ascending order.
+    let nodesByHostname: [String: [Int]]
+    /// For each pod: true if it needs no other node. Examples are DaemonSet pods, terminating pods, and pods that are
+    /// recreated only on their own node.
     let needsNoTarget: [Bool]
     private(set) var disruptionsAllowed: DisruptionsAllowed
     let controlPlane: ControlPlane
@@ -52,7 +50,7 @@ package struct PlanVerifier: Sendable {
         self.run = run
         ownCordons = policy.ownCordons(in: present)
         nodeIndices = Dictionary(zip(cluster.nodes.map(\.name), 0...), uniquingKeysWith: { first, _ in first })
-        hosts = Self.hosts(among: cluster.nodes)
+        nodesByHostname = Self.hosts(among: cluster.nodes)
         let staysWithNode = cluster.mapByTemplate { !$0.drainBehavior.needsAnotherNode }
         needsNoTarget = cluster.pods.indices.map { staysWithNode[$0] || cluster.pods[$0].terminating }
         disruptionsAllowed = DisruptionsAllowed(
@@ -82,8 +80,8 @@ package struct PlanVerifier: Sendable {
         jobFailures = failures.filter { $0.value.count >= $0.value.limit }
     }
 
-    /// Creates a verifier for a plan whose run has not started. So every existing cordon must come from another user or
-    /// tool. Such a cordon is a violation, unless the policy accepts it.
+    /// Creates a verifier for a run that has not started. Every existing cordon is then a violation, unless the policy
+    /// accepts it.
     package init(beforeRunOn cluster: Cluster, policy: MaintenancePolicy, request: PlanRequest) {
         let accepted = policy.ownCordons(in: cluster)
         self.init(
@@ -94,8 +92,7 @@ package struct PlanVerifier: Sendable {
         ownCordons = accepted
     }
 
-    /// A copy of the verifier that ignores all disruption limits: PDBs, and Evenkeel's default limit for workloads
-    /// without a PDB. The copy is used to check only whether the nodes have enough capacity.
+    /// A copy of the verifier that ignores PDBs and all other disruption limits. Used to check only capacity.
     package var withoutBudgets: PlanVerifier {
         var other = self
         other.cluster = cluster.withoutBudgets
@@ -104,18 +101,17 @@ package struct PlanVerifier: Sendable {
         return other
     }
 
-    /// Simulates all waves in order, and returns their violations.
+    /// Simulates all waves, and returns their violations. Uses the verifier's policy and request, not those in the
+    /// plan.
     ///
-    /// Uses the verifier's policy and request, not those stored in the plan.
-    ///
-    /// - Parameter moment: Waivers (accepted findings) that have expired by this time are ignored. Nil means the plan's
+    /// - Parameter moment: Decides whether the user's acceptance of a finding has expired. Nil means the plan's
     ///   creation time.
     package func violations(of plan: Plan, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment ?? plan.createdAt)
         let order = orderViolations(plan.waves)
         return zip(plan.waves, order).flatMap { wave, orderProblems in
-            // Keep a copy of the simulated cluster from before the wave. It is needed only to check pods that stay
-            // Pending until their own node is back. A copy is expensive, so make one only if the wave has such pods.
+            // Copy the simulated cluster only if the wave leaves pods Pending. Only their check needs the copy, and it
+            // is expensive.
             let before = wave.moves.contains { $0.to == $0.from } ? replay : nil
             let found = replay.perform(wave) + orderProblems
             return found.isEmpty ? before?.needlessWaits(in: wave) ?? [] : found
@@ -124,25 +120,22 @@ package struct PlanVerifier: Sendable {
 
     /// Checks one wave on the current cluster. `settled` names the nodes that are already maintained.
     ///
-    /// - Parameter moment: Waivers (accepted findings) that have expired by this time are ignored. Nil ignores all
-    ///   waivers.
+    /// - Parameter moment: Decides whether the user's acceptance of a finding has expired. If nil, no finding counts as
+    ///   accepted.
     package func violations(of wave: Wave, settled: Set<String>, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment, settled: settled)
         return replay.perform(wave)
     }
 
-    /// Checks on the live cluster that `nodes` may be drained together now. The drain may need at most `rounds` batches
-    /// of parallel evictions.
-    ///
-    /// Pod names have changed since planning. So the caller passes new target nodes for the current pods in
-    /// `placements`. If `placements` is nil, the rules that need target nodes are skipped.
+    /// Checks on the live cluster that `nodes` may be drained together now, in at most `rounds` batches of evictions.
     ///
     /// - Parameters:
-    ///   - version: The version for this wave. Nil means the plan's target version.
-    ///   - remaining: The nodes of later waves. They are needed to check the drain order of the API server nodes. The
-    ///     node with the leader of the controller manager or scheduler must be last.
-    ///   - moment: The time used to ignore expired waivers. A waiver is a finding that the user has accepted. Nil
-    ///     ignores all waivers.
+    ///   - placements: Target nodes for the current pods, because pod names have changed since planning. Nil skips the
+    ///     rules that need them.
+    ///   - version: Nil means the plan's target version.
+    ///   - remaining: The nodes of later waves.
+    ///   - moment: Decides whether the user's acceptance of a finding has expired. If nil, no finding counts as
+    ///     accepted.
     package func liveViolations(
         of nodes: [String],
         rounds: Int,

@@ -38,7 +38,7 @@ extension PlanViolation.NodeViolation: CustomStringConvertible {
         case .replacementNotReady: "is to take the replaced node's place and is not Ready"
         case .replacementCordoned: "is to take the replaced node's place and is cordoned"
         case .replacementTaintEvicts(let pod): "is to take the replaced node's taints, which would drive off \(pod)"
-        case .leftBehind(let version, let wanted): "is left at \(version), the campaign wants \(wanted)"
+        case .belowTargetVersion(let version, let wanted): "is left at \(version), the campaign wants \(wanted)"
         }
     }
 }
@@ -47,7 +47,7 @@ extension PlanViolation.WaveViolation: CustomStringConvertible {
     package var description: String {
         switch self {
         case .empty: "no node in it"
-        case .number(let previous): "it comes after wave \(previous)"
+        case .numberOutOfOrder(let previous): "it comes after wave \(previous)"
         case .tooManyNodes(let count, let limit): "\(count.counted("node")) out at once, the policy allows \(limit)"
         case .severalZones(let zones):
             "nodes of several zones (\(zones.map { $0.isEmpty ? "none" : $0 }.joined(separator: ", "))), "
@@ -105,7 +105,7 @@ extension PlanViolation.PodMoveViolation: CustomStringConvertible {
         case .unknownPod: "is not in the cluster"
         case .missing(let node): "stands on node \(node) and has no move"
         case .repeated: "is moved twice"
-        case .needless: "is moved, but the wave does not evict it"
+        case .notEvicted: "is moved, but the wave does not evict it"
         case .wrongOrigin(let claimed, let actual): "stands on node \(actual), not \(claimed)"
         case .bare(let node): "on node \(node) has no controller: nobody would make it again"
         case .twoBudgets(let budgets):
@@ -115,18 +115,20 @@ extension PlanViolation.PodMoveViolation: CustomStringConvertible {
         case .doNotEvict: "is not to be evicted, by its annotation"
         case .losesVolume(let claim): "must stay: the volume of its claim \(claim) is being deleted"
         case .batchPod: "is the work of a Job or the like, which is never to be evicted"
-        case .endsJob(let limit): "would end its Job for good, as one failure more than its backoffLimit of \(limit)"
+        case .exceedsBackoffLimit(let limit):
+            "would end its Job for good, as one failure more than its backoffLimit of \(limit)"
         case .waitsDuringEviction(let other):
             "is to wait for its node, and \(other) under the same budget leaves meanwhile"
         case .waitsNeedlessly(let node): "is to wait for its node, and could run on \(node)"
-        case .unproven(.unknownField(let field)): "uses the field \(field), of which nobody here knows what it asks for"
-        case .unproven(.gate(let gate)): "would be made anew with the scheduling gate \(gate), and stay Pending"
-        case .unproven(.devices(let reason)): "claims devices that cannot be counted: \(reason)"
-        case .unproven(.scheduler(let name)): "is placed by the scheduler \(name)"
-        case .unproven(.group(let group)): "belongs to the group \(group)"
-        case .unproven(.revision(let workload)): "comes back in another revision of \(workload)"
-        case .unproven(.forbidden(let why, _)): "is not to be moved now: \(why)"
-        case .unproven(.immovable(let why, _)): "cannot be moved now: \(why)"
+        case .mayNotRestart(.unknownField(let field)):
+            "uses the field \(field), of which nobody here knows what it asks for"
+        case .mayNotRestart(.gate(let gate)): "would be made anew with the scheduling gate \(gate), and stay Pending"
+        case .mayNotRestart(.devices(let reason)): "claims devices that cannot be counted: \(reason)"
+        case .mayNotRestart(.scheduler(let name)): "is placed by the scheduler \(name)"
+        case .mayNotRestart(.group(let group)): "belongs to the group \(group)"
+        case .mayNotRestart(.revision(let workload)): "comes back in another revision of \(workload)"
+        case .mayNotRestart(.forbidden(let why, _)): "is not to be moved now: \(why)"
+        case .mayNotRestart(.immovable(let why, _)): "cannot be moved now: \(why)"
         }
     }
 }
@@ -141,7 +143,7 @@ extension PlanViolation.DestinationNodeViolation: CustomStringConvertible {
         case .taint(let taint): "whose taint \(taint.key)=\(taint.value):\(taint.effect.rawValue) it does not tolerate"
         case .nodeSelector: "which its node selector excludes"
         case .nodeAffinity: "which its node affinity excludes"
-        case .replaced: "which has been replaced"
+        case .removed: "which has been replaced"
         case .antiAffinity(to: let other, in: let domain): "its anti-affinity keeps it from pod \(other) in \(domain)"
         case .existingAntiAffinity(of: let other, in: let domain):
             "the anti-affinity of pod \(other) keeps it out of \(domain)"
@@ -162,8 +164,8 @@ extension PlanViolation.DestinationNodeViolation: CustomStringConvertible {
             "where pod \(pod) binds its port \(port.port)/\(port.protocol) on \(port.address) already"
         case .volumeLimit(let driver, let volumes, let limit):
             "to which \(driver) attaches at most \(limit) volumes, not \(volumes)"
-        case .feature(let name): "which does not declare the feature \(name)"
-        case .images(let needs): "where it never starts without \(needs.text)"
+        case .missingFeature(let name): "which does not declare the feature \(name)"
+        case .unmetImageRequirements(let needs): "where it never starts without \(needs.text)"
         }
     }
 }

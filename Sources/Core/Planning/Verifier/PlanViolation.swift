@@ -19,8 +19,7 @@ package enum PlanViolation: Hashable, Sendable {
     /// The wave evicts more pods than a PDB allows, or than Evenkeel's default limit for a workload without a PDB
     /// allows.
     case budget(String, evictions: Int, allowed: Int, rounds: Int, isDefault: Bool, wave: Int)
-    /// The plan gives the wave too few rounds of evictions to drain one of its nodes. A round is one batch of parallel
-    /// evictions, as large as the PDBs allow.
+    /// The plan gives the wave too few rounds (batches) of evictions to drain one of its nodes.
     case rounds(claimed: Int, needed: Int, wave: Int)
 
     package enum NodeViolation: Hashable, Sendable {
@@ -38,17 +37,17 @@ package enum PlanViolation: Hashable, Sendable {
         case noReplacement
         case replacementNotReady
         case replacementCordoned
-        /// The replacement node gets the taints of the old node. The given pod already runs on the replacement node,
-        /// and does not tolerate one of these taints. Kubernetes would evict the pod without respecting PDBs.
+        /// A pod on the replacement node does not tolerate a taint that is copied from the old node. Kubernetes would
+        /// evict the pod without respecting PDBs.
         case replacementTaintEvicts(PodID)
         /// The node's last wave does not upgrade it to the target version.
-        case leftBehind(at: Version, wanted: Version)
+        case belowTargetVersion(at: Version, wanted: Version)
     }
 
     package enum WaveViolation: Hashable, Sendable {
         case empty
         /// The wave's number is not higher than that of the previous wave.
-        case number(after: Int)
+        case numberOutOfOrder(after: Int)
         case tooManyNodes(Int, limit: Int)
         /// The wave has nodes of several zones, although the policy allows only one. The value lists the zones, with an
         /// empty string for a node without a zone.
@@ -96,7 +95,7 @@ package enum PlanViolation: Hashable, Sendable {
         case missing(node: String)
         case repeated
         /// The plan lists a move for the pod, but the wave does not evict that pod.
-        case needless
+        case notEvicted
         case wrongOrigin(claimed: String, actual: String)
         case bare(node: String)
         case twoBudgets([BudgetID])
@@ -111,14 +110,13 @@ package enum PlanViolation: Hashable, Sendable {
         /// The pod is a batch pod, such as a Job's pod, and the policy forbids evicting batch pods.
         case batchPod
         /// The eviction would exceed this `backoffLimit` of the pod's Job.
-        case endsJob(limit: Int)
-        /// The pod stays Pending until its own node is back. Meanwhile the wave evicts another pod of the same PDB or
-        /// workload. The value is that other pod.
+        case exceedsBackoffLimit(limit: Int)
+        /// While the moved pod is still Pending, the wave evicts this other pod of the same PDB or workload.
         case waitsDuringEviction(PodID)
         /// The plan leaves the pod Pending until its own node is back, although the pod fits on the node `couldRunOn`.
         case waitsNeedlessly(couldRunOn: String)
         /// The verifier cannot tell whether the replacement pod will run, for example because of a scheduling gate.
-        case unproven(EvictionRisk)
+        case mayNotRestart(EvictionRisk)
     }
 
     package enum DestinationNodeViolation: Hashable, Sendable {
@@ -130,7 +128,7 @@ package enum PlanViolation: Hashable, Sendable {
         case nodeSelector
         case nodeAffinity
         /// The pod's target node was removed in an earlier wave.
-        case replaced
+        case removed
         /// The moved pod's own anti-affinity selects a pod in the topology domain of the target node.
         case antiAffinity(to: PodID, in: TopologyDomain)
         /// A pod in the topology domain of the target node has an anti-affinity that selects the moved pod.
@@ -150,9 +148,9 @@ package enum PlanViolation: Hashable, Sendable {
         /// The node's volume attach limit for this CSI driver would be exceeded.
         case volumeLimit(driver: String, volumes: Int, limit: Int)
         /// The node does not declare a feature that the pod needs.
-        case feature(String)
+        case missingFeature(String)
         /// The node does not meet these requirements of the pod's images.
-        case images(ContainerImageRequirements)
+        case unmetImageRequirements(ContainerImageRequirements)
     }
 
     /// A topology domain: the nodes with one value of a label.

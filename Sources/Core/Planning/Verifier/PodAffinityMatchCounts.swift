@@ -4,13 +4,11 @@ import ClusterModel
 struct PodAffinityMatchCounts {
     private let interPodAffinity: InterPodAffinity
     private let affinityTerms: Set<Int>
-    /// The number of pods that satisfy an affinity term in a topology domain. Read it as
-    /// `matchCounts[affinity][term][domain]`. Here `affinity` identifies the set of all required affinity terms of a
-    /// pod.
+    /// The number of matching pods, as `matchCounts[termSet][term][domain]`. A term set is all required affinity terms
+    /// of one pod.
     private var matchCounts: [Int: [[Int: Int]]] = [:]
-    /// The indices of the pod affinities that have at least one matching pod in the cluster. A terminating pod also
-    /// counts as a match. A pod affinity here means all required affinity terms of one pod.
-    private var occupied: Set<Int> = []
+    /// The sets of affinity terms that at least one pod in the cluster matches. Terminating pods count too.
+    private var termSetsWithMatch: Set<Int> = []
 
     init(of arrivals: [(pod: Int, node: Int)], _ interPodAffinity: InterPodAffinity) {
         self.interPodAffinity = interPodAffinity
@@ -32,21 +30,18 @@ struct PodAffinityMatchCounts {
                     continue
                 }
                 matchCounts[number]?[termDomain][domain, default: 0] += 1
-                occupied.insert(number)
+                termSetsWithMatch.insert(number)
             }
         }
     }
 
-    /// Records a pod that matches an affinity, but is leaving its node. Such a pod no longer satisfies the affinity of
-    /// other pods.
+    /// Records a matching pod that is leaving its node, and so satisfies no affinity.
     ///
-    /// The pod must still be recorded, because it still exists. While a matching pod exists, the scheduler does not
-    /// apply its exception for the first pod of a group. That exception lets a pod start if it matches its own affinity
-    /// terms.
+    /// The pod still matters: the scheduler ignores an unmet affinity only while no matching pod exists at all.
     mutating func addLeaving(_ matchingPod: Int, on node: Int) {
         for number in interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms) {
             let domains = interPodAffinity.affinityTerms[number].domains
-            if domains.contains(where: { $0.ofNode[node] != nil }) { occupied.insert(number) }
+            if domains.contains(where: { $0.ofNode[node] != nil }) { termSetsWithMatch.insert(number) }
         }
     }
 
@@ -73,9 +68,9 @@ struct PodAffinityMatchCounts {
 
     /// Records that a topology domain has at least one pod that satisfies an affinity term, at every moment of the
     /// wave.
-    mutating func keepOne(at termDomain: AffinityTermDomain) {
+    mutating func addAlwaysRunningPod(at termDomain: AffinityTermDomain) {
         matchCounts[termDomain.termSet]?[termDomain.term][termDomain.domain, default: 0] += 1
-        occupied.insert(termDomain.termSet)
+        termSetsWithMatch.insert(termDomain.termSet)
     }
 
     func satisfiesAffinity(_ arrival: (pod: Int, node: Int)) -> Bool { unmetTerm(of: arrival) == nil }
@@ -94,14 +89,13 @@ struct PodAffinityMatchCounts {
         }
     }
 
-    /// Picks the pod of `arrivals` that starts next. Normally the pod's affinity must be satisfied. The scheduler makes
-    /// an exception for a pod that matches its own affinity terms. That pod may start if no matching pod exists yet.
+    /// Picks the pod in `arrivals` that starts next.
     ///
-    /// So the order matters: a pod that starts can take this exception away from another pod. This method prefers pods
-    /// that do not have that effect. If all pods have it, the order of `arrivals` decides. The verifier may then reject
-    /// a wave that would work in another order.
-    func next(of arrivals: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Int? {
-        if !mayBeFirst || occupied == affinityTerms { return arrivals.firstIndex(where: satisfiesAffinity) }
+    /// The scheduler lets a pod that matches its own affinity start while no other pod matches. So prefer a pod whose
+    /// start does not take that chance from another. If there is none, the verifier may reject a wave that would work
+    /// in another order.
+    func nextPodToStart(of arrivals: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Int? {
+        if !mayBeFirst || termSetsWithMatch == affinityTerms { return arrivals.firstIndex(where: satisfiesAffinity) }
         let ready = arrivals.indices.filter { satisfiesAffinity(arrivals[$0]) }
         let firsts = arrivals.indices.filter { self.mayBeFirst(arrivals[$0]) && !satisfiesAffinity(arrivals[$0]) }
         func isHarmless(_ index: Int) -> Bool {
@@ -116,10 +110,10 @@ struct PodAffinityMatchCounts {
         return ready.first(where: isHarmless) ?? firsts.first(where: isHarmless) ?? ready.first ?? firsts.first
     }
 
-    /// Whether the scheduler lets the pod start although no pod satisfies its affinity. No pod in the cluster may match
-    /// the terms yet, and the pod must match its own terms. Its node must also have all topology labels of the terms.
+    /// Whether the scheduler lets the pod start as the first of its group. The pod must match its own affinity terms,
+    /// and no other pod may match them yet.
     private func mayBeFirst(_ arrival: (pod: Int, node: Int)) -> Bool {
-        guard let number = interPodAffinity.ownAffinityTerms[arrival.pod], !occupied.contains(number) else {
+        guard let number = interPodAffinity.ownAffinityTerms[arrival.pod], !termSetsWithMatch.contains(number) else {
             return false
         }
         guard interPodAffinity.selectingAffinityTerms[arrival.pod, default: []].contains(number) else { return false }

@@ -36,7 +36,7 @@ struct PodSelectorEvaluator {
     mutating func fill(from cluster: Cluster) {
         pods = Array(repeating: [], count: queries.count)
         if queries.isEmpty { return }
-        let (byPair, general) = index()
+        let (byPair, general) = selectorsByLabel()
         var memo = SelectorMatchCache()
         let selecting = cluster.mapByTemplate { pod in
             memo.selecting(pod) { pod in
@@ -54,7 +54,7 @@ struct PodSelectorEvaluator {
 
     /// Indexes the registered pod selectors by one label that each selector requires. Selectors that require no label
     /// are returned in `general`.
-    private func index() -> (byPair: [LabelPair: [Int]], general: [Int]) {
+    private func selectorsByLabel() -> (byPair: [LabelPair: [Int]], general: [Int]) {
         var byPair: [LabelPair: [Int]] = [:]
         var general: [Int] = []
         for (number, query) in queries.enumerated() {

@@ -5,9 +5,9 @@ struct PodTopologySpread: Sendable {
     /// The settings that decide which nodes a topology spread constraint includes when it computes the skew.
     struct NodeInclusionPolicies: Hashable, Sendable {
         var topologyKey: String
-        /// The topology keys of all spread constraints of the pod. A node is included in the skew calculation only if
-        /// it has all of these labels.
-        var keys: [String]
+        /// The topology keys of all the pod's spread constraints. A node counts for the skew only if it has all these
+        /// labels.
+        var allTopologyKeys: [String]
         /// The pod's node selector. Empty if the constraint ignores the node selector and the node affinity.
         var nodeSelector: Labels
         var nodeAffinity: [NodeSelectorTerm]
@@ -16,7 +16,7 @@ struct PodTopologySpread: Sendable {
 
         init(_ spread: TopologySpread, of pod: Pod) {
             topologyKey = spread.topologyKey
-            keys = pod.topologySpread.map(\.topologyKey)
+            allTopologyKeys = pod.topologySpread.map(\.topologyKey)
             let honorsAffinity = spread.nodeAffinityPolicy == .honor
             nodeSelector = honorsAffinity ? pod.nodeSelector : [:]
             nodeAffinity = honorsAffinity ? pod.nodeAffinity : []
@@ -33,15 +33,15 @@ struct PodTopologySpread: Sendable {
     private(set) var inclusionPolicies: [NodeInclusionPolicies] = []
     private(set) var rules: [Rule] = []
     /// For each pod: the indices of its topology spread constraints.
-    private(set) var ofPod: [[Int]]
+    private(set) var constraintsOfPod: [[Int]]
     /// For each topology spread constraint: the pods that it counts. Finished and terminating pods are left out.
     private(set) var selected: [[Int]] = []
     /// For each topology spread constraint: the index of its pod selector in `PodSelectorEvaluator`.
-    private var queries: [Int] = []
+    private var selectorIndices: [Int] = []
     private(set) var domains: [String: TopologyDomainIndex] = [:]
 
     init(_ cluster: Cluster, _ selections: inout PodSelectorEvaluator) {
-        ofPod = Array(repeating: [], count: cluster.pods.count)
+        constraintsOfPod = Array(repeating: [], count: cluster.pods.count)
         var policyNumbers: [NodeInclusionPolicies: Int] = [:]
         var ruleNumbers: [Rule: Int] = [:]
         let rows = cluster.templateNumbers
@@ -51,7 +51,7 @@ struct PodTopologySpread: Sendable {
             if pod.isFinished { continue }
             defer { last = index }
             if let last, rows[last] == rows[index] {
-                ofPod[index] = ofPod[last]
+                constraintsOfPod[index] = constraintsOfPod[last]
                 continue
             }
             for spread in pod.topologySpread {
@@ -68,9 +68,9 @@ struct PodTopologySpread: Sendable {
                     ruleNumbers[rule] = number
                     rules.append(rule)
                     let term = PodAffinityTerm(selector: spread.selector, namespaces: [rule.namespace], topologyKey: "")
-                    queries.append(selections.register(term))
+                    selectorIndices.append(selections.register(term))
                 }
-                ofPod[index].append(number)
+                constraintsOfPod[index].append(number)
             }
         }
     }
@@ -78,7 +78,7 @@ struct PodTopologySpread: Sendable {
     /// Stores which pods each topology spread constraint selects. Call this method only after `selections` has
     /// evaluated its pod selectors.
     mutating func fill(from selections: PodSelectorEvaluator, cluster: Cluster) {
-        selected = queries.map { selections.pods[$0].filter { !cluster.pods[$0].terminating } }
+        selected = selectorIndices.map { selections.pods[$0].filter { !cluster.pods[$0].terminating } }
     }
 }
 
@@ -88,11 +88,10 @@ extension PodTopologySpread {
     struct EligibleDomains: Sendable {
         /// The topology domain of each node. Nil if the spread constraint does not include the node.
         private(set) var domain: [Int?]
-        /// The total number of topology domains, such as zones. Domains count here even if the spread constraint
-        /// excludes all their nodes.
-        let width: Int
+        /// Includes topology domains in which the spread constraint excludes every node.
+        let domainCount: Int
         /// For each topology domain: the number of its nodes that the spread constraint includes.
-        private(set) var sizes: [Int: Int] = [:]
+        private(set) var nodeCountByDomain: [Int: Int] = [:]
         /// True if the topology spread constraint leaves out cordoned nodes.
         let excludesCordoned: Bool
 
@@ -109,15 +108,15 @@ extension PodTopologySpread {
                 tolerations: policies.tolerations ?? []
             )
             domain = domains[policies.topologyKey]?.ofNode ?? []
-            width = domains[policies.topologyKey]?.values.count ?? 0
-            let others = Set(policies.keys).subtracting([policies.topologyKey]).compactMap { domains[$0] }
+            domainCount = domains[policies.topologyKey]?.values.count ?? 0
+            let others = Set(policies.allTopologyKeys).subtracting([policies.topologyKey]).compactMap { domains[$0] }
             for index in nodes.indices {
                 func counts(_ node: Node) -> Bool {
                     if mindsCordon && node.unschedulable { return false }
                     return pod.matchesNode(node, honoringTaints: policies.tolerations != nil)
                 }
                 if others.contains(where: { $0.ofNode[index] == nil }) || !counts(nodes[index]) { domain[index] = nil }
-                if let number = domain[index] { sizes[number, default: 0] += 1 }
+                if let number = domain[index] { nodeCountByDomain[number, default: 0] += 1 }
             }
         }
     }

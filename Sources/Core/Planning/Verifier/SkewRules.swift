@@ -8,15 +8,14 @@ extension PlanVerifier.WaveReplay {
         guard let target = version(of: wave) else { return [] }
         let members = members(of: wave)
         var violations = members.compactMap { downgrade(of: $0, to: target, wave: wave.number) }
-        violations += members.compactMap { otherDistribution(of: $0, than: target, wave: wave.number) }
+        violations += members.compactMap { distributionViolation(of: $0, target: target, wave: wave.number) }
         violations += emulationViolations(members, target, wave: wave.number)
         violations += members.compactMap { serverDowngrade(of: $0, wave: wave.number) }
         if members.contains(where: servesAPI) {
             violations += controlPlaneSkew(to: target, wave: wave.number)
-            // Check for kubelets that would be too old only if the wave raises an API server's minor version. A patch
-            // upgrade does not increase the version skew.
+            // Only a minor upgrade of an API server can make kubelets too old. A patch upgrade cannot.
             let raisesMinor = members.contains { index in
-                servesAPI(index) && servers[index].map(target.hasLaterMinor) ?? true
+                servesAPI(index) && serverVersionOfNode[index].map(target.hasLaterMinor) ?? true
             }
             if raisesMinor { violations += laggingKubelets(behind: target, wave: wave.number) }
         }
@@ -26,16 +25,17 @@ extension PlanVerifier.WaveReplay {
     }
 
     private func downgrade(of index: Int, to target: Version, wave: Int) -> PlanViolation? {
-        guard let version = versions[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
+        guard let version = kubeletVersions[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
         guard target < version, !version.satisfies(target) else { return nil }
         return .skew(node(index).name, .downgrade(from: version, to: target), wave: wave)
     }
 
-    /// Checks that the target version belongs to the node's Kubernetes distribution. The distribution is recognized by
-    /// the version suffix, such as `+k3s1`. Intermediate versions in a plan may have no suffix, so the check uses the
-    /// node's version from before the upgrade.
-    private func otherDistribution(of index: Int, than target: Version, wave: Int) -> PlanViolation? {
-        guard let version = node(index).kubeletVersion, version.cannotBecome(target) else { return nil }
+    /// Checks that the target version has the node's distribution suffix, such as `+k3s1`. Uses the node's original
+    /// version, because intermediate versions may lack the suffix.
+    private func distributionViolation(of index: Int, target: Version, wave: Int) -> PlanViolation? {
+        guard let version = node(index).kubeletVersion, version.conflictsWithDistribution(of: target) else {
+            return nil
+        }
         return .skew(node(index).name, .otherDistribution(from: version, to: target), wave: wave)
     }
 
@@ -53,7 +53,9 @@ extension PlanVerifier.WaveReplay {
     /// touch.
     private func controlPlaneSkew(to target: Version, wave: Int) -> [PlanViolation] {
         controlPlane.compactMap { index in
-            guard let server = servers[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
+            guard let server = serverVersionOfNode[index] else {
+                return .skew(node(index).name, .unknownVersion, wave: wave)
+            }
             if let ahead = target.minorsAhead(of: server), ahead <= 1 { return nil }
             return .skew(node(index).name, .tooFar(from: server, to: target), wave: wave)
         }
@@ -66,9 +68,11 @@ extension PlanVerifier.WaveReplay {
     private func laggingKubelets(behind target: Version, wave: Int) -> [PlanViolation] {
         let newest = (apiServers + [target]).max() ?? target
         let usual = (newest.major, newest.minor) >= (1, 28) ? 3 : 2
-        let kubelets = versions.indices.filter { !servesAPI($0) && node($0).ready && !node($0).isVirtual }
+        let kubelets = kubeletVersions.indices.filter { !servesAPI($0) && node($0).ready && !node($0).isVirtual }
         return kubelets.compactMap { index in
-            guard let version = versions[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
+            guard let version = kubeletVersions[index] else {
+                return .skew(node(index).name, .unknownVersion, wave: wave)
+            }
             // Recognize k0s by the suffix of the node's original version, because the versions in a plan may lack the
             // suffix.
             let limit = node(index).kubeletVersion?.isK0s == true ? 1 : usual
@@ -79,8 +83,8 @@ extension PlanVerifier.WaveReplay {
 
     /// Checks that no kubelet becomes newer than the API server's `--emulated-version`.
     private func emulationViolations(_ members: [Int], _ target: Version, wave: Int) -> [PlanViolation] {
-        // Skip this check if the plan makes a reversible upgrade final (the phase `confirm`). Such a plan removes
-        // `--emulated-version` from all API servers before it upgrades any worker.
+        // A plan that makes a reversible upgrade final needs no check. It removes `--emulated-version` before it
+        // upgrades any worker.
         if verifier.request.trialPhase?.kind == .confirm { return [] }
         guard let emulated = verifier.cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return [] }
         return members.map {
@@ -102,11 +106,10 @@ extension PlanVerifier.WaveReplay {
 
     private var controlPlane: [Int] { verifier.cluster.nodes.indices.filter(servesAPI) }
 
-    /// The versions of all API servers. The list also has the version that the Kubernetes API reported when the
-    /// snapshot was taken. That reported version is outdated after a wave has upgraded the control plane, and is then
-    /// left out.
+    /// The versions of all API servers. Includes the version that the API reported in the snapshot, until a wave
+    /// upgrades the control plane.
     private var apiServers: [Version] {
         let stated = hasUpgradedControlPlane ? nil : verifier.cluster.serverVersion
-        return controlPlane.compactMap { servers[$0] } + (stated.map { [$0] } ?? [])
+        return controlPlane.compactMap { serverVersionOfNode[$0] } + (stated.map { [$0] } ?? [])
     }
 }

@@ -4,16 +4,15 @@ import ClusterModel
 extension PlanVerifier.WaveReplay {
     /// Checks that every moved pod's topology domain stays within `maxSkew` of the emptiest domain.
     ///
-    /// Some evicted pods stay Pending until their own node is back. They normally count in no domain. But such a pod
-    /// does count if it is evicted last. It then still runs while the scheduler places the other pods.
+    /// A pod that will stay Pending counts only if it is evicted last. It then still runs while the others are placed.
     mutating func spreadViolations(
         _ moves: WaveEvictions
     ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
-        let absent = moves.waiting.subtracting(lastToLeave(moves))
+        let absent = moves.waiting.subtracting(podsEvictedLast(moves))
         var countsByRule: [Int: TopologySpreadCounts] = [:]
         var violations: [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] = []
         for arrival in moves.arrivals {
-            for number in verifier.topologySpreads.ofPod[arrival.pod] {
+            for number in verifier.topologySpreads.constraintsOfPod[arrival.pod] {
                 let eligible = eligibleDomains(number)
                 let spreadCounts = countsByRule[number] ?? countByDomain(number, eligible, moves, absent: absent)
                 countsByRule[number] = spreadCounts
@@ -34,11 +33,11 @@ extension PlanVerifier.WaveReplay {
     {
         let rule = verifier.topologySpreads.rules[number]
         let labels = verifier.cluster.nodes[node].labels
-        let keys = verifier.topologySpreads.inclusionPolicies[rule.inclusion].keys
+        let keys = verifier.topologySpreads.inclusionPolicies[rule.inclusion].allTopologyKeys
         if let missing = keys.first(where: { labels[$0] == nil }) { return .spreadKey(missing) }
         let count = eligible.domain[node].map { spreadCounts.counts[$0] } ?? 0
         let spread = rule.spread
-        let minCount = spreadCounts.domains < spread.minDomains ?? 1 ? 0 : spreadCounts.minCount
+        let minCount = spreadCounts.eligibleDomainCount < spread.minDomains ?? 1 ? 0 : spreadCounts.minCount
         if count - minCount <= spread.maxSkew { return nil }
         let domain = PlanViolation.TopologyDomain(key: spread.topologyKey, value: labels[spread.topologyKey] ?? "")
         return .spread(in: domain, pods: count, minCount: minCount, maxSkew: spread.maxSkew)
@@ -58,7 +57,7 @@ extension PlanVerifier.WaveReplay {
 
     /// Returns the pods that are evicted last and then stay Pending until their own node is back. These pods still run
     /// on their nodes while the scheduler places all other pods.
-    private func lastToLeave(_ moves: WaveEvictions) -> Set<Int> {
+    private func podsEvictedLast(_ moves: WaveEvictions) -> Set<Int> {
         if moves.waiting.isEmpty { return [] }
         let leaving = moves.arrivals.map(\.pod) + moves.waiting
         return moves.waiting.filter { pod in
@@ -75,8 +74,8 @@ extension PlanVerifier.WaveReplay {
         _ moves: WaveEvictions,
         absent: Set<Int>
     ) -> TopologySpreadCounts {
-        let cordoned = eligible.excludesCordoned ? moves.members : []
-        var spreadCounts = TopologySpreadCounts(counts: Array(repeating: 0, count: eligible.width))
+        let cordoned = eligible.excludesCordoned ? moves.waveNodes : []
+        var spreadCounts = TopologySpreadCounts(counts: Array(repeating: 0, count: eligible.domainCount))
         var taken: [Int] = []
         for pod in verifier.topologySpreads.selected[number] where !absent.contains(pod) {
             guard let node = nodeOfPod[pod], !cordoned.contains(node), let domain = eligible.domain[node] else {
@@ -86,8 +85,9 @@ extension PlanVerifier.WaveReplay {
             spreadCounts.counts[domain] += 1
         }
         let lost = cordoned.compactMap { eligible.domain[$0] }.reduce(into: [:]) { $0[$1, default: 0] += 1 }
-        spreadCounts.domains = eligible.sizes.count - lost.count { eligible.sizes[$0.key] == $0.value }
-        if taken.count >= spreadCounts.domains {
+        spreadCounts.eligibleDomainCount =
+            eligible.nodeCountByDomain.count - lost.count { eligible.nodeCountByDomain[$0.key] == $0.value }
+        if taken.count >= spreadCounts.eligibleDomainCount {
             spreadCounts.minCount = taken.map { spreadCounts.counts[$0] }.min() ?? 0
         }
         return spreadCounts
@@ -99,7 +99,7 @@ private struct TopologySpreadCounts {
     /// For each topology domain: the number of pods that the spread constraint selects.
     var counts: [Int]
     /// The number of topology domains in which the spread constraint includes at least one node.
-    var domains = 0
+    var eligibleDomainCount = 0
     /// The lowest number of selected pods in any topology domain that the spread constraint includes.
     var minCount = 0
 }

@@ -67,9 +67,8 @@ extension PlanVerifier.WaveReplay {
             return [.takenVolume(volume.claim, by: self.pod(other).id)]
         }
         guard volume.attachesToOneNode else { return [] }
-        // Look for a pod on another node that uses the same volume. Ignore terminating pods. A terminating pod keeps
-        // the volume attached only until it is gone. The moved pod must wait for that on any node, so the plan's choice
-        // of node is still valid.
+        // Look for a pod on another node that uses the same volume. Ignore terminating pods, because they will soon
+        // release the volume.
         let away = others.first { other in
             let isLeaving = self.pod(other).terminating && self.pod(other).node != self.pod(pod).node
             return !isLeaving && nodeOfPod[other] != nil && nodeOfPod[other] != node
@@ -104,7 +103,9 @@ extension PlanVerifier.WaveReplay {
         return users.sorted { $0.key < $1.key }.flatMap { claim, arrivals in
             Set(arrivals.flatMap { limitIndices($0.pod) }).sorted().compactMap { limit -> PlanViolation? in
                 let matchingPods = arrivals.filter { limitIndices($0.pod).contains(limit) }
-                if matchingPods.count <= max(1, allowed[limit]) || verifier.disruptionsAllowed.limits[limit].isPerNode {
+                if matchingPods.count <= max(1, allowedEvictions[limit])
+                    || verifier.disruptionsAllowed.limits[limit].isPerNode
+                {
                     return nil
                 }
                 let (first, next) = (matchingPods[0], matchingPods[1])

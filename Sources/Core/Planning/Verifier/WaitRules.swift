@@ -1,16 +1,16 @@
 import ClusterModel
 
-/// Verifies the pods that the plan leaves Pending until their own node is back. Such a pod must have a controller that
-/// recreates it. The pod must fit on its own node after the maintenance, and on no other node. Its downtime must not
-/// violate its PDBs. The user can override some of these conditions by accepting the finding with a waiver.
+/// Verifies the pods that the plan leaves Pending until their own node is back.
+///
+/// Such a pod must be recreated, and must fit only on its own node. Its downtime must not violate its PDBs. The user
+/// can override some of these rules.
 extension PlanVerifier.WaveReplay {
     func mayWaitForNode(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id) && !mayBeMisscheduled(pod)
     }
 
-    /// Whether the scheduler may put the pod on a node that cannot run its images. The pod would then be stuck on that
-    /// node, instead of staying Pending until its own node is back.
+    /// Whether the scheduler may put the pod on a node that cannot run its images. The pod would be stuck there.
     private func mayBeMisscheduled(_ index: Int) -> Bool {
         let pod = self.pod(index)
         let needs = verifier.images.requirements(of: pod)
@@ -24,34 +24,34 @@ extension PlanVerifier.WaveReplay {
 
     func waitViolations(_ wave: Wave, _ moves: WaveEvictions, evicted: [[Int]]) -> [PlanViolation] {
         if moves.waiting.isEmpty { return [] }
-        let ended = Set(moves.ended)
+        let ended = Set(moves.notRecreated)
         let leaving = evicted.joined().filter { !ended.contains($0) }
         let (accepted, waiting) = (
-            moves.waiting.filter(waivesPlacement).sorted(), moves.waiting.filter { !waivesPlacement($0) }.sorted()
+            moves.waiting.filter(acceptsPending).sorted(), moves.waiting.filter { !acceptsPending($0) }.sorted()
         )
         let others: [(Int, Int?)] =
-            accepted.map { ($0, blockedPod(keptBy: $0, among: leaving, moves.waiting)) }
+            accepted.map { ($0, podBlocked(by: $0, among: leaving, moves.waiting)) }
             + waiting.map { ($0, conflictingEviction(with: $0, among: leaving, moves.waiting)) }
         return returnCapacityViolations(moves, wave: wave.number)
             + others.flatMap { pod, other -> [PlanViolation] in
                 let conflict = other.map {
                     PlanViolation.move(self.pod(pod).id, .waitsDuringEviction(self.pod($0).id), wave: wave.number)
                 }
-                return [lostReturn(of: pod, wave: wave.number), conflict].compactMap(\.self)
+                return [failedReturnViolation(of: pod, wave: wave.number), conflict].compactMap(\.self)
             }
     }
 
-    /// Checks a pod that the plan leaves Pending until its own node is back. Returns a violation if that node would not
-    /// accept the pod again. The user cannot override this violation.
-    private func lostReturn(of pod: Int, wave: Int) -> PlanViolation? {
+    /// Reports a Pending pod whose own node would reject it after the maintenance. The user cannot override this
+    /// violation.
+    private func failedReturnViolation(of pod: Int, wave: Int) -> PlanViolation? {
         guard let node = nodeOfPod[pod].map(node) else { return nil }
         return returnViolation(of: pod, to: node).map { .target(self.pod(pod).id, to: node.name, $0, wave: wave) }
     }
 
-    /// Finds drained nodes that lack room for the Pending pods that are planned to return to them. A replacement pod
-    /// may request more than the old pod. A Pending pod from another drained node may also take the room first.
+    /// Finds drained nodes that lack room for the pods that must return to them. A recreated pod may request more, or
+    /// pods from other nodes may take the room first.
     private func returnCapacityViolations(_ moves: WaveEvictions, wave: Int) -> [PlanViolation] {
-        moves.members.sorted().compactMap { index in
+        moves.waveNodes.sorted().compactMap { index in
             let own = podsOnNode[index].filter(moves.waiting.contains)
             if own.isEmpty { return nil }
             let staying = podsOnNode[index].filter { verifier.needsNoTarget[$0] && !self.pod($0).terminating }
@@ -109,10 +109,9 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// Finds another pod on the same node whose eviction `pod` would block. After its eviction, `pod` stays Pending
-    /// until its node is back; the user has accepted that. During that time, `pod` uses up the disruption limit, such
-    /// as a PDB, that covers both pods.
-    private func blockedPod(keptBy pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
+    /// Finds a pod on the same node that cannot be evicted while `pod` is Pending, because `pod` uses up their PDB or
+    /// default limit.
+    private func podBlocked(by pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         for limit in limitIndices(pod) where !toleratesNodeOutage(limit) {
             let matchingPods = leaving.filter { nodeOfPod[$0] == nodeOfPod[pod] && limitIndices($0).contains(limit) }
             if matchingPods.count <= allowedOnNode(limit) || isLastEviction(pod, after: matchingPods, waiting) {
@@ -123,9 +122,8 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// Finds a pod that must not be evicted while `pod` stays Pending until its node is back. Two kinds of pods
-    /// qualify. One is a pod on another node with the same workload or disruption limit, such as a PDB. The other is a
-    /// pod on the same node, if its eviction would exceed that limit.
+    /// Finds a pod that must not be evicted while `pod` is Pending. On other nodes, that is any pod of the same
+    /// workload or disruption limit. On the same node, it is a pod whose eviction would exceed the limit.
     private func conflictingEviction(with pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         if let workload = verifier.cluster.pods[pod].workload,
             let away = leaving.first(where: {
@@ -145,24 +143,22 @@ extension PlanVerifier.WaveReplay {
     }
 
     private func allowedOnNode(_ limit: Int) -> Int {
-        max(allowed[limit], verifier.disruptionsAllowed.limits[limit].allowedOnNode)
+        max(allowedEvictions[limit], verifier.disruptionsAllowed.limits[limit].allowedOnNode)
     }
 
-    /// Whether this disruption limit, such as a PDB, tolerates the outage of a whole node. The limit's pods on that
-    /// node may then all stay down until the node's maintenance ends.
+    /// Whether this disruption limit lets all its pods on one node be down during that node's maintenance.
     private func toleratesNodeOutage(_ limit: Int) -> Bool {
         verifier.disruptionsAllowed.limits[limit].isPerNode
             || verifier.disruptionsAllowed.limits[limit].toleratesNodeOutage
     }
 
-    /// Whether the drain can evict `pod` last. The pod will stay Pending until its node is back. If it is evicted last,
-    /// its downtime blocks no other eviction.
+    /// Whether a pod that will stay Pending can be evicted last, so that it blocks no other eviction.
     ///
-    /// The pod's disruption limit, such as a PDB, must allow one eviction at a time. The other pods under that limit
-    /// must be interchangeable with `pod`. They must also move to other nodes.
+    /// Its PDB or default limit must allow one eviction at a time. The other pods must be interchangeable with it, and
+    /// move to other nodes.
     func isLastEviction(_ pod: Int, after matchingPods: [Int], _ waiting: Set<Int>) -> Bool {
         let limits = limitIndices(pod)
-        guard limits.count == 1, allowed[limits[0]] == 1 else { return false }
+        guard limits.count == 1, allowedEvictions[limits[0]] == 1 else { return false }
         return matchingPods.allSatisfy { other in
             other == pod
                 || !waiting.contains(other) && self.pod(other).owner == self.pod(pod).owner
@@ -183,7 +179,7 @@ extension PlanVerifier.WaveReplay {
 
     /// The disruption limits, such as PDBs, that the pod's eviction counts against.
     func limitIndices(_ pod: Int) -> [Int] {
-        switch verifier.disruptionsAllowed.eviction(of: pod) {
+        switch verifier.disruptionsAllowed.applicableLimits(for: pod) {
         case .free: []
         case .counted(let limit): [limit]
         case .several(_, let limits): limits
@@ -200,20 +196,17 @@ private struct VolumeNodeConstraints: Hashable {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// The plan may leave a pod Pending until its own node is back. The verifier tries at most this many other nodes,
-    /// to see whether the pod would fit on one of them.
+    /// How many other nodes the verifier tries for a pod that the plan leaves Pending.
     private static let maxCandidates = 4
 
-    /// Finds pods that the plan leaves Pending until their own node is back, although they fit on another node. To find
-    /// out, the method tries other nodes for each such pod, and keeps all other moves unchanged.
+    /// Finds pods that the plan leaves Pending although they fit on another node.
     ///
-    /// Call this method before the wave is applied to the simulated cluster, and only if the wave has no other
-    /// violations.
+    /// Call this before the wave is applied, and only if the wave has no other violations.
     func needlessWaits(in wave: Wave) -> [PlanViolation] {
         wave.moves.indices.compactMap { index in
             let move = wave.moves[index]
             guard move.to == move.from, let pod = verifier.cluster.podIndex(of: move.pod), mayWaitForNode(pod),
-                !waivesPlacement(pod)
+                !acceptsPending(pod)
             else {
                 return nil
             }
@@ -229,10 +222,9 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the violation is an unmet pod affinity of a Pending pod that returns to its own node.
+    /// Whether the violation is an unmet affinity of a pod that waits for its own node.
     ///
-    /// `needlessWaits` ignores such violations. For example, pod B waits for its drained node, and needs pod A on the
-    /// same node. If A fits on another node, the scheduler moves A there anyway, without regard to B.
+    /// `needlessWaits` ignores these, because the scheduler moves other pods without regard to the waiting pod.
     private func isUnmetReturnAffinity(_ claim: PlanViolation, in wave: Wave) -> Bool {
         guard case .target(let pod, _, .affinity, _) = claim else { return false }
         return wave.moves.contains { $0.pod == pod && $0.to == $0.from }
@@ -260,9 +252,9 @@ extension PlanVerifier.WaveReplay {
         let node = self.node(index)
         // Ignore a node that is the `nominatedNodeName` of a Pending pod. The scheduler reserves the node's free
         // capacity for that pod.
-        return node.ready && !node.unschedulable && !wave.nodes.contains(node.name) && !gone.contains(index)
+        return node.ready && !node.unschedulable && !wave.nodes.contains(node.name) && !removedNodes.contains(index)
             && verifier.nominatedPods[index] == nil
-            && (verifier.cluster.totalAllocatable(of: node) - used[index]).firstShortage(of: request) == nil
+            && (verifier.cluster.totalAllocatable(of: node) - requestsOnNode[index]).firstShortage(of: request) == nil
             && antiAffinityViolations(of: pod, on: index).isEmpty
     }
 
@@ -287,10 +279,12 @@ extension PlanVerifier {
     /// If the pod's node selector or affinity requires one hostname: the nodes with that hostname label. Otherwise all
     /// nodes.
     fileprivate func nodes(namedBy pod: Pod) -> [Int] {
-        if let host = pod.nodeSelector[Self.hostKey] { return hosts[host, default: []] }
+        if let host = pod.nodeSelector[Self.hostKey] { return nodesByHostname[host, default: []] }
         let terms = pod.nodeAffinity
         let named = terms.count == 1 ? terms[0].matchExpressions.first { $0.key == Self.hostKey } : nil
-        if let named, named.operator == .in, named.values.count == 1 { return hosts[named.values[0], default: []] }
+        if let named, named.operator == .in, named.values.count == 1 {
+            return nodesByHostname[named.values[0], default: []]
+        }
         return Array(cluster.nodes.indices)
     }
 }

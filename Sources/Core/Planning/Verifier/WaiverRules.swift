@@ -21,7 +21,7 @@ struct VerifierWaivers: Sendable {
     /// The number of evictions that a disruption limit allows at once. If the user has overridden the limit with a
     /// waiver, it allows at least one.
     func allowed(by limit: PlanVerifier.DisruptionsAllowed.BudgetAllowance) -> Int {
-        waivers.isEmpty || !covers(Self.budgetRules, [limit.subject]) ? limit.allowed : max(limit.allowed, 1)
+        waivers.isEmpty || !covers(Self.budgetRules, [limit.waiverSubject]) ? limit.allowed : max(limit.allowed, 1)
     }
 
     private static let budgetRules: Set<Finding.Rule> = [
@@ -35,27 +35,27 @@ struct VerifierWaivers: Sendable {
 
 extension PlanVerifier.WaveReplay {
     /// Whether the user has accepted the eviction of this pod, which has no controller and so is not recreated.
-    func waivesBare(_ pod: Int) -> Bool {
+    func acceptsLossOfBarePod(_ pod: Int) -> Bool {
         let nodeNames = nodeOfPod[pod].map { [node($0).name] } ?? []
         return waivers.covers([.barePod], ["\(self.pod(pod).id)"] + nodeNames)
     }
 
-    /// Whether the user has accepted evicting this pod although its eviction is forbidden, for example by an
-    /// annotation. A waiver that names a node covers the pods that were on that node before the first wave.
-    func waivesForbiddenEviction(_ pod: Int) -> Bool {
+    /// Whether the user allows evicting this pod although an annotation or another rule forbids it. A permission for a
+    /// node covers the pods that it had before the first wave.
+    func acceptsForbiddenEviction(_ pod: Int) -> Bool {
         let home = verifier.currentPods[pod].node.map { [$0] } ?? []
         return waivers.covers([.evictionForbidden], self.pod(pod).waiverSubjects + home)
     }
 
-    /// Whether the user has accepted that the pod stays Pending until its own node is back. Always false if the pod is
-    /// the only pod of an admission webhook for nodes. Without that pod, the node could not be uncordoned.
-    func waivesPlacement(_ pod: Int) -> Bool {
+    /// Whether the user allows the pod to stay Pending until its node is back. Never true for the only pod of a Node
+    /// admission webhook, because the uncordon needs that pod.
+    func acceptsPending(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && waivers.covers(VerifierWaivers.placementRules, self.pod(pod).waiverSubjects)
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id)
     }
 
     /// Whether the user has accepted the eviction of this pod, although several PDBs select it.
-    func waivesTwoBudgets(_ pod: Int, _ budgets: [BudgetID]) -> Bool {
+    func acceptsOverlappingBudgets(_ pod: Int, _ budgets: [BudgetID]) -> Bool {
         waivers.covers([.twoBudgets], self.pod(pod).waiverSubjects + budgets.map { "\($0)" })
     }
 

@@ -10,18 +10,15 @@ extension PlanVerifier.WaveReplay {
         var origins: [Int] = []
         /// The pods that are Pending during the wave, and then return to their own node.
         var waiting: Set<Int> = []
-        /// The bare pods, which are not recreated.
-        var ended: [Int] = []
-        /// The nodes of the wave.
-        var members: Set<Int>
-        /// For each pod move that the plan lists for the wave: the index of the pod. Nil if the cluster has no pod of
-        /// that name.
-        var moved: [Int?]
+        /// The pods without a controller.
+        var notRecreated: [Int] = []
+        var waveNodes: Set<Int>
+        /// For each move in the plan: the index of its pod. Nil if the cluster has no such pod.
+        var podOfMove: [Int?]
     }
 
-    /// Groups the wave's pod moves by outcome. A move to the pod's own node means that the pod stays Pending until that
-    /// node is back. Some pods are not allowed to stay Pending. The result leaves them out, and `moveViolations`
-    /// reports them.
+    /// Groups the wave's pod moves by outcome. Leaves out pods that would stay Pending without permission;
+    /// `moveViolations` reports those.
     func classifyMoves(of wave: Wave, evicted: [[Int]]) -> WaveEvictions {
         var isUnclassified = membership(evicted.joined())
         // To find the pod of each move by name, look among the evicted pods first. That is faster than searching all
@@ -35,10 +32,10 @@ extension PlanVerifier.WaveReplay {
             return verifier.cluster.podIndex(of: id)
         }
         var result = WaveEvictions(
-            members: Set(members(of: wave)),
-            moved: wave.moves.map { pod(named: $0.pod) }
+            waveNodes: Set(members(of: wave)),
+            podOfMove: wave.moves.map { pod(named: $0.pod) }
         )
-        for (move, pod) in zip(wave.moves, result.moved) {
+        for (move, pod) in zip(wave.moves, result.podOfMove) {
             guard let pod, let to = verifier.nodeIndices[move.to] else { continue }
             guard isUnclassified[pod] else { continue }
             isUnclassified[pod] = false
@@ -46,8 +43,8 @@ extension PlanVerifier.WaveReplay {
                 result.arrivals.append((pod, to))
                 result.origins.append(from)
             } else if self.pod(pod).owner == nil {
-                if waivesBare(pod) { result.ended.append(pod) }
-            } else if waivesPlacement(pod) || mayWaitForNode(pod) {
+                if acceptsLossOfBarePod(pod) { result.notRecreated.append(pod) }
+            } else if acceptsPending(pod) || mayWaitForNode(pod) {
                 result.waiting.insert(pod)
             }
         }

@@ -7,21 +7,20 @@ extension PlanVerifier {
         let waivers: VerifierWaivers
         private let moment: Instant?
         /// For each disruption limit, such as a PDB: the evictions that it allows at once. At least one if the user has
-        /// overridden the limit with a waiver.
-        let allowed: [Int]
+        /// overridden the limit.
+        let allowedEvictions: [Int]
         /// The node of each pod. Nil if the pod has none.
         private(set) var nodeOfPod: [Int?]
         /// The unfinished pods on each node.
         private(set) var podsOnNode: [[Int]]
         /// The total requests of the pods on each node.
-        private(set) var used: [ResourceAmounts]
-        /// The kubelet version of each node.
-        private(set) var versions: [Version?]
+        private(set) var requestsOnNode: [ResourceAmounts]
+        /// Indexed by node.
+        private(set) var kubeletVersions: [Version?]
         /// For each node: the version of its API server. If that version is unknown, the kubelet's version is used.
-        private(set) var servers: [Version?]
+        private(set) var serverVersionOfNode: [Version?]
         private(set) var maintained: Set<String>
-        /// The nodes that have been removed.
-        private(set) var gone: Set<Int> = []
+        private(set) var removedNodes: Set<Int> = []
         private(set) var hasUpgradedControlPlane = false
         private(set) var previousWave = 0
         private(set) var matchCounts: InterPodAffinity.MatchCounts
@@ -35,12 +34,12 @@ extension PlanVerifier {
             let cluster = verifier.cluster
             let waivers = VerifierWaivers(verifier.policy, ownCordons: verifier.ownCordons, at: moment)
             self.waivers = waivers
-            allowed = verifier.disruptionsAllowed.limits.map(waivers.allowed)
+            allowedEvictions = verifier.disruptionsAllowed.limits.map(waivers.allowed)
             nodeOfPod = Array(repeating: nil, count: cluster.pods.count)
             podsOnNode = Array(repeating: [], count: cluster.nodes.count)
-            used = Array(repeating: .zero, count: cluster.nodes.count)
-            versions = cluster.nodes.map(\.kubeletVersion)
-            servers = cluster.nodes.map(cluster.apiVersion)
+            requestsOnNode = Array(repeating: .zero, count: cluster.nodes.count)
+            kubeletVersions = cluster.nodes.map(\.kubeletVersion)
+            serverVersionOfNode = cluster.nodes.map(cluster.apiVersion)
             maintained = settled
             matchCounts = InterPodAffinity.MatchCounts(verifier.interPodAffinity)
             for pod in cluster.pods.indices where !cluster.pods[pod].isFinished {
@@ -75,7 +74,7 @@ extension PlanVerifier {
             verifier.externalMaintenance[node.name].flatMap { $0.isCertain && !$0.isOver(at: moment) ? $0 : nil }
         }
 
-        /// Whether the pod is stuck in Terminating, and the user has not accepted that with a waiver.
+        /// Whether the pod is stuck in Terminating, and the user has not accepted that.
         func isStuck(_ pod: Int) -> Bool {
             guard verifier.cluster.pods[pod].terminating, let moment else { return false }
             return verifier.cluster.terminationDelay(of: self.pod(pod), at: moment) != nil
@@ -109,13 +108,13 @@ extension PlanVerifier {
         private mutating func place(_ pod: Int, on node: Int, asking demand: ResourceAmounts) {
             nodeOfPod[pod] = node
             podsOnNode[node].append(pod)
-            used[node] += demand
+            requestsOnNode[node] += demand
             matchCounts.add(1, pod, on: node, of: verifier.interPodAffinity)
         }
 
         /// Moves each pod to its target, and removes the pods that are not recreated.
         private mutating func apply(_ moves: WaveEvictions) {
-            for pod in moves.arrivals.map(\.pod) + moves.ended {
+            for pod in moves.arrivals.map(\.pod) + moves.notRecreated {
                 if let from = nodeOfPod[pod] { matchCounts.add(-1, pod, on: from, of: verifier.interPodAffinity) }
                 nodeOfPod[pod] = nil
             }
@@ -130,11 +129,11 @@ extension PlanVerifier {
                     nodeOfPod[pod] = nil
                 }
                 podsOnNode[node] = podsOnNode[node].filter { nodeOfPod[$0] == node }
-                used[node] = podsOnNode[node].reduce(.zero) { $0 + requests(of: $1) }
-                versions[node] = version(of: wave) ?? versions[node]
-                servers[node] = version(of: wave) ?? servers[node]
+                requestsOnNode[node] = podsOnNode[node].reduce(.zero) { $0 + requests(of: $1) }
+                kubeletVersions[node] = version(of: wave) ?? kubeletVersions[node]
+                serverVersionOfNode[node] = version(of: wave) ?? serverVersionOfNode[node]
                 hasUpgradedControlPlane = hasUpgradedControlPlane || servesAPI(node)
-                if !verifier.request.returnsNodes { gone.insert(node) }
+                if !verifier.request.returnsNodes { removedNodes.insert(node) }
             }
             maintained.formUnion(wave.nodes)
             previousWave = wave.number

@@ -17,21 +17,19 @@ package protocol RunJournal: Sendable {
     func runs() async throws -> [RunMetadata]
     /// Returns the events that this computer needs to resume the run, in the order in which they were written.
     func events(of run: String) async throws -> [RecordedEvent]
-    /// Returns all events of the run. A run can move from one computer to another, for example after a crash. The
-    /// result then has the events of each computer, the earliest computer first.
+    /// Returns all events of the run, including those from other computers that executed it earlier. The earliest
+    /// computer comes first.
     func fullHistory(of run: String) async throws -> [RecordedEvent]
-    /// Returns the ID of this computer's turn at executing the run. Nil if this computer has had no turn.
+    /// The ID of this computer's turn at executing the run. Nil if it has had no turn.
     ///
-    /// Evenkeel on another computer can take a run over, for example after a crash. Each takeover starts a new turn
-    /// with its own ID. The new computer records the ID of the turn that it continues.
+    /// A new turn starts when another computer takes the run over, for example after a crash.
     func ownershipID(of run: String) async throws -> String?
     func samples(of run: String) async throws -> [RunHealthSample]
-    /// Returns the run's eviction and deletion requests, the earliest first. The run records each request before it
-    /// sends the request. Empty if this kind of journal does not record requests in advance.
+    /// The run's eviction and deletion requests, oldest first. Each is recorded before it is sent. Empty if this
+    /// journal does not record them.
     func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
-    /// True if the journal's disk is almost full. The remaining space is only enough to record the outcomes of a few
-    /// steps in progress, and the end of the run.
+    /// True if the disk has room only for the results of the current steps and the end of the run.
     var isLowOnSpace: Bool { get async }
 }
 

@@ -23,11 +23,10 @@ extension RunStateMachine {
 
     /// True if it is certain that no playbook step is half done on the node.
     ///
-    /// The journal alone cannot show this, because a step may have started just before a crash. So the result is true
-    /// only if the run had stopped starting steps. The run stops starting steps during an abort. It also does so in a
-    /// quick stop, which waits only for the current steps.
+    /// The journal may miss a step that started just before a crash. So this is certain only after an abort or a quick
+    /// stop, when the run starts no steps.
     package func isBetweenSteps(_ node: String) -> Bool {
-        let hasHalted = if case .halted = conclusion { isHurried } else { false }
+        let hasHalted = if case .halted = conclusion { stopsAfterCurrentStep } else { false }
         guard hasHalted || isAborting, let progress = nodes[node] else { return false }
         return progress.failure == nil && !progress.stepBegan
     }
@@ -46,8 +45,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Marks the playbook step as half done while its undo script runs. If Evenkeel crashes during the undo, a later
-    /// resume runs the step again, and a later abort undoes it again.
+    /// Marks the step as half done while its undo script runs. After a crash, a resume then repeats the step, and an
+    /// abort repeats the undo.
     mutating func beginUndo(of step: Int, on node: String) {
         nodes[node]?.changedSteps.removeAll { $0 == step }
         nodes[node]?.stepsDone = step
@@ -70,7 +69,7 @@ extension RunStateMachine {
 
     func rollBack(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         if hasEffectInFlight(node) { return [] }
-        if let obstacle = obstacleToReturn(of: node, progress, cluster) {
+        if let obstacle = reasonToStayCordoned(node, progress, cluster) {
             return [.record(.leftCordoned(node: node, reason: obstacle))]
         }
         if isMaintained(node, progress) || progress.isUntouched, needsProbe(progress), progress.isCordoned,
@@ -88,8 +87,8 @@ extension RunStateMachine {
     }
 
     private func isMaintained(_ node: String, _ progress: NodeProgress) -> Bool {
-        // Use the node's phase to decide whether its maintenance is complete. The number of finished steps is not
-        // enough. If the playbook has no steps, even a node that is not drained yet would look complete.
+        // Decide by the node's phase, not by its finished steps. With an empty playbook, even an undrained node would
+        // look complete.
         let phase = progress.failure?.phase ?? progress.phase
         if [.pending, .admitted, .draining].contains(phase) { return false }
         return !progress.stepBegan && progress.stepsDone >= spec.steps[node, default: []].count
@@ -103,7 +102,7 @@ extension RunStateMachine {
 
     /// Returns why an abort of the run must leave the node cordoned. Nil if the node can be uncordoned, possibly after
     /// its playbook steps are undone.
-    func obstacleToReturn(of node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String? {
+    func reasonToStayCordoned(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String? {
         if !spec.returnsNodes, isMaintained(node, progress) { return "it has left service for good" }
         guard let liveNode = cluster.node(node) else { return nil }
         if let reason = pendingSkips[node] { return reason.text }

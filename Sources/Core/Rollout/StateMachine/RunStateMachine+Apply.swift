@@ -6,17 +6,17 @@ extension RunStateMachine {
     package mutating func apply(_ event: RunEvent, at instant: Instant) {
         inFlight.remove(completedBy: event)
         if !event.isEvictionEvent { invalidateCounts() }
-        defer { podChecks.apply(event, to: nodes, at: instant) }
+        defer { podStartTracker.apply(event, to: nodes, at: instant) }
         switch event {
         case .waveAdmitted(_, let healthy): admit(healthy, at: instant)
         case .replanned(_, let waves): replan(waves)
-        case .startedEarly(let node, let healthy): join(node, healthy, at: instant)
+        case .startedEarly(let node, let healthy): startEarly(node, healthy, at: instant)
         case .waveFinished: finishWave(at: instant)
         case .stopRequested: break
         case .interrupted: stopOnRequest()
         case .quickStopRequested:
             stopOnRequest()
-            isHurried = true
+            stopsAfterCurrentStep = true
         case .aborting(let who): beginAbort(by: who, at: instant)
         case .aborted: conclusion = .aborted
         case .sessionStarted(let session): applySession(session)
@@ -55,14 +55,13 @@ extension RunStateMachine {
 
     /// True if so many nodes have failed that the run must stop.
     ///
-    /// Failed drains are counted separately from other failures. After one failed drain, the node is simply uncordoned
-    /// and the run continues. But several failed drains suggest a common cause, so they stop the run too.
+    /// Failed drains are counted separately. One is tolerated, but several suggest a common cause.
     private var hasFailedTooOften: Bool {
         let failures = nodes.values.filter { $0.phase == .failed && $0.skippedBy == nil }.compactMap(\.failure)
         if let leader = spec.leader, nodes[leader]?.phase == .failed { return true }
         let undrained = failures.count { [.pending, .admitted, .draining].contains($0.phase) }
-        // In an automatically started run, nodes whose preparation steps failed do not count toward the limit on failed
-        // nodes. Otherwise a package mirror that is down for one night would stop the run until a user resumes it.
+        // In an automatic run, failed preparations do not count as failed nodes. Otherwise a short outage of a package
+        // mirror would stop the run until a user resumes it.
         let unprepared = spec.isUnattended ? failures.count { $0.phase == .pending } : 0
         return failures.count - undrained >= spec.maxFailures
             || undrained - unprepared >= max(spec.maxFailures, Self.maxFailedDrains)
@@ -74,13 +73,13 @@ extension RunStateMachine {
         lastNodeEventAt = instant
         trackEviction(event, at: instant)
         switch event {
-        case .prepared(let node, _): prepared.insert(node)
+        case .prepared(let node, _): preparedNodes.insert(node)
         case .cordoned(let node):
             nodes[node]?.isCordoned = true
             nodes[node]?.mayBeCordoned = false
             confirmedCordons.remove(node)
-            // The node is cordoned now, so its drain starts. A node that was already in maintenance is drained again.
-            // It may have been uncordoned between two playbook steps, and may have received new pods.
+            // Start the drain. A node that is already in maintenance is drained again, because it may have received
+            // pods while uncordoned.
             if [.admitted, .inMaintenance].contains(nodes[node]?.phase) { nodes[node]?.enter(.draining, at: instant) }
             workloadsToRecover[node] = cluster.map {
                 Set($0.pods(on: node).filter(\.isEvictable).compactMap(\.workload))
@@ -101,9 +100,8 @@ extension RunStateMachine {
             undo(step, on: node, report)
             endStep(on: node, hasChangedNode: true, at: instant)
         case .leftCordoned(let node, let reason):
-            // The run leaves this node cordoned. Normally the reason is that a user or another tool had cordoned the
-            // node before the run. The run is then done with the node, so update its state as if it were uncordoned. Do
-            // not update the state during an abort, or for a failed node that is only half maintained.
+            // The node stays cordoned, usually because it was cordoned before the run. Treat it as done, except during
+            // an abort or if it failed halfway.
             let isHalfMaintained =
                 nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podStartCheck == .probeIsDue) } ?? false
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
@@ -129,17 +127,20 @@ extension RunStateMachine {
 
     private mutating func admit(_ healthy: [WorkloadHealth], at instant: Instant) {
         isAdmitted = true
-        postponements = 0
+        replanCount = 0
         pauseReason = nil
         waitingSince = nil
         soakEnd = nil
-        baseline = Dictionary(healthy.map { ($0.workload, $0.healthy) }, uniquingKeysWith: { _, last in last })
+        healthyPodsAtWaveStart = Dictionary(
+            healthy.map { ($0.workload, $0.healthy) },
+            uniquingKeysWith: { _, last in last }
+        )
         waitingForNode = Dictionary(
             healthy.compactMap { health in health.waiting.map { (health.workload, $0) } },
             uniquingKeysWith: { _, last in last }
         )
-        for node in wave?.nodes ?? [] {
-            nodes[node]?.needsProof = false
+        for node in currentWave?.nodes ?? [] {
+            nodes[node]?.needsDrainValidation = false
             if nodes[node]?.phase == .pending { nodes[node]?.enter(.admitted, at: instant) }
         }
     }
@@ -151,9 +152,9 @@ extension RunStateMachine {
     private mutating func replan(_ waves: [PlannedWave]) {
         var waves = waves
         let done = spec.waves.prefix(waveIndex)
-        let number = wave?.number ?? waveIndex + 1
+        let number = currentWave?.number ?? waveIndex + 1
         let coming = Set(waves.flatMap(\.nodes))
-        let begun = (wave?.nodes ?? []).filter { nodes[$0]?.phase != .pending && !coming.contains($0) }
+        let begun = (currentWave?.nodes ?? []).filter { nodes[$0]?.phase != .pending && !coming.contains($0) }
         if !waves.isEmpty { waves[0].nodes = begun + waves[0].nodes }
         spec.waves =
             done
@@ -168,30 +169,26 @@ extension RunStateMachine {
                 )
             }
         resetNodesForNextVersion(except: begun)
-        // The run waits only a limited time for a wave to become safe to start. That timeout may already have expired
-        // for the wave that was just replaced. If so, restart the timeout for the new wave.
+        // If the replaced wave has used up the time for becoming safe to start, restart that timeout for the new wave.
         if let since = waitingSince, now > watchGaps.deadline(for: spec.timeouts.recover, since: since) {
             waitingSince = nil
         }
-        postponements += 1
+        replanCount += 1
     }
 
-    /// Resets the progress of the current wave's finished nodes, so that they can be upgraded again. In an upgrade
-    /// through several versions, each node is maintained once per version.
-    ///
-    /// - Parameter settled: the nodes that keep their progress. They have already started the upgrade to this wave's
-    ///   version.
+    /// Resets the finished nodes of the current wave, so that they can be upgraded to the next version. The nodes in
+    /// `settled` have already begun that upgrade, and keep their progress.
     private mutating func resetNodesForNextVersion(except settled: [String] = []) {
-        for node in wave?.nodes ?? [] where nodes[node]?.phase == .recovered && !settled.contains(node) {
+        for node in currentWave?.nodes ?? [] where nodes[node]?.phase == .recovered && !settled.contains(node) {
             nodes[node] = NodeProgress()
         }
     }
 
     private mutating func finishWave(at instant: Instant) {
-        for node in wave?.nodes ?? [] where [.returned, .recovered].contains(nodes[node]?.phase) {
+        for node in currentWave?.nodes ?? [] where [.returned, .recovered].contains(nodes[node]?.phase) {
             nodes[node]?.enter(.recovered, at: instant)
         }
-        if let wave, wave.isCanary, !maintainedNodes(of: wave).isEmpty, spec.soak > .zero {
+        if let currentWave, currentWave.isCanary, !maintainedNodes(of: currentWave).isEmpty, spec.soak > .zero {
             soakEnd = instant + spec.soak
         }
         waveIndex += 1
@@ -209,14 +206,14 @@ extension RunStateMachine {
         if report.outcome != .failed || isUndone { nodes[node]?.rebootedFrom = nil }
         if let id = report.machineID { nodes[node]?.machineID = id }
         if let id = report.bootID {
-            let (heartbeat, orderedAt) = (cluster?.node(node)?.heartbeat, nodes[node]?.rebootOrderedAt)
-            nodes[node]?.boot = NodeProgress.LastReboot(
-                id: id,
+            let (heartbeat, orderedAt) = (cluster?.node(node)?.heartbeat, nodes[node]?.rebootRequestedAt)
+            nodes[node]?.lastReboot = NodeProgress.LastReboot(
+                bootID: id,
                 at: instant,
                 heartbeat: heartbeat,
-                orderedAt: orderedAt
+                requestedAt: orderedAt
             )
-            nodes[node]?.rebootOrderedAt = nil
+            nodes[node]?.rebootRequestedAt = nil
         }
         if report.outcome == .failed { return }
         if report.outcome == .done { nodes[node]?.changedSteps.append(step) }
@@ -226,9 +223,9 @@ extension RunStateMachine {
 
     private mutating func endStep(on node: String, hasChangedNode: Bool, at instant: Instant) {
         let end = NodeProgress.StepEndTime(at: instant, heartbeat: cluster?.node(node)?.heartbeat)
-        nodes[node]?.lastStep = end
+        nodes[node]?.lastStepEnd = end
         nodes[node]?.podStartCheck = .probeIsDue
-        if hasChangedNode { nodes[node]?.boot?.orderedAt = nil }
+        if hasChangedNode { nodes[node]?.lastReboot?.requestedAt = nil }
     }
 
     /// Updates a node's state after its uncordon. If the node's maintenance is done, its phase becomes `returned`. If
@@ -242,7 +239,7 @@ extension RunStateMachine {
         nodes[node]?.leavingSince = [:]
         nodes[node]?.retryAt = [:]
         nodes[node]?.refusedSince = [:]
-        nodes[node]?.refusals = [:]
+        nodes[node]?.refusalMessages = [:]
         nodes[node]?.remark = nil
         switch nodes[node]?.phase {
         // A node that has failed or is finished keeps its phase. For example, a user may uncordon such a node after the
@@ -258,7 +255,7 @@ extension RunStateMachine {
             if let who { return requestSkip(of: node, by: who) }
             // The node was uncordoned before its maintenance, so it must be drained again. Before that drain, the run
             // must check again on the live cluster that the wave is safe.
-            if stopReason == nil, wave?.nodes.contains(node) == true { isAdmitted = false }
+            if stopReason == nil, currentWave?.nodes.contains(node) == true { isAdmitted = false }
         }
     }
 
@@ -274,7 +271,7 @@ extension RunStateMachine {
         let settled = nodesBetweenSteps
         stopReason = nil
         stopsOnRequest = false
-        isHurried = false
+        stopsAfterCurrentStep = false
         isAborting = false
         openGates = []
         failedGate = nil
@@ -282,9 +279,9 @@ extension RunStateMachine {
         pauseReason = nil
         inFlight = InFlightEffects()
         waitingSince = nil
-        rebalanceProgress.since = instant
+        rebalanceProgress.moveStartedAt = instant
         areTaintsConfirmed = taintedNodes.isEmpty
-        postponements = 0
+        replanCount = 0
         appendRetryWave()
         for (name, progress) in nodes {
             if progress.phase == .skipped {
@@ -299,14 +296,13 @@ extension RunStateMachine {
                 // This node failed by turning NotReady after its maintenance. Clear the failure, but do not repeat the
                 // playbook: the node only has to become Ready again.
                 nodes[name]?.failure = nil
-                let phase: NodePhase = wave?.nodes.contains(name) == true ? .returned : .recovered
+                let phase: NodePhase = currentWave?.nodes.contains(name) == true ? .returned : .recovered
                 nodes[name]?.enter(phase, at: instant)
                 continue
             }
             if failure.phase == .returning, progress.isCordoned, isUnmaintained(name, progress) {
-                // This node is not maintained yet, and the run's attempt to uncordon it has failed. Since then, a user
-                // or another tool may have changed the cordon. So reset the node's progress: the run begins again by
-                // cordoning it.
+                // The run failed to uncordon this unmaintained node, and the cordon may have changed since. So start
+                // again by cordoning it.
                 nodes[name] = NodeProgress()
                 nodes[name]?.enter(.admitted, at: instant)
                 continue
@@ -320,16 +316,16 @@ extension RunStateMachine {
         // Restart the timeouts of the nodes in progress. The time for which the run was stopped must not count toward
         // these timeouts.
         for (name, progress) in nodes where progress.phase != .pending && progress.phase != .recovered {
-            nodes[name]?.since = instant
+            nodes[name]?.phaseStartedAt = instant
             nodes[name]?.leavingSince = progress.leavingSince.mapValues { _ in instant }
         }
         uncheckedCordons = Set(nodes.filter(\.value.isCordoned).map(\.key))
         for (name, progress) in nodes where [.admitted, .draining].contains(progress.phase) {
             // Evenkeel may have crashed after it cordoned the node, but before it wrote the cordon to the journal.
             if !progress.isCordoned { nodes[name]?.mayBeCordoned = true }
-            if progress.isUntouched, !progress.isPoweredOff { nodes[name]?.needsProof = true }
+            if progress.isUntouched, !progress.isPoweredOff { nodes[name]?.needsDrainValidation = true }
         }
-        if waveToProve?.nodes.isEmpty == false { isAdmitted = false }
+        if waveToValidate?.nodes.isEmpty == false { isAdmitted = false }
     }
 
     /// Returns the phase in which a failed node continues after the run is resumed. If playbook steps were undone after

@@ -10,14 +10,9 @@ extension RunStateMachine {
         wave.nodes.filter { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// Inserts a new canary wave before `wave`, if one is needed. A canary wave is a small wave that tests the playbook
-    /// first.
-    ///
-    /// A new one is needed if too few canary nodes were maintained, for example because some were skipped. It is also
-    /// needed if the waves were planned again without a canary wave.
-    ///
-    /// - Returns: nil if `wave` may start.
-    func replaceCanary(before wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
+    /// Inserts a canary wave (a small test wave) if too few nodes have tested the playbook, for example because some
+    /// were skipped. Nil if `wave` may start.
+    func insertCanaryIfNeeded(before wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard let size = canarySizes[wave.version], !hasBegun(wave) else { return nil }
         let past = spec.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }
         let missing = size - past.flatMap(maintainedNodes).count
@@ -42,8 +37,8 @@ extension RunStateMachine {
         return [.record(.replanned(reason: "\(reason)\(canary.count == 1 ? "es" : "") first", waves: [first] + rest))]
     }
 
-    /// Waits until the soak time ends. During the soak time, the run watches the cluster for problems after a canary
-    /// wave (a small test wave). Returns nil once that time is over and the cluster is as healthy as before.
+    /// Watches the cluster for problems after a canary wave (a small test wave). Returns nil once `end` has passed and
+    /// the cluster is as healthy as before.
     mutating func soak(until end: Instant, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard let problem = canaryProblem(in: cluster) else {
             waitingSince = nil

@@ -4,25 +4,28 @@ import Planning
 /// Tracks whether the run's nodes still have the cordon that the run has set. A user or another tool may uncordon or
 /// cordon a node at any time.
 extension RunStateMachine {
-    /// After a resume, finds the half-maintained nodes that no longer have this run's cordon. While the run was
-    /// stopped, a user or another tool has uncordoned them, and perhaps cordoned them again. The run skips these nodes.
+    /// After a resume, skips the half-maintained nodes that have lost this run's cordon in the meantime.
     ///
-    /// The check runs once, on the first snapshot of the cluster. It ignores nodes that are not Ready.
+    /// Runs once, on the first snapshot. Ignores nodes that are not Ready.
     mutating func checkCordonOwners() {
-        // The journal shows that the run cordoned these nodes before it was resumed. So treat the cordons as confirmed,
-        // without waiting for the watch to show them. If one of the nodes is schedulable now, it was uncordoned later.
-        // The previous Evenkeel process may have done that itself, just before it ended.
+        // The journal shows these cordons, so do not wait for the watch to confirm them. A node that is schedulable now
+        // was uncordoned later, perhaps by the previous Evenkeel process.
         confirmedCordons.formUnion(uncheckedCordons)
         defer { uncheckedCordons = [] }
         for node in uncheckedCordons {
             guard let progress = nodes[node], progress.isCordoned, !progress.isUntouched, spec.returnsNodes,
                 [.draining, .inMaintenance].contains(progress.failure?.phase ?? progress.phase),
-                let liveNode = cluster?.node(node), liveNode.ready, !ownsCordon(liveNode), !isWaived(node),
+                let liveNode = cluster?.node(node), liveNode.ready, !ownsCordon(liveNode),
+                !mayIgnoreExternalBlock(node),
                 !hasAcceptedCordon(liveNode)
             else { continue }
             let steps = spec.steps[node, default: []].count
             let owner = liveNode.unschedulable ? liveNode.cordonOwner ?? "" : nil
-            pendingSkips[node] = NodeSkipReason.takenOver(by: owner, progress.stepsDone, of: steps)
+            pendingSkips[node] = NodeSkipReason.uncordonedExternally(
+                newCordonOwner: owner,
+                completedSteps: progress.stepsDone,
+                of: steps
+            )
         }
     }
 
@@ -38,32 +41,29 @@ extension RunStateMachine {
         node.unschedulable && (node.cordonOwner.map { $0 == spec.run ?? $0 } ?? false)
     }
 
-    /// True if the user allows maintaining this node in spite of another tool's cordon or an `evenkeel.io/hold`
-    /// annotation. The user allows this with a waiver, which accepts the finding `foreign-cordon` or `foreign-work`. An
-    /// expired waiver is ignored.
-    package func isWaived(_ node: String) -> Bool {
+    /// True if the user allows maintaining this node despite another tool's cordon or `evenkeel.io/hold` annotation.
+    /// The user does so by accepting the finding `foreign-cordon` or `foreign-work`.
+    package func mayIgnoreExternalBlock(_ node: String) -> Bool {
         spec.waivers.contains {
             [.externalCordon, .externalMaintenance].contains($0.rule) && $0.subject == node && now < $0.expires
                 && $0.cordonOwner == nil
         }
     }
 
-    /// True if the user allows maintaining this node although `owner`, such as another tool, has cordoned it. This
-    /// needs a waiver (an accepted finding) that has not expired.
+    /// True if the user currently allows maintaining this node although `owner` has cordoned it.
     package func acceptsCordon(of node: String, by owner: String?) -> Bool {
-        isWaived(node) || spec.waivers.contains { $0.isForCordon(of: node, by: owner) && now < $0.expires }
+        mayIgnoreExternalBlock(node)
+            || spec.waivers.contains { $0.isForCordon(of: node, by: owner) && now < $0.expires }
     }
 
-    /// True if the node is cordoned, and the user allows maintaining it in spite of that cordon. This needs a waiver
-    /// (an accepted finding) that has not expired.
+    /// True if the node is cordoned, and the user currently allows maintaining it anyway.
     package func hasAcceptedCordon(_ node: Node) -> Bool {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
-    /// Records the nodes whose cordon by this run has appeared in the watch on the cluster. The watch can lag, so a
-    /// node may still look schedulable just after its cordon. But if a recorded node looks schedulable later, it was
-    /// really uncordoned.
-    mutating func watchCordons() {
+    /// Records which of the run's cordons the watch has shown. The watch can lag, so only after that does a schedulable
+    /// node mean a real uncordon.
+    mutating func trackConfirmedCordons() {
         for node in nodes.keys { watchCordon(node) }
     }
 
@@ -80,18 +80,25 @@ extension RunStateMachine {
         if hasEffectInFlight(node) { return [] }
         if progress.externalUncordons == 0 { return [.cordon(node: node)] }
         let steps = spec.steps[node, default: []].count
-        return [.record(.skipped(node: node, because: .takenOver(by: nil, progress.stepsDone, of: steps)))]
+        return [
+            .record(
+                .skipped(
+                    node: node,
+                    because: .uncordonedExternally(newCordonOwner: nil, completedSteps: progress.stepsDone, of: steps)
+                )
+            )
+        ]
     }
 
-    /// Uncordons the nodes whose drain was interrupted and cannot continue now. After a resume, Evenkeel must first
-    /// check on the live cluster that such a drain is still safe. A node stays cordoned while that check is in
-    /// progress.
+    /// Uncordons the nodes whose interrupted drain cannot continue now. A node stays cordoned while the run is checking
+    /// whether its drain is still safe.
     ///
-    /// - Parameter start: the actions that the run is about to request in order to start the wave.
-    func uncordonUnprovenNodes(while start: [RunEffect]) -> [RunEffect] {
-        let present = Set(wave?.nodes ?? [])
+    /// - Parameter start: the actions that are about to start the wave.
+    func uncordonInterruptedDrains(while start: [RunEffect]) -> [RunEffect] {
+        let present = Set(currentWave?.nodes ?? [])
         let isBeingProven = (start + inFlight.globalEffects).contains(where: \.leadsToProof)
-        return nodes.filter { $0.value.needsProof && !(isBeingProven && present.contains($0.key)) }.map(\.key).sorted()
+        return nodes.filter { $0.value.needsDrainValidation && !(isBeingProven && present.contains($0.key)) }.map(\.key)
+            .sorted()
             .filter { !hasEffectInFlight($0) }.map { .uncordon(node: $0) }
     }
 }

@@ -6,8 +6,8 @@ extension RunStateMachine {
     /// How long the run waits for an unschedulable pod before it uncordons a node. Capacity may become free in the
     /// meantime.
     static let deadlockTimeout: Duration = .seconds(60)
-    /// The maximum number of times that the run uncordons a node to make room for an unschedulable pod. If the pod is
-    /// still unschedulable after that, its problem is probably not a lack of capacity.
+    /// How often the run uncordons a node to make room for an unschedulable pod. If that has not helped by then,
+    /// capacity is probably not the problem.
     private static let maxDeadlockUncordons = 5
 
     /// Breaks a deadlock: PDBs block all drains until a Pending pod starts, but no schedulable node has room for that
@@ -16,20 +16,20 @@ extension RunStateMachine {
         let out = wave.nodes.filter { nodes[$0]?.isCordoned == true }
         let isBlocked = !out.isEmpty && out.allSatisfy { waitsForBudgets($0) }
         guard isBlocked, deadlockUncordons < Self.maxDeadlockUncordons, let pod = unschedulablePod(cluster) else {
-            blockedSince = nil
+            deadlockedSince = nil
             return []
         }
-        let began = blockedSince ?? now
-        blockedSince = began
+        let began = deadlockedSince ?? now
+        deadlockedSince = began
         let due = watchGaps.deadline(for: Self.deadlockTimeout, since: began)
         if now < due { return [.wake(at: due)] }
         guard let node = out.last(where: { !hasEffectInFlight($0) && hasCapacity($0, for: pod, cluster) }) else {
             return []
         }
-        blockedSince = nil
+        deadlockedSince = nil
         deadlockUncordons += 1
         // Give the scheduler time to place the pod before the node is cordoned again.
-        proofDue = max(proofDue, now + .seconds(10))
+        nextValidationAt = max(nextValidationAt, now + .seconds(10))
         return [.uncordon(node: node)]
     }
 

@@ -8,13 +8,11 @@ package import Planning
 extension RunStateMachine {
     static let minEarlyStartDelay: Duration = .seconds(2)
     private static let maxEarlyStartDelay: Duration = .seconds(30)
-    /// The run searches for nodes that can start their maintenance before their planned wave. This is the maximum time
-    /// between two searches. Searching only after cluster events is not enough. For example, an `evenkeel.io/hold`
-    /// annotation or a user's waiver of a finding can expire without any event.
-    private static let maxIdleTime: Duration = .seconds(60)
-    /// The run looks for nodes that can start their maintenance before their planned wave. This is the maximum number
-    /// of nodes that one such search selects for a check on the live cluster.
-    private static let maxCandidates = 100
+    /// The longest time between two searches for nodes that can start before their wave. Cluster events alone are not
+    /// enough, because an `evenkeel.io/hold` annotation can expire without an event.
+    private static let maxEarlyStartInterval: Duration = .seconds(60)
+    /// The maximum number of nodes that are checked at once for a start before their planned wave.
+    private static let maxEarlyStartCandidates = 100
 
     mutating func earlyStarts(during wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard spec.pace == .eager, !wave.isCanary, hasFreeNodeSlot(cluster),
@@ -23,13 +21,15 @@ extension RunStateMachine {
             return []
         }
         let coming = wavesToJoin(wave)
-        guard let next = coming.first, now >= idleUntil else { return [] }
-        let due = max(earlyStartDue, proofCooldownEnd)
+        guard let next = coming.first, now >= earlyStartSearchPausedUntil else { return [] }
+        let due = max(nextEarlyStartCheckAt, validationCooldownEnd)
         if now < due { return [.wake(at: due)] }
         let candidates: [String]
         (candidates, blockingLimits) = earlyStartCandidates(coming, cluster)
-        if candidates.isEmpty || hasLongShortfall(cluster) {
-            (idleUntil, earlyStartDue) = (now + Self.maxIdleTime, now + Self.minEarlyStartDelay)
+        if candidates.isEmpty || hasOverdueRecovery(cluster) {
+            (earlyStartSearchPausedUntil, nextEarlyStartCheckAt) = (
+                now + Self.maxEarlyStartInterval, now + Self.minEarlyStartDelay
+            )
             return []
         }
         guard let opening = nextWindowStart(for: spec.expected.maintenance + spec.expected.round) else { return [] }
@@ -37,15 +37,14 @@ extension RunStateMachine {
         return awaitGates(before: next) ?? [.validateEarlyStart(nodes: candidates, wave: next.number)]
     }
 
-    /// Marks each uncordoned node as recovered when its workloads have become healthy again. These are the workloads
-    /// that had pods on the node before the drain. A node does not have to wait for the other nodes of its wave.
-    mutating func recoveries(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
+    /// Marks each uncordoned node as recovered once the workloads that ran on it are healthy again.
+    mutating func recoveryEffects(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         let back = wave.nodes.filter { nodes[$0]?.phase == .returned }
         if spec.pace != .eager || back.isEmpty { return [] }
-        if now < recoveryDue { return [.wake(at: recoveryDue)] }
-        recoveryDue = now + .milliseconds(250)
+        if now < nextRecoveryCheckAt { return [.wake(at: nextRecoveryCheckAt)] }
+        nextRecoveryCheckAt = now + .milliseconds(250)
         for node in back {
-            let carried = workloadsToRecover[node] ?? Set(baseline.keys)
+            let carried = workloadsToRecover[node] ?? Set(healthyPodsAtWaveStart.keys)
             self.workloadsToRecover[node] = carried.filter {
                 shortfall(of: $0, in: cluster, nodesAreOut: !spec.returnsNodes) != nil
             }
@@ -60,9 +59,8 @@ extension RunStateMachine {
         return nodeCounts().unavailable < MaintenancePolicy.limit(maxOut, of: cluster.nodes.count) + ahead
     }
 
-    /// Returns how many more nodes may start their playbook now. `maxOut` limits the number of nodes in maintenance.
-    /// The setting `drainAhead` lets the run drain extra nodes in advance. The playbook of an extra node waits until
-    /// another node finishes its maintenance.
+    /// How many more nodes may start their playbook now, under `maxOut`. Nodes that were drained in advance wait for a
+    /// free slot.
     func freeMaintenanceSlots(_ cluster: WatchedClusterCache) -> Int {
         guard spec.drainAhead != nil, let maxOut = spec.maxOut else { return .max }
         // Failed nodes do not count toward the limit on nodes in maintenance. No step runs on them, and they may stay
@@ -78,8 +76,8 @@ extension RunStateMachine {
         inFlight.effects(on: node).contains { if case .runStep = $0 { true } else { false } }
     }
 
-    /// Returns the later waves whose nodes may start their maintenance during the current wave. The user may have
-    /// defined checks (gates) that must pass before each wave. In that case, the result has only the next wave.
+    /// The later waves whose nodes may start during the current wave. Only the next wave if the user has defined checks
+    /// before each wave.
     private func wavesToJoin(_ wave: Wave) -> ArraySlice<Wave> {
         let last = spec.lastWave ?? .max
         let coming = spec.waves.dropFirst(waveIndex + 1).prefix {
@@ -88,8 +86,8 @@ extension RunStateMachine {
         return spec.gates.waves.isEmpty ? coming : coming.prefix(1)
     }
 
-    /// Returns other nodes that the run could maintain first, when the current wave is not safe to start. The nodes are
-    /// in the plan's order. Empty if the waves must keep their order, for example in an upgrade of the control plane.
+    /// Other nodes that could go first while the current wave is unsafe. Empty if the waves must keep their order, as
+    /// in a control-plane upgrade.
     package func alternativeNodes(for wave: Wave) -> [String] {
         guard spec.pace == .eager, stopReason == nil, !wave.isCanary, !hasBegun(wave), !spec.haltsOnDrift,
             spec.gates.waves.isEmpty, spec.lastWave == nil, !upgradesControlPlane(wave), let cluster
@@ -101,16 +99,16 @@ extension RunStateMachine {
 
     /// Returns the remaining waves, with the given nodes moved into a new first wave.
     package func waves(beginningWith first: [String]) -> [PlannedWave] {
-        guard let wave else { return [] }
-        let sameVersion = waves(withVersionOf: wave)
+        guard let currentWave else { return [] }
+        let sameVersion = waves(withVersionOf: currentWave)
         let others = sameVersion.compactMap { wave in
             var wave = wave
             wave.nodes.removeAll(where: first.contains)
             return wave.nodes.isEmpty ? nil : PlannedWave(wave)
         }
-        let version = wave.version.map { "\($0)" }
+        let version = currentWave.version.map { "\($0)" }
         let rest = spec.waves.dropFirst(waveIndex + sameVersion.count).map(PlannedWave.init)
-        return [PlannedWave(rounds: wave.rounds, nodes: first, version: version)] + others + rest
+        return [PlannedWave(rounds: currentWave.rounds, nodes: first, version: version)] + others + rest
     }
 
     /// Returns the current wave and the following waves that have the same target version.
@@ -118,12 +116,11 @@ extension RunStateMachine {
         spec.waves.dropFirst(waveIndex).prefix { !$0.isCanary && $0.version == wave.version }
     }
 
-    /// Returns the nodes of later waves that might start their maintenance now. Nodes that were slow in earlier runs
-    /// come first, because starting them late would delay the end of the run. They are sorted with the slowest first.
-    /// The other nodes follow in the plan's order.
+    /// The nodes of later waves that might start now. Nodes that were slow in earlier runs come first, so that they do
+    /// not delay the end.
     ///
-    /// - Returns: the field `nodes` has the candidates. The field `holds` has the rejected nodes, each with the
-    ///   disruption limit (such as a PDB) that blocks it.
+    /// - Returns: the candidates in `nodes`. The rejected nodes are in `holds`, each with the disruption limit that
+    ///   blocks it.
     private func earlyStartCandidates(
         _ waves: ArraySlice<Wave>,
         _ cluster: WatchedClusterCache
@@ -139,7 +136,7 @@ extension RunStateMachine {
         var selected: [String] = []
         func call(_ candidates: some Sequence<String>) {
             for node in candidates {
-                if selected.count == Self.maxCandidates { return }
+                if selected.count == Self.maxEarlyStartCandidates { return }
                 if nodes[node]?.phase == .pending, !isHeld(node), mayStartEarly(node, cluster) { selected.append(node) }
             }
         }
@@ -151,9 +148,8 @@ extension RunStateMachine {
         return (selected, holds)
     }
 
-    /// Updates the cache `blockingLimits` after a change in the cluster. For each node, the cache has the disruption
-    /// limit, such as a PDB, that prevents draining the node ahead of the plan. Entries that may be outdated are
-    /// removed. If only a PDB's status has changed, all entries are kept.
+    /// Removes the entries of the cache `blockingLimits` that this cluster change may have made outdated. A change of
+    /// only a PDB's status removes none.
     mutating func invalidateBlockingLimits(after change: ClusterChange) {
         if blockingLimits.isEmpty { return }
         switch change {
@@ -172,19 +168,24 @@ extension RunStateMachine {
 
     private func makePrecheck(for cluster: WatchedClusterCache) -> BudgetPrecheck {
         let draining = nodes.filter { [.admitted, .draining].contains($0.value.phase) }.map(\.key)
-        return BudgetPrecheck(cluster, defaultBudget: spec.defaultBudget, healthyBefore: baseline, draining: draining)
+        return BudgetPrecheck(
+            cluster,
+            defaultBudget: spec.defaultBudget,
+            healthyBefore: healthyPodsAtWaveStart,
+            draining: draining
+        )
     }
 
-    /// True if the node may start its maintenance before its planned wave. False if the node is deleted, is blocked by
-    /// another tool, or already has the target version. The run deals with such a node when its planned wave begins.
+    /// True if the node may start before its planned wave. A node that is deleted, blocked or already upgraded is
+    /// handled in its own wave.
     private func mayStartEarly(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
         guard let liveNode = cluster.node(node), !isBlockedExternally(node, cluster) else { return false }
         return wantedVersion.map { !cluster.isExactly(at: $0, liveNode) } ?? true
     }
 
-    /// True if a workload has had too few healthy pods for longer than the timeout for its recovery. Until that
-    /// workload is healthy again, no node starts its maintenance before its planned wave.
-    private mutating func hasLongShortfall(_ cluster: WatchedClusterCache) -> Bool {
+    /// True if a workload has lacked healthy pods for longer than its recovery timeout. No node then starts before its
+    /// planned wave.
+    private mutating func hasOverdueRecovery(_ cluster: WatchedClusterCache) -> Bool {
         let missing = shortfalls(in: cluster, nodesAreOut: true).map(\.workload)
         shortfallSince = missing.reduce(into: [:]) { since, workload in
             since[workload] = shortfallSince[workload] ?? now
@@ -192,36 +193,38 @@ extension RunStateMachine {
         return shortfallSince.values.contains { now > watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
     }
 
-    /// The run tries to start the maintenance of nodes before their planned wave. After a failed attempt, this method
-    /// doubles the delay before the next attempt.
+    /// Doubles the delay before the next attempt to start a node ahead of its planned wave.
     mutating func backOffEarlyStarts() {
         inFlight.remove(where: \.isEarlyStartProof)
-        earlyStartDue = now + earlyStartDelay
+        nextEarlyStartCheckAt = now + earlyStartDelay
         earlyStartDelay = min(earlyStartDelay * 2, Self.maxEarlyStartDelay)
     }
 
-    /// Lets the run check again at once whether a node can start its maintenance before its planned wave. Called after
-    /// events that may make this possible, such as the end of a drain or an uncordon.
+    /// Lets the run try at once to start nodes ahead of their wave, for example after an uncordon.
     mutating func resetEarlyStartDelay() {
-        earlyStartDue = Instant(milliseconds: 0)
+        nextEarlyStartCheckAt = Instant(milliseconds: 0)
         earlyStartDelay = Self.minEarlyStartDelay
     }
 
-    /// Lets the run check again soon whether a node can start its maintenance before its planned wave. Called when a
-    /// pod has become healthy, because its PDB may now allow more evictions.
-    mutating func shortenEarlyStartDelay() { earlyStartDue = min(earlyStartDue, now + Self.minEarlyStartDelay) }
+    /// Lets the run try soon to start nodes ahead of their wave. Called when a pod becomes healthy, because its PDB may
+    /// then allow more evictions.
+    mutating func shortenEarlyStartDelay() {
+        nextEarlyStartCheckAt = min(nextEarlyStartCheckAt, now + Self.minEarlyStartDelay)
+    }
 
-    /// Moves a node of a later wave into the current wave, and starts the node's maintenance. If the run has begun to
-    /// stop in the meantime, the node is moved but not started. After a resume, Evenkeel checks again on the live
-    /// cluster that the node can be drained safely.
-    mutating func join(_ node: String, _ healthy: [WorkloadHealth], at instant: Instant) {
+    /// Moves a node of a later wave into the current wave, and starts its maintenance. If the run is stopping, the node
+    /// is only moved.
+    mutating func startEarly(_ node: String, _ healthy: [WorkloadHealth], at instant: Instant) {
         guard spec.waves.indices.contains(waveIndex) else { return }
-        startProofCooldown()
+        startValidationCooldown()
         if !spec.waves[waveIndex].nodes.contains(node) { moveToCurrentWave(node) }
         guard stopReason == nil, nodes[node]?.phase == .pending else { return }
         nodes[node]?.enter(.admitted, at: instant)
         for health in healthy {
-            baseline[health.workload] = max(baseline[health.workload, default: 0], health.healthy)
+            healthyPodsAtWaveStart[health.workload] = max(
+                healthyPodsAtWaveStart[health.workload, default: 0],
+                health.healthy
+            )
             if let waiting = health.waiting { waitingForNode[health.workload, default: 0] += waiting }
         }
         resetEarlyStartDelay()

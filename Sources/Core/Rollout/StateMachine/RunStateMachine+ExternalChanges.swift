@@ -16,10 +16,9 @@ extension RunStateMachine {
         hasEffectInFlight(node) || (cluster.map { !cleanUpFailedNode(node, progress, $0).isEmpty } ?? true)
     }
 
-    /// Skips nodes of the wave before their maintenance starts, if a user or another tool has deleted, upgraded or
-    /// cordoned them. Also skips nodes with the annotation `evenkeel.io/hold`, which asks to keep a node in service.
-    /// Nil if there is nothing to skip.
-    func skips(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
+    /// Skips unstarted nodes that a user or another tool has deleted, upgraded, cordoned or annotated with
+    /// `evenkeel.io/hold`. Nil if there are none.
+    func skipEffects(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         let skips: [RunEffect] = wave.nodes.compactMap { node in
             guard let progress = nodes[node], progress.phase == .pending, !progress.isCordoned else { return nil }
             return reasonToSkip(node, cluster).map { .record(.skipped(node: node, because: $0)) }
@@ -37,9 +36,7 @@ extension RunStateMachine {
         if let wantedVersion, cluster.isExactly(at: wantedVersion, liveNode), liveNode.ready, !liveNode.unschedulable {
             return NodeSkipReason.alreadyAt(version: wantedVersion)
         }
-        // Another tool may block this node, with a cordon or with the annotation `evenkeel.io/hold`. Skip such a node
-        // only when the run has no other nodes left to maintain. The block may be removed while the run works on the
-        // other nodes.
+        // Skip a node that another tool blocks only when no other nodes are left. The block may be gone by then.
         guard isBlockedExternally(node, cluster), !hasOtherNodesToMaintain(cluster) else { return nil }
         return activeHold(liveNode, cluster).map { NodeSkipReason.held(until: $0.until) }
             ?? NodeSkipReason.cordoned(by: nil)
@@ -52,15 +49,14 @@ extension RunStateMachine {
         return holds.compactMap(\.self).first { $0.state == .holding && !$0.isOver(at: wallTime) }
     }
 
-    /// True if a user or another tool blocks the node's maintenance, with a cordon or with the annotation
-    /// `evenkeel.io/hold`. False if the user has told Evenkeel to ignore that block. The run's own cordons are not
-    /// blocks; the run recognizes them by an annotation with its ID.
+    /// True if another user or tool blocks the node with a cordon or an `evenkeel.io/hold` annotation. False if the
+    /// user has told Evenkeel to ignore that.
     func isBlockedExternally(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
         // A node that is removed permanently is never blocked. It is drained even if another tool has cordoned it, or
         // has set the annotation `evenkeel.io/hold`.
         guard spec.returnsNodes, let liveNode = cluster.node(node) else { return false }
         let isCordonedByOthers = liveNode.unschedulable && !ownsCordon(liveNode) && !hasAcceptedCordon(liveNode)
-        return (isCordonedByOthers || activeHold(liveNode, cluster) != nil) && !isWaived(node)
+        return (isCordonedByOthers || activeHold(liveNode, cluster) != nil) && !mayIgnoreExternalBlock(node)
     }
 
     private func hasOtherNodesToMaintain(_ cluster: WatchedClusterCache) -> Bool {
@@ -71,15 +67,14 @@ extension RunStateMachine {
         }
     }
 
-    /// Cleans up after a node has failed. If no playbook step has changed the node, uncordons it. A changed node is
-    /// uncordoned only after its steps are undone. Undoing needs the setting `undoesFailures`, and an undo script for
-    /// each step. Without them, the node stays cordoned for inspection.
+    /// Uncordons a failed node if it is unchanged, or once its steps are undone. Otherwise the node stays cordoned for
+    /// inspection. Undoing needs `undoesFailures` and an undo script for each step.
     func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
         if progress.hasFailedInService { return isolate(node, progress, cluster) }
         guard progress.isCordoned else { return [] }
-        // No playbook step has left changes on the node, so normally it can be uncordoned. The exception is a node on
-        // which a step failed and was then undone. Uncordon such a node only if the user's settings allow it.
+        // The node is unchanged, so uncordon it. But if a step failed and was undone, the settings must allow the
+        // uncordon.
         if progress.isUntouched {
             if progress.isStepUndone, !spec.undoesFailures { return [] }
             guard needsProbe(progress) else { return [.uncordon(node: node)] }
@@ -90,7 +85,7 @@ extension RunStateMachine {
         // Undo only if each of the steps has an undo script. Otherwise a step without one would be recorded as undone,
         // and a broken node would be uncordoned.
         guard steps.allSatisfy(spec.undoableSteps[node, default: []].contains) else { return [] }
-        return obstacleToReturn(of: node, progress, cluster) == nil ? [.undoStep(node: node, step: step)] : []
+        return reasonToStayCordoned(node, progress, cluster) == nil ? [.undoStep(node: node, step: step)] : []
     }
 }
 

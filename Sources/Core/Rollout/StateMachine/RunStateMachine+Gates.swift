@@ -17,7 +17,7 @@ package struct HealthGateNames: Hashable, Sendable {
 }
 
 extension RunStateMachine {
-    /// Identifies a gate (a user-defined check) together with the point of the run at which it is checked.
+    /// A user-defined check, together with the point of the run at which it must pass.
     package struct TriggeredHealthGate: Hashable, Sendable {
         var gate: String
         var point: HealthGateTrigger

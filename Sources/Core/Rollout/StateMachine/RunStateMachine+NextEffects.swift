@@ -4,42 +4,48 @@ import Planning
 extension RunStateMachine {
     /// Returns the actions to perform now, such as cordons and evictions, based on the run's state and the live
     /// cluster. Actions that are already in progress are not requested again.
-    mutating func decide() -> [RunEffect] {
+    mutating func nextEffects() -> [RunEffect] {
         guard conclusion == nil else { return [] }
         var wanted = (stopReason == nil ? advance() : windDown()).filter { !inFlight.contains($0) }
-        wanted = steering(before: wanted).filter { !inFlight.contains($0) }
+        wanted = withTaintUpdates(before: wanted).filter { !inFlight.contains($0) }
         for effect in wanted where !effect.isImmediate { inFlight.insert(effect) }
         for case .cordon(let node) in wanted { nodes[node]?.mayBeCordoned = true }
-        if wanted.contains(where: \.isProof) { proofRequestedAt = now }
+        if wanted.contains(where: \.isProof) { validationRequestedAt = now }
         return wanted
     }
 
     private mutating func advance() -> [RunEffect] {
-        if wave != nil, cluster != nil, let skips = pendingSkipEffects() { return skips }
+        if currentWave != nil, cluster != nil, let skips = pendingSkipEffects() { return skips }
         if let cluster, let effects = awaitReturnedNodes(cluster) { return effects }
-        guard let wave else { return finishRun() }
+        guard let currentWave else { return finishRun() }
         guard let cluster else { return [] }
-        if !spec.startsNoWave, let preparation = preparation(cluster) {
-            return (hasBegun(wave) ? work(on: wave, cluster) : []) + preparation
+        if !spec.onlyFinishesStartedNodes, let preparation = preparationEffects(cluster) {
+            return (hasBegun(currentWave) ? work(on: currentWave, cluster) : []) + preparation
         }
-        if let soakEnd, let effects = haltInSoak(until: soakEnd, wave, cluster) ?? soak(until: soakEnd, cluster) {
+        if let soakEnd, let effects = haltInSoak(until: soakEnd, currentWave, cluster) ?? soak(until: soakEnd, cluster)
+        {
             return effects
         }
-        if !isAdmitted, let effects = haltAfterLastWave(before: wave) ?? replaceCanary(before: wave, cluster) {
+        if !isAdmitted,
+            let effects = haltAfterLastWave(before: currentWave) ?? insertCanaryIfNeeded(before: currentWave, cluster)
+        {
             return effects
         }
         guard isAdmitted else {
-            let start = awaitWindow(for: wave, cluster) ?? awaitGates(before: wave) ?? awaitProof(of: wave)
+            let start =
+                awaitWindow(for: currentWave, cluster) ?? awaitGates(before: currentWave) ?? awaitProof(of: currentWave)
             // Some nodes of the wave may have started their maintenance before the run was interrupted. These nodes
             // continue at once, even if the other nodes of the wave may not start yet.
-            return start + uncordonUnprovenNodes(while: start) + (hasBegun(wave) ? work(on: wave, cluster) : [])
+            return start + uncordonInterruptedDrains(while: start)
+                + (hasBegun(currentWave) ? work(on: currentWave, cluster) : [])
         }
-        var rest = wave
+        var rest = currentWave
         rest.nodes = nodeCounts().unrecovered
         let effects = work(on: rest, cluster)
         let end = finishWaveIfDone(rest, cluster)
         guard end.isEmpty else { return effects + end }
-        return effects + recoveries(in: rest, cluster) + (spec.startsNoWave ? [] : earlyStarts(during: rest, cluster))
+        return effects + recoveryEffects(in: rest, cluster)
+            + (spec.onlyFinishesStartedNodes ? [] : earlyStarts(during: rest, cluster))
     }
 
     func hasBegun(_ wave: Wave) -> Bool {
@@ -47,12 +53,12 @@ extension RunStateMachine {
     }
 
     mutating func work(on wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        let failures = overdue(in: wave)
+        let failures = timeoutFailures(in: wave)
         if !failures.isEmpty { return failures }
         if isPausedByWindow { return pause(wave, cluster) + [wakeUp(for: wave)] }
         var context: WaveContext? = WaveContext(cluster)
         context?.isFullyCordoned = wave.nodes.allSatisfy { (nodes[$0]?.isCordoned ?? false) || isFinished($0) }
-        context?.blocksEvictions = evictionBlock != nil || !reopeningDeadlines(cluster).isEmpty
+        context?.blocksEvictions = reasonToPauseEvictions != nil || !evictionPauseDeadlines(cluster).isEmpty
         context?.isFirstPodExpected = isFirstPodExpected(cluster)
         let effects = wave.nodes.flatMap { nextEffects(for: $0, in: .normal, &context) }
         return effects + (effects.isEmpty ? uncordonBlockedNode(in: wave, cluster) : []) + [wakeUp(for: wave)]
@@ -73,30 +79,28 @@ extension RunStateMachine {
     // MARK: Starting and finishing a wave
 
     private mutating func awaitProof(of wave: Wave) -> [RunEffect] {
-        if let cluster, let skip = skips(in: wave, cluster) { return skip }
-        // Before a wave starts, the run checks on the live cluster that the wave is safe. If the checks for this wave
-        // are only beginning, clear the failure reason that is left from an earlier wave.
-        if waitingSince == nil { proofFailure = nil }
+        if let cluster, let skip = skipEffects(in: wave, cluster) { return skip }
+        // The safety checks for this wave are only beginning, so clear the failure reason of an earlier wave.
+        if waitingSince == nil { validationFailure = nil }
         let began = waitingSince ?? now
         waitingSince = began
         let deadline = watchGaps.deadline(for: spec.timeouts.recover, since: began)
         if now > deadline, inFlight.isEmpty { return [.record(postponeOrHalt(wave))] }
-        let due = max(proofDue, proofCooldownEnd)
+        let due = max(nextValidationAt, validationCooldownEnd)
         return now < due ? [.wake(at: due)] : [.validateWave(wave: wave.number), .wake(at: now + .seconds(2))]
     }
 
-    /// Postpones a wave, or halts the run. Called when the wave has not become safe to start within its timeout. The
-    /// wave moves behind the other waves with the same target version. At most two waves in a row are postponed. If the
-    /// wave cannot be postponed, the run halts.
+    /// Handles a wave that did not become safe to start in time. Moves it behind the other waves for the same version,
+    /// or halts the run if that is not allowed.
     private func postponeOrHalt(_ wave: Wave) -> RunEvent {
         let reason = "wave \(wave.number) could not be proven safe in \(DurationFormatter.text(spec.timeouts.recover))"
-        let why = proofFailure.map { ": \($0)" } ?? ""
+        let why = validationFailure.map { ": \($0)" } ?? ""
         let later = spec.waves.dropFirst(waveIndex + 1)
         // Find the waves that may run before the postponed wave: only those that upgrade to the same version. For
         // example, all waves for 1.35 must finish before any wave for 1.36 starts.
         let others = later.prefix { $0.version == wave.version }
         let isFree = !wave.isCanary && !hasBegun(wave) && !upgradesControlPlane(wave)
-        guard isFree, !others.isEmpty, !spec.haltsOnDrift, postponements < Self.maxPostponements else {
+        guard isFree, !others.isEmpty, !spec.haltsOnDrift, replanCount < Self.maxPostponements else {
             return .halted(reason: reason + why, code: spec.haltsOnDrift ? .other : .notProven)
         }
         let rest = Array(later.dropFirst(others.count))
@@ -113,8 +117,8 @@ extension RunStateMachine {
         return wave.nodes.contains(where: cluster.snapshot.controlPlane.contains)
     }
 
-    /// The run postpones a wave that is not safe to start. This is the maximum number of postponements in a row. If one
-    /// more wave is unsafe, the cause probably affects the whole cluster, and the run halts.
+    /// How many unsafe waves in a row are postponed before the run halts. More than that suggests a problem in the
+    /// whole cluster.
     private static let maxPostponements = 2
 
     private func finishWaveIfDone(_ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
@@ -125,8 +129,8 @@ extension RunStateMachine {
         return [.record(.waveFinished(wave: wave.number))]
     }
 
-    /// Returns a workload that still has too few healthy pods after the wave. Nil if there is none. If the wave's nodes
-    /// are removed permanently, pods that can only run on those nodes do not count as missing.
+    /// A workload that still lacks healthy pods after the wave. Ignores pods that can run only on permanently removed
+    /// nodes.
     func shortfallAfterWave(in cluster: WatchedClusterCache) -> MissingReplicas? {
         shortfall(in: cluster, nodesAreOut: !spec.returnsNodes)
     }
@@ -142,11 +146,11 @@ extension RunStateMachine {
     typealias MissingReplicas = (workload: WorkloadID, healthy: Int, wanted: Int)
 
     func shortfalls(in cluster: WatchedClusterCache, nodesAreOut: Bool) -> [MissingReplicas] {
-        baseline.keys.compactMap { shortfall(of: $0, in: cluster, nodesAreOut: nodesAreOut) }
+        healthyPodsAtWaveStart.keys.compactMap { shortfall(of: $0, in: cluster, nodesAreOut: nodesAreOut) }
     }
 
     func shortfall(of workload: WorkloadID, in cluster: WatchedClusterCache, nodesAreOut: Bool) -> MissingReplicas? {
-        guard let before = baseline[workload], workload.keepsReplicas else { return nil }
+        guard let before = healthyPodsAtWaveStart[workload], workload.keepsReplicas else { return nil }
         let waiting = nodesAreOut ? waitingForNode[workload, default: 0] : 0
         let wanted = min(before, cluster.expectedPods(of: workload)) - waiting
         let present = cluster.availablePods(of: workload)
@@ -161,7 +165,7 @@ extension RunStateMachine {
     func nextEffects(for node: String, in mode: RunMode, _ context: inout WaveContext?) -> [RunEffect] {
         guard let progress = nodes[node], stopReason == nil || progress.needsUncordon else { return [] }
         if mode != .abort, let effects = skipOnRequest(node, progress) { return effects }
-        if mode == .normal, progress.needsProof { return [] }
+        if mode == .normal, progress.needsDrainValidation { return [] }
         switch NodeAction.next(progress, on: mode) {
         case .idle: return []
         case .drain: return drain(node, progress, &context)
@@ -208,10 +212,9 @@ extension RunStateMachine {
         if !gone.isEmpty { return gone.map { .record(.podGone(node: node, pod: $0.value, uid: $0.key)) } }
         let evictable = pods.filter { $0.isEvictable && !staysWithNode($0) }
         if evictable.isEmpty, progress.leaving.isEmpty {
-            guard mayGoDown(pods.filter(staysWithNode), progress, &context) else { return [] }
-            // Decide whether the drain is finished. If the node will be uncordoned later, do not wait for the
-            // replacements of its evicted pods: they may need this node's capacity. If the node is removed permanently,
-            // the replacement pods must run on other nodes first.
+            guard mayGoDownWithNode(pods.filter(staysWithNode), progress, &context) else { return [] }
+            // Wait for the replacement pods only if the node is removed permanently. Otherwise they may need this
+            // node's capacity.
             let mayGo = spec.returnsNodes || shortfall(in: context.cluster, nodesAreOut: true) == nil
             return mayGo && volumesToDetach(from: node, context.cluster) == nil ? [.record(.drained(node: node))] : []
         }
@@ -219,10 +222,9 @@ extension RunStateMachine {
         return evictions(of: evictable.filter { !$0.terminating }, on: node, progress, &context)
     }
 
-    /// True if the node's maintenance may start although `pods` are still on the node. These pods tolerate the cordon,
-    /// so the scheduler has put them back on the node during the drain. They will be unavailable during the
-    /// maintenance. Their disruption budgets and the user's policy for Jobs must allow this downtime.
-    private func mayGoDown(_ pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
+    /// True if the maintenance may start while these `pods`, which tolerate the cordon, are still on the node. Their
+    /// disruption budgets and the policy for Jobs must allow the downtime.
+    private func mayGoDownWithNode(_ pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
         if pods.isEmpty { return true }
         if pods.contains(where: { isAwaitedJob($0, progress) }) { return false }
         let tracker = context.budgetTracker ?? makeBudgetTracker(context.cluster)
@@ -233,9 +235,8 @@ extension RunStateMachine {
             case .mayAskOperator, .mustWaitForOtherPod, .mustStay: false
             }
         }
-        // The code above has reserved one allowed disruption for each pod in `trial`, a copy of the tracker. Keep these
-        // reservations only if every pod got one. Otherwise this node must wait anyway, and pods on other nodes can use
-        // the allowed disruptions.
+        // Keep the reserved disruptions only if every pod got one. Otherwise this node must wait anyway, and other
+        // nodes can use them.
         context.budgetTracker = mayAll ? trial : tracker
         return mayAll
     }
@@ -287,11 +288,11 @@ extension RunStateMachine {
         var tracker = context.budgetTracker ?? makeBudgetTracker(context.cluster)
         context.budgetTracker = nil
         defer { context.budgetTracker = tracker }
-        let keepsLastPods = keepsLastPods(among: pods, progress, &context)
+        let keepsLastPods = mustKeepLastReplicas(among: pods, progress, &context)
         let answers = due.sorted { EvictionSortKey($0) < EvictionSortKey($1) }.map { pod in
-            let isKept = keepsLastPods && context.lastPods?.isLast(pod) == true
+            let isKept = keepsLastPods && context.lastReplicaGuard?.isLast(pod) == true
             let permission = isKept ? .mustStay : tracker.reserveEviction(of: pod)
-            if permission == .mayBeEvicted { context.lastPods?.count(evictionOf: pod) }
+            if permission == .mayBeEvicted { context.lastReplicaGuard?.count(evictionOf: pod) }
             return (pod, permission)
         }
         let leaving = answers.filter { $0.1 == .mayBeEvicted }
@@ -302,36 +303,34 @@ extension RunStateMachine {
             )
         }
         guard progress.leaving.isEmpty, inFlight.effects(on: node).isEmpty else { return [] }
-        // Continue only if PDBs block every pod on the node. The code above has not checked all pods: for example, it
-        // skips pods that wait to retry a refused eviction. Check the remaining pods now. Use a copy of the tracker, so
-        // that this check uses up no allowed disruptions.
+        // Continue only if PDBs block every pod, including the pods that were skipped above. Use a copy of the tracker,
+        // so that this check reserves no disruptions.
         var others = tracker
         let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.reserveEviction(of: $0) }
         guard (answers.map(\.1) + rest).allSatisfy(\.isBlocked) else { return [] }
-        return answers.compactMap { lastResort(for: $0, $1, on: node, progress) }
+        return answers.compactMap { effectForBlockedPod(for: $0, $1, on: node, progress) }
     }
 
     /// True if the last healthy pod of each workload must not be evicted yet.
     ///
-    /// A maintained node may be broken if no pod has started on it since its uncordon. If the replacement of a
-    /// workload's last pod went to that node, the workload could be down. So the drain evicts other pods first. If one
-    /// of their replacements starts on the node, the node works. If no replacement goes to the node, waiting cannot
-    /// help, and the last pods are evicted too.
-    private func keepsLastPods(among pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
+    /// A maintained node may be broken until a pod has started on it. So other pods are evicted first, and their
+    /// replacements test the node. If none goes there, the last pods are evicted too.
+    private func mustKeepLastReplicas(among pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool
+    {
         guard hasUnprovenNodesInService else { return false }
         let lastPods =
-            context.lastPods ?? LastReplicaGuard(context.cluster, leaving: leavingPods(context.cluster))
-        context.lastPods = lastPods
+            context.lastReplicaGuard ?? LastReplicaGuard(context.cluster, leaving: leavingPods(context.cluster))
+        context.lastReplicaGuard = lastPods
         if context.isFirstPodExpected || !progress.leaving.isEmpty { return true }
         let hasOthers = pods.contains { !lastPods.isLast($0) && !isAwaitedJob($0, progress) }
         let isEvicting = inFlight.nodeEffects.contains { if case .evict = $0 { true } else { false } }
-        return isEvicting || hasOthers && now < max(progress.since, podChecks.lastEviction) + Self.schedulingTimeout
+        return isEvicting
+            || hasOthers && now < max(progress.phaseStartedAt, podStartTracker.lastEviction) + Self.schedulingTimeout
     }
 
-    /// Decides what to do with a pod when PDBs block all remaining pods of the node. First, the run requests the
-    /// eviction anyway. A Kubernetes operator may react to that request by moving the pod. If the pod stays, the run
-    /// deletes it, but only if the user has allowed bypassing its PDB.
-    private func lastResort(
+    /// Handles a pod when PDBs block all pods left on the node. First requests the eviction anyway, because a
+    /// Kubernetes operator may react to it. Later deletes the pod, if the user allows bypassing its PDB.
+    private func effectForBlockedPod(
         for pod: Pod,
         _ permission: AllowedEvictionTracker.EvictionDecision,
         on node: String,
@@ -356,7 +355,7 @@ extension RunStateMachine {
 
     /// Returns the deadline for the drain's wait for Job pods to finish. Nil if the user's policy sets no deadline.
     func jobDeadline(for progress: NodeProgress) -> Instant? {
-        if case .wait(let limit) = spec.jobs { progress.since + limit } else { nil }
+        if case .wait(let limit) = spec.jobs { progress.phaseStartedAt + limit } else { nil }
     }
 
     /// Returns how many more evictions may start, under the limit for concurrent evictions.
@@ -366,8 +365,8 @@ extension RunStateMachine {
         return max(0, limit - requestedEvictions - nodes.values.reduce(0) { $0 + $1.leaving.count })
     }
 
-    /// Returns, by UID, the pods that must count as unavailable. The cluster may still show them as healthy. They are
-    /// the pods that this run is evicting, and the pods that stay on a node during its maintenance.
+    /// The pods that count as unavailable although they may look healthy, by UID. They are being evicted, or are on a
+    /// node in maintenance.
     private func leavingPods(_ cluster: WatchedClusterCache) -> [String: PodID] {
         var leaving = podsDownWithNodes(cluster)
         for progress in nodes.values { leaving.merge(progress.leaving) { first, _ in first } }
@@ -385,15 +384,14 @@ extension RunStateMachine {
             cluster,
             defaultBudget: spec.defaultBudget,
             waivers: spec.waivers.filter { now < $0.expires },
-            healthyBefore: baseline,
+            healthyBefore: healthyPodsAtWaveStart,
             leaving: leavingPods(cluster),
-            waiting: waitingByNode
+            pinnedPodCounts: pinnedPodCounts
         )
     }
 
-    /// For each cordoned node and each workload: the number of pods that can run only on that node. They stay Pending
-    /// until the node is uncordoned.
-    private var waitingByNode: [String: [WorkloadID: Int]] {
+    /// By cordoned node and workload: the number of pods that can run only on that node.
+    private var pinnedPodCounts: [String: [WorkloadID: Int]] {
         if waitingForNode.isEmpty { return [:] }
         return nodes.filter { $0.value.isCordoned }.reduce(into: [:]) { found, node in
             let carried = workloadsToRecover[node.key]
@@ -415,18 +413,17 @@ extension RunStateMachine {
         if nodes[node]?.hasFailedInService == true, nodes[node]?.isCordoned == false { return [.cordon(node: node)] }
         switch uncordonBlocker(of: node, cluster) {
         case nil: return [.record(.verified(node: node))]
-        case .probePod: return wantsProbe(on: node) ? [.runProbePod(node: node)] : []
+        case .probePodNotStarted: return wantsProbe(on: node) ? [.runProbePod(node: node)] : []
         default: return []
         }
     }
 
-    /// Returns the components, such as DaemonSet pods, that must be ready on the node again after its maintenance. If
-    /// none were recorded, one requirement remains: the node must have no startup taint, such as
-    /// `node.cilium.io/agent-not-ready`.
+    /// The components, such as DaemonSet pods, that must be ready again after the node's maintenance. Even without any,
+    /// startup taints such as `node.cilium.io/agent-not-ready` must be gone.
     func requiredReadiness(of node: String) -> NodeReadiness { nodes[node]?.readiness ?? NodeReadiness() }
 
     /// The kubelet version that the nodes of the current wave must have after their maintenance.
-    var wantedVersion: Version? { wave?.version ?? spec.targetVersion }
+    var wantedVersion: Version? { currentWave?.version ?? spec.targetVersion }
 
     func finalEffect(for node: String) -> RunEffect {
         if spec.returnsNodes { return .uncordon(node: node) }
@@ -434,8 +431,7 @@ extension RunStateMachine {
     }
 }
 
-/// Values that the state machine shares between all nodes of a wave while it decides on their next actions. So each
-/// value is computed only once per decision.
+/// Values that all nodes of a wave share, so that each is computed only once per decision.
 struct WaveContext {
     let cluster: WatchedClusterCache
     /// True if every node of the wave is cordoned or finished.
@@ -446,12 +442,12 @@ struct WaveContext {
     /// True if evictions are paused, because a node that was already maintained may be broken. During this pause, no
     /// further node starts its playbook either.
     var blocksEvictions = false
-    /// True if a pod is expected to start soon on a node that was just maintained. That start will show whether the
-    /// node works. While the run waits for the pod, no other node starts its playbook.
+    /// True while the run waits for a pod to start on a maintained node, to see whether that node works. No other node
+    /// starts its playbook meanwhile.
     var isFirstPodExpected = false
     /// Counts the healthy pods of each workload, so that the last one can be protected from eviction. Nil until it is
     /// needed.
-    var lastPods: LastReplicaGuard?
+    var lastReplicaGuard: LastReplicaGuard?
     /// How many more nodes may start their playbook now, under the limit on nodes in maintenance. Nil until first
     /// computed.
     private var maintenanceSlots: Int?

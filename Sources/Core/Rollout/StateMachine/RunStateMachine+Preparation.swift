@@ -8,12 +8,12 @@ extension RunStateMachine {
     private static let maxConcurrentPreparations = 16
 
     /// Returns the effects that prepare the next nodes. Nil if all remaining nodes are prepared.
-    func preparation(_ cluster: WatchedClusterCache) -> [RunEffect]? {
+    func preparationEffects(_ cluster: WatchedClusterCache) -> [RunEffect]? {
         if spec.nodesToPrepare.isEmpty { return nil }
         // List each node only once. In an upgrade through several versions, a node appears in more than one wave.
         var seen: Set<String> = []
         let waiting = spec.waves.dropFirst(waveIndex).flatMap(\.nodes).filter { node in
-            seen.insert(node).inserted && spec.nodesToPrepare.contains(node) && !prepared.contains(node)
+            seen.insert(node).inserted && spec.nodesToPrepare.contains(node) && !preparedNodes.contains(node)
                 && nodes[node]?.phase == .pending
                 // Do not prepare a node that was deleted from the cluster. The run skips that node when its wave comes.
                 && cluster.node(node) != nil
@@ -23,8 +23,7 @@ extension RunStateMachine {
         return waiting.isEmpty ? nil : next.map { .prepare(node: $0) }
     }
 
-    /// Returns the reason to stop the run because `node` was skipped. The run must stop only if `node` is the
-    /// control-plane node that has to be upgraded before all others. Nil for any other node.
+    /// Returns a reason to stop the run if the skipped `node` is the control-plane node that must be upgraded first.
     func stopReason(forSkipped node: String, because reason: String) -> String? {
         node == spec.leader ? "\(node), which the other nodes follow, \(reason)" : nil
     }

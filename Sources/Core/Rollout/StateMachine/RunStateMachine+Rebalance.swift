@@ -17,24 +17,21 @@ package struct PodMoveForRebalancing: Hashable, Sendable, Codable {
 struct RebalanceProgress: Sendable {
     /// The pod move that is in progress. The next pod is moved only when the workload of this pod is healthy again.
     var relocation: PodMoveForRebalancing?
-    /// The time when the current move started.
-    var since = Instant(milliseconds: 0)
-    /// True if the eviction of the moving pod was accepted.
-    var isLeaving = false
+    var moveStartedAt = Instant(milliseconds: 0)
+    var isEvictionAccepted = false
     var moved = 0
     /// How full the nodes were before the first move.
-    var before: NodeUtilizationRange?
-    /// The workloads that are excluded from further moves to emptier nodes. A workload is excluded if an eviction of
-    /// its pod was refused. It is also excluded if the replacement pod was scheduled to the same node again.
+    var initialUtilization: NodeUtilizationRange?
+    /// The workloads whose pods are not moved again: an eviction was refused, or a pod came back to the same node.
     var excludedWorkloads: Set<WorkloadID> = []
     var isOver = false
 
     mutating func apply(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .relocating(let relocation, let fullness):
-            (self.relocation, since, isLeaving) = (relocation, instant, false)
-            before = before ?? fullness
-        case .evictionAdmitted, .podGone: isLeaving = true
+            (self.relocation, moveStartedAt, isEvictionAccepted) = (relocation, instant, false)
+            initialUtilization = initialUtilization ?? fullness
+        case .evictionAdmitted, .podGone: isEvictionAccepted = true
         case .evictionRefused:
             if let relocation { excludedWorkloads.insert(relocation.workload) }
             relocation = nil
@@ -55,11 +52,15 @@ extension RunStateMachine {
         guard spec.rebalances, !rebalanceProgress.isOver else { return nil }
         guard let cluster else { return [] }
         guard let relocation = rebalanceProgress.relocation else {
-            let isOpen = spec.windows.isAlwaysOpen || spec.windows.closing(after: now) != nil
-            return [.rebalance(mayMove: isOpen && !spec.startsNoWave && rebalanceProgress.moved < Rebalancer.maxMoves)]
+            let isOpen = spec.windows.isAlwaysOpen || spec.windows.closingTime(after: now) != nil
+            return [
+                .rebalance(
+                    mayMove: isOpen && !spec.onlyFinishesStartedNodes && rebalanceProgress.moved < Rebalancer.maxMoves
+                )
+            ]
         }
         if let pod = cluster.pod(relocation.pod), pod.uid == relocation.uid {
-            if rebalanceProgress.isLeaving || pod.terminating { return awaitReplacementPod(of: relocation) }
+            if rebalanceProgress.isEvictionAccepted || pod.terminating { return awaitReplacementPod(of: relocation) }
             return [.evict(node: relocation.node, pod: relocation.pod, uid: relocation.uid)]
         }
         let wanted = min(relocation.healthy, cluster.workloads[relocation.workload]?.replicas ?? 0)
@@ -70,7 +71,7 @@ extension RunStateMachine {
 
     private func awaitReplacementPod(of relocation: PodMoveForRebalancing) -> [RunEffect] {
         let limit = max(spec.timeouts.drain, spec.timeouts.recover)
-        let deadline = watchGaps.deadline(for: limit, since: rebalanceProgress.since)
+        let deadline = watchGaps.deadline(for: limit, since: rebalanceProgress.moveStartedAt)
         if now <= deadline {
             return [.wake(at: min(deadline, nextAvailability ?? deadline) + .milliseconds(1))]
         }
@@ -90,7 +91,7 @@ extension RunStateMachine {
         let fullness = rebalancing.utilization
         guard mayMove, let move = rebalancing.next(), let pod = cluster.pod(move.pod), let workload = pod.workload
         else {
-            let before = rebalanceProgress.before ?? fullness
+            let before = rebalanceProgress.initialUtilization ?? fullness
             return .rebalanced(RebalanceSummary(pods: rebalanceProgress.moved, before: before, after: fullness))
         }
         let relocation = PodMoveForRebalancing(

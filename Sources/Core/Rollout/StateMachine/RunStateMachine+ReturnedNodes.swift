@@ -9,12 +9,12 @@ extension RunStateMachine {
     static let notReadyTimeout: Duration = .seconds(60)
 
     mutating func watchReturned() {
-        for node in nodes.keys { watchReturned(node) }
+        for node in nodes.keys { trackNotReadyTime(of: node) }
     }
 
     /// Tracks since when a maintained node has been NotReady. A node that was cordoned from outside this run is
     /// ignored, because a user is probably working on it.
-    mutating func watchReturned(_ node: String) {
+    mutating func trackNotReadyTime(of node: String) {
         guard [.returned, .recovered].contains(nodes[node]?.phase), spec.returnsNodes,
             let liveNode = cluster?.node(node),
             !liveNode.ready, !liveNode.unschedulable || ownsCordon(liveNode)
@@ -25,30 +25,31 @@ extension RunStateMachine {
         if notReadySince[node] == nil { notReadySince[node] = now }
     }
 
-    /// The reason why all evictions are paused: a node that was already maintained seems broken. Nil if no such node
-    /// seems broken.
-    var evictionBlock: WaitDescription? {
+    /// Describes a maintained node that seems broken. Nil if there is none.
+    var reasonToPauseEvictions: WaitDescription? {
         if let (node, since) = notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
             let limit = watchGaps.deadline(for: Self.notReadyTimeout, since: since)
             return WaitDescription("\(node) was back in service, and is not Ready now", since: since, until: limit)
         }
         guard spec.podCheck != nil else { return nil }
-        let slow = podChecks.probes.filter {
+        let slow = podStartTracker.probes.filter {
             now >= watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.value.since)
         }.keys
-        let suspects = podChecks.failedNodes.union(slow).filter { nodes[$0]?.phase == .verifying }
+        let suspects = podStartTracker.failedNodes.union(slow).filter { nodes[$0]?.phase == .verifying }
         guard let node = suspects.min(), let progress = nodes[node] else { return nil }
         return WaitDescription(
             "\(node) has to start a pod first",
-            since: progress.since,
+            since: progress.phaseStartedAt,
             until: verificationDeadline(progress)
         )
     }
 
     /// The reason why no further node may start its drain or its first playbook step now. Nil if there is none.
-    var startBlock: WaitDescription? {
-        if let evictionBlock { return evictionBlock }
-        return podChecks.firstPods.min { ($0.value.since, $0.key) < ($1.value.since, $1.key) }.map { node, first in
+    var reasonToPauseNodeStarts: WaitDescription? {
+        if let reasonToPauseEvictions { return reasonToPauseEvictions }
+        return podStartTracker.firstPods.min { ($0.value.since, $0.key) < ($1.value.since, $1.key) }.map {
+            node,
+            first in
             WaitDescription(
                 "\(first.pod) has to start on \(node) first",
                 since: first.since,
@@ -59,19 +60,20 @@ extension RunStateMachine {
 
     /// Returns the effects to perform while a maintained node may be broken. Nil if the run may continue as planned.
     mutating func awaitReturnedNodes(_ cluster: WatchedClusterCache) -> [RunEffect]? {
-        let started = startedFirstPods(cluster)
+        let started = firstPodStartEffects(cluster)
         if !started.isEmpty { return started }
         watchFirstPods(cluster)
-        guard startBlock != nil else { return nil }
-        // A maintained node seems broken. But do not mark it as failed while the run waits for a maintenance window.
-        // Between windows, the run releases its lock on the cluster, which is a Lease. Users may then work on the
-        // nodes, and make them NotReady on purpose.
-        if let wave, !isAdmitted, !hasBegun(wave), let waiting = awaitWindow(for: wave, cluster) { return waiting }
+        guard reasonToPauseNodeStarts != nil else { return nil }
+        // Do not fail a node while the run waits for a maintenance window. The run holds no lock then, so users may
+        // make nodes NotReady on purpose.
+        if let currentWave, !isAdmitted, !hasBegun(currentWave), let waiting = awaitWindow(for: currentWave, cluster) {
+            return waiting
+        }
         if !isAdmitted { waitingSince = nil }
-        let failures = failNotReadyNodes() + overdueFirstPods()
-        guard var wave else { return failures }
-        wave.nodes = nodeCounts().unrecovered
-        return failures + uncordonUnprovenNodes(while: []) + work(on: wave, cluster)
+        let failures = failNotReadyNodes() + firstPodTimeoutFailures()
+        guard var currentWave else { return failures }
+        currentWave.nodes = nodeCounts().unrecovered
+        return failures + uncordonInterruptedDrains(while: []) + work(on: currentWave, cluster)
     }
 
     /// Fails the uncordoned nodes that have been NotReady for too long.

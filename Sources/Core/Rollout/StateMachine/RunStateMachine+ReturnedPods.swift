@@ -41,7 +41,7 @@ struct EvictedPod: Sendable {
 
 extension RunStateMachine {
     mutating func trackReturnedPods() {
-        for node in wave?.nodes ?? [] { trackReturnedPods(on: node) }
+        for node in currentWave?.nodes ?? [] { trackReturnedPods(on: node) }
     }
 
     mutating func trackReturnedPods(on node: String) {
@@ -55,9 +55,8 @@ extension RunStateMachine {
         guard let cluster else { return }
         let pods = cluster.pods(on: node).filter(\.isEvictable)
         guard returnedPods[node] != nil else {
-            // A pod that tolerates the cordon can be scheduled back to the same node after its eviction. This may have
-            // happened before the run was resumed. Find such pods by comparing the node's pods with the evictions in
-            // the journal.
+            // Before the resume, evicted pods that tolerate the cordon may have come back to this node. Find them
+            // through the evictions in the journal.
             let staying = pods.filter { hasComeBack($0, to: node) }
             returnedPods[node] = ReturnedPods(seen: Set(pods.map(\.uid)), staying: Set(staying.map(\.uid)))
             return
@@ -72,8 +71,7 @@ extension RunStateMachine {
             && evictedPods[node, default: []].contains { $0.isReplaced(by: pod) }
     }
 
-    /// Remembers the pods that were evicted from a node, so that the run can recognize replacements that come back to
-    /// that node. The record is kept until the node has passed the checks after its maintenance.
+    /// Remembers a node's evicted pods until the node is verified, to recognize replacements that come back to it.
     mutating func trackEviction(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):

@@ -1,29 +1,27 @@
 import Planning
 
-/// Puts a `PreferNoSchedule` taint (the steering taint) on nodes that still await maintenance. Replacement pods then
-/// prefer nodes from which they need not be evicted again.
+/// Puts a `PreferNoSchedule` taint on nodes that await maintenance, so that fewer pods are evicted twice.
 extension RunStateMachine {
-    /// Returns `effects`, the run's next actions, together with any needed update of Evenkeel's `PreferNoSchedule`
-    /// taints. The taints steer new pods away from nodes that await maintenance. Actions that depend on the taints are
-    /// delayed until the update is done.
+    /// Adds any needed update of Evenkeel's `PreferNoSchedule` taints to `effects`. Actions that depend on the taints
+    /// wait for the update.
     ///
-    /// The taints are set just before the run checks that a wave is safe to start. They are removed before the run
-    /// ends, and before it waits for a maintenance window.
-    func steering(before effects: [RunEffect]) -> [RunEffect] {
+    /// The taints are set before a wave is validated. They are removed before the run ends or waits for a maintenance
+    /// window.
+    func withTaintUpdates(before effects: [RunEffect]) -> [RunEffect] {
         let taintEffects: [RunEffect]?
         if effects.contains(where: \.needsTaintsRemoved) || (awaitedWindowStart != nil && stopReason == nil) {
-            taintEffects = steer(to: [])
+            taintEffects = setTaints(on: [])
         } else if spec.steers, effects.contains(where: \.isProof) {
-            taintEffects = steer(to: NodesToTaint.nodes(of: spec.waves, at: waveIndex))
+            taintEffects = setTaints(on: NodesToTaint.nodes(of: spec.waves, at: waveIndex))
         } else {
             taintEffects = nil
         }
         return taintEffects.map { $0 + effects.filter { !$0.needsTaintsRemoved && !$0.isProof } } ?? effects
     }
 
-    /// Puts Evenkeel's `PreferNoSchedule` taint on exactly the nodes in `wanted`. The nodes are written to the journal
-    /// before they are tainted. So if Evenkeel is killed, the resumed run knows which nodes may still have the taint.
-    private func steer(to wanted: Set<String>) -> [RunEffect]? {
+    /// Puts the `PreferNoSchedule` taint on exactly these nodes. The journal records them first, so that a resumed run
+    /// can find the taints after a crash.
+    private func setTaints(on wanted: Set<String>) -> [RunEffect]? {
         if areTaintsConfirmed, taintedNodes == wanted { return nil }
         if inFlight.contains(where: \.isSteering) { return [] }
         if !wanted.isSubset(of: taintedNodes) {
@@ -40,9 +38,8 @@ extension RunStateMachine {
 }
 
 extension RunEffect {
-    /// True if Evenkeel's `PreferNoSchedule` taints must be removed from the nodes before this action. This applies to
-    /// the end of the run, which must leave no taints behind. It also applies to rebalancing, which predicts where the
-    /// scheduler will put a pod. The taints would change the scheduler's choice.
+    /// True if the `PreferNoSchedule` taints must be removed before this action. A run must leave no taints behind, and
+    /// they would distort rebalancing.
     fileprivate var needsTaintsRemoved: Bool {
         switch self {
         case .record(.halted), .record(.finished), .record(.aborted), .conclude, .rebalance: true

@@ -5,7 +5,7 @@ import Planning
 extension RunStateMachine {
     /// Marks the nodes of the wave that have exceeded a timeout as failed. Does nothing while the watch on the cluster
     /// is down.
-    func overdue(in wave: Wave) -> [RunEffect] {
+    func timeoutFailures(in wave: Wave) -> [RunEffect] {
         guard let cluster else { return [] }
         if let late = recoveryTimeout(of: wave) { return [late] }
         return wave.nodes.compactMap { node in
@@ -30,7 +30,7 @@ extension RunStateMachine {
             if case .staleReady = blocker { return nil }
             // The probe pod (Evenkeel's test pod on the node) may have just been created. So give it up to
             // `slowProbeThreshold` to start, although the node's timeout has expired.
-            if case .probePod = blocker, now < probeDeadline(of: node, progress) { return nil }
+            if case .probePodNotStarted = blocker, now < probeDeadline(of: node, progress) { return nil }
             return blocker?.text(after: spec.timeouts.nodeReady)
         default: return nil
         }
@@ -46,16 +46,19 @@ extension RunStateMachine {
     /// Returns the deadline of a drain. If the drain may wait for Jobs to finish, that waiting time is added to the
     /// drain timeout.
     func drainDeadline(_ progress: NodeProgress) -> Instant {
-        watchGaps.deadline(for: spec.timeouts.drain, since: jobDeadline(for: progress) ?? progress.since)
+        watchGaps.deadline(for: spec.timeouts.drain, since: jobDeadline(for: progress) ?? progress.phaseStartedAt)
     }
 
     func verificationDeadline(_ progress: NodeProgress) -> Instant {
-        watchGaps.deadline(for: spec.timeouts.nodeReady, since: progress.since)
+        watchGaps.deadline(for: spec.timeouts.nodeReady, since: progress.phaseStartedAt)
     }
 
     private func probeDeadline(of node: String, _ progress: NodeProgress) -> Instant {
         let limit = min(Self.slowProbeThreshold, spec.timeouts.nodeReady)
-        return watchGaps.deadline(for: limit, since: podChecks.probes[node]?.since ?? verificationDeadline(progress))
+        return watchGaps.deadline(
+            for: limit,
+            since: podStartTracker.probes[node]?.since ?? verificationDeadline(progress)
+        )
     }
 
     private func drainTimeoutReason(on node: String, _ progress: NodeProgress) -> String {
@@ -81,18 +84,17 @@ extension RunStateMachine {
         return "not drained in \(DurationFormatter.text(spec.timeouts.drain))"
     }
 
-    /// Halts the run if all nodes of the wave are finished, but a workload has not become healthy again in time. The
-    /// timeout starts at the last phase change of any node of the whole wave. That includes nodes whose workloads were
-    /// already healthy again, because these workloads may lose pods again.
+    /// Halts the run if a workload has not recovered in time after the wave. The timeout starts at the last phase
+    /// change of any node, even a recovered one, because its workloads may lose pods again.
     ///
-    /// - Parameter rest: the current wave. Nodes whose workloads are healthy again may be left out.
-    private func recoveryTimeout(of rest: Wave) -> RunEffect? {
-        guard rest.nodes.allSatisfy({ isFinished($0) }), let wave else { return nil }
-        guard let last = wave.nodes.compactMap({ nodes[$0]?.since }).max() else { return nil }
+    /// - Parameter remainingWave: the current wave, possibly without its recovered nodes.
+    private func recoveryTimeout(of remainingWave: Wave) -> RunEffect? {
+        guard remainingWave.nodes.allSatisfy({ isFinished($0) }), let currentWave else { return nil }
+        guard let last = currentWave.nodes.compactMap({ nodes[$0]?.phaseStartedAt }).max() else { return nil }
         guard now > watchGaps.deadline(for: spec.timeouts.recover, since: last), let cluster,
             let short = shortfallAfterWave(in: cluster)
         else { return nil }
-        return .record(.halted(reason: "after wave \(wave.number) \(Self.text(short))"))
+        return .record(.halted(reason: "after wave \(currentWave.number) \(Self.text(short))"))
     }
 
     /// Returns an effect that wakes the state machine up at the next retry or deadline.
@@ -108,14 +110,16 @@ extension RunStateMachine {
                     moments += progress.leavingSince.values.map { watchGaps.deadline(for: limit, since: $0) }
                 }
                 if let end = jobDeadline(for: progress) { moments.append(end) }
-                if !podChecks.unprovenNodes.isEmpty { moments.append(progress.since + Self.schedulingTimeout) }
+                if !podStartTracker.nodesAwaitingFirstPod.isEmpty {
+                    moments.append(progress.phaseStartedAt + Self.schedulingTimeout)
+                }
             case .verifying:
                 moments += [verificationDeadline(progress), probeDeadline(of: node, progress)]
                 if let liveNode = cluster?.node(node), let end = endOfStaleReady(liveNode, progress) {
                     moments.append(end)
                 }
             case .returned, .skipped, .failed:
-                moments.append(watchGaps.deadline(for: spec.timeouts.recover, since: progress.since))
+                moments.append(watchGaps.deadline(for: spec.timeouts.recover, since: progress.phaseStartedAt))
             default: break
             }
         }
@@ -129,23 +133,23 @@ extension RunStateMachine {
     mutating func windDown() -> [RunEffect] {
         var context = cluster.map(WaveContext.init)
         if isAborting { return abortEffects(&context) }
-        let mode: RunMode = isHurried ? .stopSoon : .stop
+        let mode: RunMode = stopsAfterCurrentStep ? .stopSoon : .stop
         let halt = RunEffect.record(.halted(reason: stopReason ?? "", code: stopsOnRequest ? .interrupted : .other))
-        guard let wave else {
+        guard let currentWave else {
             let isBusy = inFlight.contains { !$0.isCancellable }
             return isBusy ? [] : [halt]
         }
-        let late = overdue(in: wave).filter { if case .record(.nodeFailed) = $0 { true } else { false } }
-        let effects = wave.nodes.flatMap { nextEffects(for: $0, in: mode, &context) } + late
-        if !effects.isEmpty { return effects + [wakeUp(for: wave)] }
-        let busy = wave.nodes.contains { isBusy($0, on: mode) } || inFlight.contains { !$0.isCancellable }
-        return busy ? [wakeUp(for: wave)] : [halt]
+        let late = timeoutFailures(in: currentWave).filter { if case .record(.nodeFailed) = $0 { true } else { false } }
+        let effects = currentWave.nodes.flatMap { nextEffects(for: $0, in: mode, &context) } + late
+        if !effects.isEmpty { return effects + [wakeUp(for: currentWave)] }
+        let busy = currentWave.nodes.contains { isBusy($0, on: mode) } || inFlight.contains { !$0.isCancellable }
+        return busy ? [wakeUp(for: currentWave)] : [halt]
     }
 
-    /// True if a gate keeps the node cordoned. A gate is a user-defined check that must pass before the uncordon.
-    /// Either a gate has failed, or the run must halt at once and cannot wait for the node's gates.
+    /// True if a user-defined check keeps the node cordoned. Either a check has failed, or the run must halt before the
+    /// checks finish.
     func isHeldByGate(_ node: String) -> Bool {
-        failedGate != nil || isHurried && awaitGates(beforeReturnOf: node) != nil
+        failedGate != nil || stopsAfterCurrentStep && awaitGates(beforeReturnOf: node) != nil
     }
 
     /// True if an action that would conflict with an uncordon is in progress on the node.
@@ -157,7 +161,7 @@ extension RunStateMachine {
         guard let progress = nodes[node], progress.needsUncordon else { return false }
         switch NodeAction.next(progress, on: mode) {
         case .idle where [.draining, .inMaintenance].contains(progress.phase): return hasEffectInFlight(node)
-        case .verify: return !isHurried
+        case .verify: return !stopsAfterCurrentStep
         case .finish: return !isHeldByGate(node)
         case .cleanUp:
             return hasEffectInFlight(node)

@@ -14,9 +14,8 @@ package struct WaitDescription: Hashable, Sendable, Codable {
 }
 
 extension RunStateMachine {
-    /// Describes what the node's maintenance is waiting for at the moment. Nil if the node's wave has not started yet,
-    /// or if the node is finished.
-    package func wait(of node: String) -> WaitDescription? {
+    /// Describes what the node's maintenance is waiting for. Nil before the node's wave, and when the node is finished.
+    package func waitDescription(of node: String) -> WaitDescription? {
         guard conclusion == nil, let progress = nodes[node], let cluster else { return nil }
         switch progress.phase {
         case .pending, .recovered, .skipped: return nil
@@ -25,39 +24,43 @@ extension RunStateMachine {
             let steps = spec.steps[node, default: []]
             guard progress.stepsDone < steps.count else { return nil }
             if progress.awaitsFirstStep, !isPerforming(on: node) {
-                if let startBlock { return startBlock }
+                if let reasonToPauseNodeStarts { return reasonToPauseNodeStarts }
                 if isFirstPodExpected(cluster) {
-                    return WaitDescription("its pods have to get a node first", since: progress.since)
+                    return WaitDescription("its pods have to get a node first", since: progress.phaseStartedAt)
                 }
                 if freeMaintenanceSlots(cluster) <= 0 {
-                    return WaitDescription("another node has to return first", since: progress.since)
+                    return WaitDescription("another node has to return first", since: progress.phaseStartedAt)
                 }
             }
             let name = "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
             return WaitDescription(
                 progress.rebootedFrom == nil ? name : "\(name): the machine reboots",
-                since: progress.since
+                since: progress.phaseStartedAt
             )
         case .verifying:
             return uncordonBlocker(of: node, cluster).map {
-                WaitDescription($0.text(), since: progress.since, until: verificationDeadline(progress))
+                WaitDescription($0.text(), since: progress.phaseStartedAt, until: verificationDeadline(progress))
             }
         case .returning:
             let closed = spec.gates.nodes.first {
                 !openGates.contains(TriggeredHealthGate(gate: $0, point: .node(node)))
             }
-            return WaitDescription(closed.map { "gate \u{201C}\($0)\u{201D}" } ?? "its uncordon", since: progress.since)
-        case .returned: return returnedWait(node, progress, cluster)
+            return WaitDescription(
+                closed.map { "gate \u{201C}\($0)\u{201D}" } ?? "its uncordon",
+                since: progress.phaseStartedAt
+            )
+        case .returned: return uncordonedNodeWait(node, progress, cluster)
         case .failed:
-            return hasEffectInFlight(node) ? WaitDescription("its steps are taken back", since: progress.since) : nil
+            return hasEffectInFlight(node)
+                ? WaitDescription("its steps are taken back", since: progress.phaseStartedAt) : nil
         }
     }
 
     /// Describes what keeps the current wave from starting or ending, such as a NotReady node or missing pods. Nil
     /// while the wave's nodes are in maintenance.
-    package func wait() -> WaitDescription? {
-        guard conclusion == nil, let wave, let cluster else { return nil }
-        if awaitedWindowStart == nil, let startBlock { return startBlock }
+    package func waveWaitDescription() -> WaitDescription? {
+        guard conclusion == nil, let currentWave, let cluster else { return nil }
+        if awaitedWindowStart == nil, let reasonToPauseNodeStarts { return reasonToPauseNodeStarts }
         let began = waitingSince ?? lastNodeEventAt ?? now
         if let node = beingPrepared.first {
             let others = beingPrepared.count > 1 ? " and \((beingPrepared.count - 1).counted("other node"))" : ""
@@ -69,12 +72,18 @@ extension RunStateMachine {
         }
         guard isAdmitted else {
             return pauseReason.map { WaitDescription($0, since: began) }
-                ?? proofFailure.map {
-                    WaitDescription("wave \(wave.number) cannot start yet: \($0)", since: began, until: proofDeadline)
+                ?? validationFailure.map {
+                    WaitDescription(
+                        "wave \(currentWave.number) cannot start yet: \($0)",
+                        since: began,
+                        until: validationDeadline
+                    )
                 }
         }
-        guard wave.nodes.allSatisfy({ isFinished($0) }), let short = shortfallAfterWave(in: cluster) else { return nil }
-        let back = wave.nodes.compactMap { nodes[$0]?.since }.max() ?? began
+        guard currentWave.nodes.allSatisfy({ isFinished($0) }), let short = shortfallAfterWave(in: cluster) else {
+            return nil
+        }
+        let back = currentWave.nodes.compactMap { nodes[$0]?.phaseStartedAt }.max() ?? began
         return WaitDescription(
             Self.text(short),
             since: back,
@@ -94,7 +103,7 @@ extension RunStateMachine {
     {
         let deadline = drainDeadline(progress)
         func wait(_ reason: String, since: Instant? = nil) -> WaitDescription {
-            WaitDescription(reason, since: since ?? progress.since, until: deadline)
+            WaitDescription(reason, since: since ?? progress.phaseStartedAt, until: deadline)
         }
         if !progress.isCordoned { return wait("its cordon") }
         let pods = cluster.pods(on: node).filter { $0.isEvictable && !staysWithNode($0) }
@@ -107,11 +116,13 @@ extension RunStateMachine {
         }
         let refused = pods.compactMap { pod in progress.refusedSince[pod.uid].map { (pod: pod, since: $0) } }
         if let (pod, since) = refused.min(by: { $0.since < $1.since }) {
-            return wait("\(pod.id): \(progress.refusals[pod.uid] ?? "its eviction is refused")", since: since)
+            return wait("\(pod.id): \(progress.refusalMessages[pod.uid] ?? "its eviction is refused")", since: since)
         }
-        if !pods.isEmpty, let startBlock { return startBlock }
-        if let pod = pods.first { return wait(obstacle(to: pod, progress, cluster)) }
-        if let other = wave?.nodes.first(where: { nodes[$0]?.phase == .admitted && nodes[$0]?.isCordoned == false }) {
+        if !pods.isEmpty, let reasonToPauseNodeStarts { return reasonToPauseNodeStarts }
+        if let pod = pods.first { return wait(reasonNotToEvict(pod, progress, cluster)) }
+        if let other = currentWave?.nodes.first(where: {
+            nodes[$0]?.phase == .admitted && nodes[$0]?.isCordoned == false
+        }) {
             return wait("\(other) has to be cordoned first")
         }
         if let volumes = volumesToDetach(from: node, cluster) {
@@ -125,7 +136,7 @@ extension RunStateMachine {
     }
 
     /// Describes why the drain cannot evict this pod at the moment.
-    private func obstacle(to pod: Pod, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String {
+    private func reasonNotToEvict(_ pod: Pod, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String {
         if pod.isBatch, let end = jobDeadline(for: progress), now < end {
             return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(now)))"
         }
@@ -134,9 +145,8 @@ extension RunStateMachine {
         return pod.workload.map { "\(pod.id): too few pods of \($0) are healthy" } ?? "\(pod.id) has to leave"
     }
 
-    /// Returns what an uncordoned node waits for. The node is done once the workloads that had pods on it are healthy
-    /// again.
-    private func returnedWait(
+    /// Describes what an uncordoned node waits for: its workloads must become healthy again.
+    private func uncordonedNodeWait(
         _ node: String,
         _ progress: NodeProgress,
         _ cluster: WatchedClusterCache
@@ -146,7 +156,7 @@ extension RunStateMachine {
         let missing = workloads.sorted().lazy.compactMap {
             self.shortfall(of: $0, in: cluster, nodesAreOut: !spec.returnsNodes)
         }
-        let limit = watchGaps.deadline(for: spec.timeouts.recover, since: progress.since)
-        return missing.first.map { WaitDescription(Self.text($0), since: progress.since, until: limit) }
+        let limit = watchGaps.deadline(for: spec.timeouts.recover, since: progress.phaseStartedAt)
+        return missing.first.map { WaitDescription(Self.text($0), since: progress.phaseStartedAt, until: limit) }
     }
 }

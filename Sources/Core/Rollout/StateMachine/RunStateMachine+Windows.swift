@@ -3,14 +3,13 @@ import Planning
 
 /// Waits for maintenance windows.
 extension RunStateMachine {
-    /// Makes the run wait for a maintenance window in which the wave may start. Returns the actions for this wait, or
-    /// nil if the wave may start now.
+    /// Returns the actions that make the run wait for a maintenance window. Nil if the wave may start now.
     mutating func awaitWindow(for wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         awaitedWindowStart = nil
-        if spec.startsNoWave { return haltUntilWindow(wave, "wave \(wave.number) does not start now") }
+        if spec.onlyFinishesStartedNodes { return haltUntilWindow(wave, "wave \(wave.number) does not start now") }
         guard !spec.windows.isAlwaysOpen else { return nil }
-        let duration = expectedTime(of: wave, cluster)
-        guard let start = spec.windows.start(for: duration, from: now) else {
+        let duration = estimatedMaxDuration(of: wave, cluster)
+        guard let start = spec.windows.earliestStart(for: duration, from: now) else {
             let reason =
                 "wave \(wave.number) is expected to take \(DurationFormatter.text(duration)), longer than every maintenance window"
             return [.record(.halted(reason: reason))]
@@ -24,8 +23,8 @@ extension RunStateMachine {
         return (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [.wake(at: start)]
     }
 
-    /// Halts an automatically started run until the next maintenance window: the process ends instead of sleeping.
-    /// Nodes that are already in maintenance are finished first.
+    /// Halts an automatically started run until the next maintenance window. The process exits instead of sleeping.
+    /// Nodes in maintenance are finished first.
     private func haltUntilWindow(_ wave: Wave, _ reason: String) -> [RunEffect] {
         let isFinishing = wave.nodes.contains { node in
             (nodes[node]?.needsUncordon == true || nodes[node]?.phase == .admitted) && !isFinished(node)
@@ -33,22 +32,22 @@ extension RunStateMachine {
         return isFinishing || !hasOnlyCancellableEffects ? [] : [.record(.halted(reason: reason, code: .awaitsWindow))]
     }
 
-    /// Halts an automatically started run if its maintenance window closes before the soak time ends at `end`. During
-    /// the soak time, the run watches the cluster for problems after a canary wave (a small test wave). The run halts
-    /// only if it has seen no problem so far. After a resume, it checks the nodes of the canary wave again.
+    /// Halts an automatically started run if its maintenance window closes during the soak time. Nil if the run may
+    /// continue.
     ///
-    /// - Returns: nil if the run may keep watching until `end`.
+    /// The soak time is the observation period after a canary wave, and lasts until `end`. A resumed run checks the
+    /// canary nodes again.
     func haltInSoak(until end: Instant, _ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard spec.isUnattended, now < end, canaryProblem(in: cluster) == nil else { return nil }
-        let endsInWindow = spec.windows.isAlwaysOpen || spec.windows.closing(after: now).map { end < $0 } == true
-        if endsInWindow, !spec.startsNoWave { return nil }
+        let endsInWindow = spec.windows.isAlwaysOpen || spec.windows.closingTime(after: now).map { end < $0 } == true
+        if endsInWindow, !spec.onlyFinishesStartedNodes { return nil }
         return haltUntilWindow(wave, "wave \(wave.number) waits for the canary until \(spec.windows.text(end))")
     }
 
     private var hasOnlyCancellableEffects: Bool { !inFlight.contains { !$0.isCancellable } }
 
-    /// True if the run has nothing to do for longer than `time`, counted from `instant`. That is the case if the run
-    /// only waits for a later maintenance window, and has no cordons or taints on any node.
+    /// True if the run only waits for a maintenance window that opens more than `time` after `instant`. False while the
+    /// run has cordons or taints on nodes.
     package func isIdle(at instant: Instant, for time: Duration) -> Bool {
         guard let awaitedWindowStart, instant + time < awaitedWindowStart, stopReason == nil, conclusion == nil else {
             return false
@@ -57,13 +56,12 @@ extension RunStateMachine {
     }
 
     /// Estimates the maximum duration of the wave, from earlier runs and from the pods that are on its nodes now.
-    private func expectedTime(of wave: Wave, _ cluster: WatchedClusterCache) -> Duration {
+    private func estimatedMaxDuration(of wave: Wave, _ cluster: WatchedClusterCache) -> Duration {
         let pods = wave.nodes.flatMap { cluster.pods(on: $0) }
         let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
         var time = (maintenanceTimes.max() ?? spec.expected.maintenance) + spec.expected.round * max(1, wave.rounds)
-        // Add time for the longest termination grace period of the wave's pods. The estimate for the evictions above
-        // already includes 30 seconds of grace period, so add only the rest. Cap the grace period at the drain timeout,
-        // because no drain waits longer.
+        // Add the pods' longest termination grace period, minus the 30 seconds that are already counted above. Cap it
+        // at the drain timeout, because no drain waits longer.
         let grace = min(.seconds(pods.lazy.map(\.gracePeriod).max() ?? 0), spec.timeouts.drain)
         time += max(.zero, grace - .seconds(30))
         if case .wait(let limit) = spec.jobs, pods.contains(where: \.isBatch) { time += limit }
@@ -73,16 +71,16 @@ extension RunStateMachine {
     /// Returns the next time at which work of this duration fits into a maintenance window. Nil if no window is long
     /// enough.
     func nextWindowStart(for duration: Duration) -> Instant? {
-        spec.windows.isAlwaysOpen ? now : spec.windows.start(for: duration, from: now)
+        spec.windows.isAlwaysOpen ? now : spec.windows.earliestStart(for: duration, from: now)
     }
 
     /// True if the maintenance window is closed, and the policy is to pause in that case.
     var isPausedByWindow: Bool {
-        spec.onWindowClose == .pause && !spec.windows.isAlwaysOpen && spec.windows.closing(after: now) == nil
+        spec.onWindowClose == .pause && !spec.windows.isAlwaysOpen && spec.windows.closingTime(after: now) == nil
     }
 
-    /// Pauses the wave until the next maintenance window. Uncordons the nodes that are finished, and the nodes that no
-    /// playbook step has changed. The other nodes stop after their current step.
+    /// Pauses the wave until the next maintenance window. Finished and unchanged nodes are uncordoned. The others stop
+    /// after their current step.
     func pause(_ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         var context: WaveContext? = WaveContext(cluster)
         let effects = wave.nodes.flatMap { nextEffects(for: $0, in: .pause, &context) }

@@ -1,11 +1,10 @@
 package import ClusterModel
 package import Planning
 
-/// The state machine of a run. It receives events and changes of the cluster. It returns the next actions to perform
-/// (`RunEffect`s), such as cordons and evictions.
+/// The state machine of a run. It receives events and cluster changes, and returns the next actions, such as evictions.
 ///
-/// The state machine does no I/O and has no clock. Replaying the journal's events through `apply` restores its state.
-/// The journal does not contain the cluster's state, so a resumed run also needs a new snapshot of the cluster.
+/// It does no I/O and has no clock. To resume a run, replay the journal through `apply`, then pass a new snapshot of
+/// the cluster.
 package struct RunStateMachine: Sendable {
     package internal(set) var spec: RunSpec
     package internal(set) var nodes: [String: NodeProgress]
@@ -13,21 +12,21 @@ package struct RunStateMachine: Sendable {
     /// Restored from the journal.
     package internal(set) var waveIndex = 0
     /// The number of healthy pods of each workload at the start of the current wave. Restored from the journal.
-    package internal(set) var baseline: [WorkloadID: Int] = [:]
-    /// For each workload: the number of evicted pods that can run only on their old node. They stay Pending until that
-    /// node is uncordoned. Restored from the journal.
+    package internal(set) var healthyPodsAtWaveStart: [WorkloadID: Int] = [:]
+    /// For each workload: how many evicted pods stay Pending until their old node is uncordoned. Restored from the
+    /// journal.
     package internal(set) var waitingForNode: [WorkloadID: Int] = [:]
-    /// The end of the soak time. After a canary wave (a small test wave), the run watches the cluster for problems
-    /// until this time. Only then may the next wave start. Restored from the journal.
+    /// The end of the observation period after a canary wave. The next wave waits until then. Restored from the
+    /// journal.
     package internal(set) var soakEnd: Instant?
     /// For each target version: the number of nodes in the plan's canary waves. A canary wave is a small wave that
     /// tests the playbook first.
     let canarySizes: [Version?: Int]
     package internal(set) var isAdmitted = false
     /// The nodes whose preparation steps are done. Restored from the journal.
-    package internal(set) var prepared: Set<String> = []
-    /// The nodes that have Evenkeel's `PreferNoSchedule` taint, because they await maintenance. While
-    /// `areTaintsConfirmed` is false, some of them may not have the taint. Restored from the journal.
+    package internal(set) var preparedNodes: Set<String> = []
+    /// The nodes that await maintenance with Evenkeel's `PreferNoSchedule` taint. Some may lack the taint until
+    /// `areTaintsConfirmed` is true. Restored from the journal.
     package internal(set) var taintedNodes: Set<String> = []
     var areTaintsConfirmed = true
     /// The reason why the run is stopping. While it is set, no further node starts its maintenance. Restored from the
@@ -35,13 +34,12 @@ package struct RunStateMachine: Sendable {
     package internal(set) var stopReason: String?
     /// True if the run is stopping because a stop was requested, and not because something failed.
     package internal(set) var stopsOnRequest = false
-    /// True if the run was asked to stop sooner. Nodes in maintenance then finish only their current step, not the
-    /// whole playbook. Restored from the journal.
-    package internal(set) var isHurried = false
+    /// True if the run was asked to stop without finishing the playbook on its nodes. Restored from the journal.
+    package internal(set) var stopsAfterCurrentStep = false
     /// True if the run is being aborted. Restored from the journal.
     package internal(set) var isAborting = false
     package internal(set) var openGates: Set<TriggeredHealthGate> = []
-    /// The name of the gate (a user-defined check) whose failure stopped the run, with the reason. Restored from the
+    /// The name and the failure reason of the user-defined health check that stopped the run. Restored from the
     /// journal.
     package internal(set) var failedGate: String?
     /// The time of the last event about a node of the current wave, such as a cordon or an eviction. Restored from the
@@ -61,67 +59,60 @@ package struct RunStateMachine: Sendable {
     /// The start of the maintenance window that the current wave waits for; nil if it waits for none. Not restored from
     /// the journal.
     var awaitedWindowStart: Instant?
-    /// The time when the run began to wait. Before a wave, the run waits until the wave is safe to start. After a wave,
-    /// it waits until the workloads are healthy again. Not restored from the journal.
+    /// When the run began to wait, either for a wave to become safe or for workloads to recover. Not restored from the
+    /// journal.
     var waitingSince: Instant?
     /// How often the run has reordered or replanned its remaining waves since it last started a wave. Resuming the run
     /// resets the count.
-    var postponements = 0
-    /// The earliest time to check again on the live cluster whether the wave is safe to start. Set after a check has
-    /// failed. Not restored from the journal.
-    var proofDue = Instant(milliseconds: 0)
-    /// The run checks on the live cluster whether nodes are safe to drain. This is the time when it last requested such
-    /// a check. `proofCooldownEnd` is the earliest time for the next check. Neither property is restored from the
+    var replanCount = 0
+    /// The earliest time to validate the wave again, after a failed validation. Not restored from the journal.
+    var nextValidationAt = Instant(milliseconds: 0)
+    /// When the run last requested a check that nodes are safe to drain. Not restored from the journal.
+    var validationRequestedAt = Instant(milliseconds: 0)
+    var validationCooldownEnd = Instant(milliseconds: 0)
+    /// The earliest time to check again whether a node can start before its planned wave. Not restored from the
     /// journal.
-    var proofRequestedAt = Instant(milliseconds: 0)
-    var proofCooldownEnd = Instant(milliseconds: 0)
-    /// The earliest time to check again whether a node can start its maintenance before its planned wave.
-    /// `earlyStartDelay` is the pause after a check that found no such node. Neither is restored from the journal.
-    var earlyStartDue = Instant(milliseconds: 0)
+    var nextEarlyStartCheckAt = Instant(milliseconds: 0)
     var earlyStartDelay = RunStateMachine.minEarlyStartDelay
-    /// The run searches for nodes that can start their maintenance before their planned wave. If a search finds none,
-    /// the next search waits until this time. A change of the cluster or of the run ends the wait earlier. Not restored
-    /// from the journal.
-    var idleUntil = Instant(milliseconds: 0)
-    /// For each node: the disruption limit, such as a PDB, that blocked the last attempt to drain it ahead of the plan.
-    /// Not restored from the journal.
+    /// The search for nodes that can start before their planned wave is paused until this time. A change of the cluster
+    /// or the run ends the pause. Not restored from the journal.
+    var earlyStartSearchPausedUntil = Instant(milliseconds: 0)
+    /// For each node: the disruption limit, such as a PDB, that kept it from starting before its planned wave. Not
+    /// restored from the journal.
     var blockingLimits: [String: BudgetPrecheck.BlockingDisruptionLimit] = [:]
     /// The earliest time to check again whether the workloads of uncordoned nodes are healthy again. Not restored from
     /// the journal.
-    var recoveryDue = Instant(milliseconds: 0)
-    /// For each node: the workloads that must become healthy again before the node counts as recovered. At first these
-    /// are all workloads that had pods on the node when it was cordoned. Not restored from the journal.
+    var nextRecoveryCheckAt = Instant(milliseconds: 0)
+    /// For each node: the workloads that had pods on it, and must still become healthy again. Not restored from the
+    /// journal.
     var workloadsToRecover: [String: Set<WorkloadID>] = [:]
-    /// For each workload with too few healthy pods: the time when the run first noticed that. Updated whenever the run
-    /// tries to start a node's maintenance before its planned wave. Not restored from the journal.
+    /// For each workload with too few healthy pods: when the run first noticed the shortage. Not restored from the
+    /// journal.
     var shortfallSince: [WorkloadID: Instant] = [:]
-    /// The time when the drains became deadlocked. In a deadlock, PDBs block all drains until a Pending pod starts, but
-    /// no schedulable node has room for that pod. `deadlockUncordons` counts how often the run has uncordoned a node to
-    /// make room. Neither property is restored from the journal.
-    var blockedSince: Instant?
+    /// When the drains became deadlocked: PDBs block them until a Pending pod starts, but no node has room for that
+    /// pod. Not restored from the journal.
+    var deadlockedSince: Instant?
     var deadlockUncordons = 0
     /// The estimated replica counts of workloads whose controller objects Evenkeel does not read, such as a CloneSet.
     /// Not restored from the journal.
-    var replicas = LastKnownReplicas()
+    var lastKnownReplicas = LastKnownReplicas()
     /// A cache of how many of the run's nodes are unavailable or finished. Nil if the counts have to be computed again.
     private var cachedCounts: NodeProgressCounts?
-    /// For each cordoned node: the pods that the scheduler has put on it because they tolerate the cordon. After a
-    /// resume, the entries are rebuilt from the live cluster and `evictedPods`.
+    /// For each cordoned node: the pods that were scheduled onto it because they tolerate the cordon. Rebuilt after a
+    /// resume.
     var returnedPods: [String: ReturnedPods] = [:]
     /// The time since which each maintained node has been NotReady. Not restored from the journal.
     var notReadySince: [String: Instant] = [:]
     /// Tracks the maintained nodes that have not started a pod yet. Partly restored from the journal.
-    var podChecks = PodStartTracker()
+    var podStartTracker = PodStartTracker()
     /// The nodes whose cordon by this run has already appeared in the watch on the cluster. Not restored from the
     /// journal.
     var confirmedCordons: Set<String> = []
-    /// The nodes that the run had cordoned before it was resumed or aborted. A user may have changed these cordons in
-    /// the meantime. So the run checks them in the next snapshot of the cluster, and then clears this set. Derived from
-    /// the journal.
+    /// The nodes that the run cordoned before it was resumed or aborted. They are checked in the next snapshot, because
+    /// a user may have changed their cordons.
     var uncheckedCordons: Set<String> = []
-    /// The nodes that are about to be skipped, each with the reason. Either a user or another tool has changed the
-    /// node's cordon, or a user has asked to skip the node. Only the skip requests of users are restored from the
-    /// journal.
+    /// The nodes that are about to be skipped, each with the reason, such as a user's request. Only users' requests are
+    /// restored from the journal.
     var pendingSkips: [String: NodeSkipReason] = [:]
     /// The pods that the run has evicted, by node. Restored from the journal.
     var evictedPods: [String: [EvictedPod]] = [:]
@@ -129,7 +120,7 @@ package struct RunStateMachine: Sendable {
     var watchGaps = WatchGaps()
     var now = Instant(milliseconds: 0)
     /// The reason why the next wave failed its last validation against the live cluster. Not restored from the journal.
-    var proofFailure: String?
+    var validationFailure: String?
 
     package init(_ spec: RunSpec) {
         self.spec = spec
@@ -146,19 +137,18 @@ package struct RunStateMachine: Sendable {
         /// An event that has been written to the journal.
         case recorded(RunEvent)
         /// A check on the live cluster has found that the wave is not safe to start at the moment. `reason` says why.
-        case unproven(wave: Int, reason: String? = nil)
-        /// The run has checked whether nodes of later waves can be drained now, ahead of the plan. At the moment, this
-        /// is not safe for any of the checked nodes.
+        case validationFailed(wave: Int, reason: String? = nil)
+        /// A check has found that no node can safely start before its planned wave at the moment.
         case noEarlyStart
         /// The next playbook step starts on the node. From now on, the step may be half done.
         case stepStarted(node: String)
-        /// The probe pod, which tests that the node can start pods, has not started yet, for this reason.
-        case probeWaits(node: String, reason: String)
+        /// The test pod on the node has not started yet. `reason` says why.
+        case probePodPending(node: String, reason: String)
         /// This action was given up before it finished, so no result will arrive for it.
         case dropped(RunEffect)
         case observed(Cluster)
         /// The cluster has changed since the last input.
-        case changed(ClusterChange)
+        case clusterChanged(ClusterChange)
         /// The watch is down: changes of the cluster may have been missed since this time.
         case watchLost(since: Instant)
         case tick
@@ -167,13 +157,12 @@ package struct RunStateMachine: Sendable {
     /// Applies an input, and returns the effects to perform next.
     package mutating func handle(_ input: Input, at instant: Instant) -> [RunEffect] {
         receive(input, at: instant)
-        return decide()
+        return nextEffects()
     }
 
-    /// Starts a pause between two checks of whether nodes are safe to drain. The pause is four times as long as the
-    /// last check took. On a large cluster a check takes seconds. Without a pause, Evenkeel would use the CPU all the
-    /// time.
-    mutating func startProofCooldown() { proofCooldownEnd = now + now.since(proofRequestedAt) * 4 }
+    /// Starts a pause before the next validation, four times as long as the last validation took. Without it, a large
+    /// cluster would keep the CPU busy all the time.
+    mutating func startValidationCooldown() { validationCooldownEnd = now + now.since(validationRequestedAt) * 4 }
 
     /// Updates the state for an input, but does not compute the next actions. Use this method if more inputs are
     /// already waiting.
@@ -181,35 +170,36 @@ package struct RunStateMachine: Sendable {
         now = max(now, instant)
         switch input {
         case .recorded(let event): apply(event, at: instant)
-        case .unproven(let wave, let reason):
+        case .validationFailed(let wave, let reason):
             inFlight.remove { $0 == .validateWave(wave: wave) }
-            proofFailure = reason
-            proofDue = now + .seconds(2)
-            startProofCooldown()
+            validationFailure = reason
+            nextValidationAt = now + .seconds(2)
+            startValidationCooldown()
         case .noEarlyStart:
             backOffEarlyStarts()
-            startProofCooldown()
+            startValidationCooldown()
         case .stepStarted(let node): nodes[node]?.stepBegan = true
-        case .probeWaits(let node, let reason):
-            podChecks.probes[node, default: PodStartTracker.PendingProbePod(since: now, reason: reason)].reason = reason
+        case .probePodPending(let node, let reason):
+            podStartTracker.probes[node, default: PodStartTracker.PendingProbePod(since: now, reason: reason)].reason =
+                reason
         case .dropped(let effect): inFlight.remove(effect)
         case .observed(let snapshot):
-            replicas.extend(by: watchGaps.end(at: now))
+            lastKnownReplicas.extendDeadlines(by: watchGaps.end(at: now))
             applySnapshot(snapshot)
             blockingLimits = [:]
-            idleUntil = now
+            earlyStartSearchPausedUntil = now
             trackReturnedPods()
             watchReturned()
-            watchCordons()
+            trackConfirmedCordons()
             checkCordonOwners()
-        case .changed(let change):
+        case .clusterChanged(let change):
             invalidateBlockingLimits(after: change)
-            if applyChange(change) { idleUntil = now }
+            if applyChange(change) { earlyStartSearchPausedUntil = now }
             if case .node(let node) = change {
-                watchReturned(node.name)
+                trackNotReadyTime(of: node.name)
                 watchCordon(node.name)
             }
-            if case .nodeGone(let node) = change { watchReturned(node) }
+            if case .nodeGone(let node) = change { trackNotReadyTime(of: node) }
             if case .pod(let pod) = change, let node = pod.node {
                 trackReturnedPods(on: node)
                 if pod.isHealthy { shortenEarlyStartDelay() }
@@ -228,28 +218,25 @@ package struct RunStateMachine: Sendable {
     /// so it may be ahead of the wall clock.
     var wallTime: Instant { now + (.zero - spec.windows.clockOffset) }
 
-    /// The next time when a pod becomes available, because it has been Ready for its `minReadySeconds`. The time is
-    /// converted to the run's internal clock, which may be ahead of the wall clock.
+    /// The next time, on the run's internal clock, when a pod has been Ready for its `minReadySeconds`.
     var nextAvailability: Instant? { cluster?.nextAvailability.map { $0 + spec.windows.clockOffset } }
 
-    /// The current wave. Nil when all waves are done.
-    package var wave: Wave? { waveIndex < spec.waves.count ? spec.waves[waveIndex] : nil }
+    /// Nil when all waves are done.
+    package var currentWave: Wave? { waveIndex < spec.waves.count ? spec.waves[waveIndex] : nil }
 
-    /// The numbers of the current wave and of the last wave. When all waves are done, both are the number of the last
-    /// wave.
+    /// The numbers of the current wave and of the last wave. They are equal when all waves are done.
     ///
-    /// Wave numbers can have gaps. If all nodes of a wave were maintained ahead of the plan, that wave is removed. The
-    /// other waves keep their numbers.
+    /// Wave numbers can have gaps, because a wave is removed if all its nodes were maintained early.
     package var waveNumbers: (present: Int, last: Int) {
         let last = spec.waves.last?.number ?? 0
-        return (wave?.number ?? last, last)
+        return (currentWave?.number ?? last, last)
     }
 
     /// Returns the counts of all nodes by state, from the cache if possible.
     package mutating func nodeCounts() -> NodeProgressCounts {
         if let cachedCounts { return cachedCounts }
         let fresh = NodeProgressCounts(
-            unrecovered: (wave?.nodes ?? []).filter { nodes[$0]?.phase != .recovered },
+            unrecovered: (currentWave?.nodes ?? []).filter { nodes[$0]?.phase != .recovered },
             unavailable: nodes.values.count { $0.isCordoned || $0.phase == .admitted },
             done: nodes.values.count { [.returned, .recovered, .skipped].contains($0.phase) }
         )
@@ -259,20 +246,21 @@ package struct RunStateMachine: Sendable {
 
     mutating func invalidateCounts() {
         cachedCounts = nil
-        idleUntil = now
+        earlyStartSearchPausedUntil = now
     }
 
-    /// The current wave, reduced to the nodes that still need a safety check. The check tests on the live cluster
-    /// whether the nodes can be drained now.
-    package var waveToProve: Wave? {
-        guard var wave else { return nil }
-        wave.nodes = wave.nodes.filter { nodes[$0]?.phase == .pending || nodes[$0]?.needsProof == true }
-        return wave
+    /// The current wave, with only the nodes that must still be validated as safe to drain.
+    package var waveToValidate: Wave? {
+        guard var currentWave else { return nil }
+        currentWave.nodes = currentWave.nodes.filter {
+            nodes[$0]?.phase == .pending || nodes[$0]?.needsDrainValidation == true
+        }
+        return currentWave
     }
 
     /// The deadline for the current wave to pass its validation against the live cluster. Nil if no wave waits for its
     /// validation.
-    package var proofDeadline: Instant? {
+    package var validationDeadline: Instant? {
         isAdmitted ? nil : waitingSince.map { watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
     }
 

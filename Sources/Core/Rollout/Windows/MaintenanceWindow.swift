@@ -1,10 +1,9 @@
 package import ClusterModel
 
-/// A weekly period in which maintenance is allowed: days of the week, a start and an end time, and a time zone.
+/// A weekly period in which maintenance is allowed, such as `Sat 01:00-05:00 Asia/Seoul`.
 ///
-/// Daylight saving never makes a window longer than the user intended. When clocks are put back, a local time can occur
-/// twice. A start time then means the second occurrence, and an end time means the first. When clocks are put forward,
-/// some local times do not exist. If clocks jump from 02:00 to 03:00, for example, 02:30 means 03:00.
+/// Daylight saving never makes a window longer than intended. If a local time occurs twice, a start uses the second
+/// occurrence, and an end uses the first. If clocks jump from 02:00 to 03:00, then 02:30 means 03:00.
 package struct MaintenanceWindow: Hashable, Sendable {
     /// The days of the week, where 0 is Sunday.
     package var days: Set<Int>
@@ -33,8 +32,8 @@ package struct MaintenanceWindow: Hashable, Sendable {
     }
 
     /// Returns the occurrences of the window in order, from the day before `instant` to two weeks after it.
-    func spans(around instant: Instant) -> [Occurrence] {
-        let today = zone.local(at: instant).floored(by: 86_400)
+    func occurrences(around instant: Instant) -> [Occurrence] {
+        let today = zone.localSeconds(at: instant).floored(by: 86_400)
         return (today - 1...today + 14).compactMap(span)
     }
 
@@ -53,8 +52,7 @@ package struct MaintenanceWindow: Hashable, Sendable {
 /// All maintenance windows of a cluster. Without any window, maintenance is always allowed.
 package struct MaintenanceWindowSchedule: Hashable, Sendable {
     package var windows: [MaintenanceWindow]
-    /// How far the run's internal clock is ahead of the wall clock, for example after the computer's clock was set
-    /// back. All times that this type takes and returns are on the run's clock.
+    /// How far the run's internal clock is ahead of the wall clock. All times in this type use the run's clock.
     var clockOffset = Duration.zero
 
     package init(_ windows: [MaintenanceWindow] = []) {
@@ -64,14 +62,14 @@ package struct MaintenanceWindowSchedule: Hashable, Sendable {
     package var isAlwaysOpen: Bool { windows.isEmpty }
 
     /// Returns when the currently open window closes; nil if none is open. Windows that touch or overlap count as one.
-    package func closing(after now: Instant) -> Instant? {
+    package func closingTime(after now: Instant) -> Instant? {
         let now = now + (.zero - clockOffset)
         return openings(around: now).first { $0.start <= now && now < $0.end }.map { $0.end + clockOffset }
     }
 
     /// Returns the next time at which work of this duration can start and finish within one window. Nil if no window in
     /// the next two weeks is long enough.
-    package func start(for duration: Duration, from now: Instant) -> Instant? {
+    package func earliestStart(for duration: Duration, from now: Instant) -> Instant? {
         let now = now + (.zero - clockOffset)
         for span in openings(around: now) {
             let start = max(span.start, now)
@@ -95,7 +93,7 @@ package struct MaintenanceWindowSchedule: Hashable, Sendable {
     private var zone: TimeZoneTable { windows.first?.zone ?? .utc }
 
     private func openings(around now: Instant) -> [MaintenanceWindow.Occurrence] {
-        let spans = windows.flatMap { $0.spans(around: now) }.sorted { ($0.start, $0.end) < ($1.start, $1.end) }
+        let spans = windows.flatMap { $0.occurrences(around: now) }.sorted { ($0.start, $0.end) < ($1.start, $1.end) }
         return spans.reduce(into: []) { merged, span in
             if let last = merged.last, span.start <= last.end {
                 merged[merged.count - 1].end = max(last.end, span.end)

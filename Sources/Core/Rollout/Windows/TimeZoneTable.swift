@@ -15,23 +15,23 @@ package struct TimeZoneTable: Hashable, Sendable {
     /// The name in the IANA time zone database, for example `Asia/Seoul`.
     package var name: String
     /// The offset changes in chronological order. The first offset also applies to all earlier times.
-    package var shifts: [OffsetChange]
+    package var offsetChanges: [OffsetChange]
 
-    package init(name: String, shifts: [OffsetChange]) {
+    package init(name: String, offsetChanges: [OffsetChange]) {
         self.name = name
-        self.shifts = shifts
+        self.offsetChanges = offsetChanges
     }
 
     package static let utc = TimeZoneTable(
         name: "UTC",
-        shifts: [OffsetChange(from: Instant(milliseconds: 0), offset: 0)]
+        offsetChanges: [OffsetChange(from: Instant(milliseconds: 0), offset: 0)]
     )
 
     private static let days = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"]
 
     /// Formats the local time, for example `Sat 2026-12-19 01:00 Asia/Seoul`.
     package func text(_ instant: Instant) -> String {
-        let local = local(at: instant)
+        let local = localSeconds(at: instant)
         let weekday = Int(((local.floored(by: 86_400)) % 7 + 7) % 7)
         let shown = "\(Instant(milliseconds: local * 1000))"
         return "\(Self.days[weekday]) \(day(at: instant)) \(shown.dropFirst(11).prefix(5)) \(name)"
@@ -39,48 +39,45 @@ package struct TimeZoneTable: Hashable, Sendable {
 
     /// Formats the local date, for example `2026-12-19`.
     func day(at instant: Instant) -> String {
-        String("\(Instant(milliseconds: local(at: instant) * 1000))".prefix(10))
+        String("\(Instant(milliseconds: localSeconds(at: instant) * 1000))".prefix(10))
     }
 
     func offset(at instant: Instant) -> Int64 {
-        (shifts.last { $0.from <= instant } ?? shifts.first)?.offset ?? 0
+        (offsetChanges.last { $0.from <= instant } ?? offsetChanges.first)?.offset ?? 0
     }
 
     /// Returns the local time, in seconds since 1970-01-01 00:00.
-    func local(at instant: Instant) -> Int64 { instant.milliseconds.floored(by: 1000) + offset(at: instant) }
+    func localSeconds(at instant: Instant) -> Int64 { instant.milliseconds.floored(by: 1000) + offset(at: instant) }
 
     /// Returns the instants that have this local time. There is none in the hour that daylight saving skips, and two in
     /// the hour that it repeats.
-    private func moments(ofLocal local: Int64) -> [Instant] {
+    private func instants(ofLocal local: Int64) -> [Instant] {
         let rough = Instant(milliseconds: local * 1000)
-        // Fast path: if the zone's UTC offset does not change within a day of this time, the local time has exactly one
-        // instant. A margin of one day is enough, because every UTC offset is less than a day. This path is taken on
-        // all but a few days of the year.
-        guard shifts.contains(where: { abs($0.from.milliseconds - rough.milliseconds) < 86_400_000 }) else {
+        // Fast path: with no offset change within a day, the local time has exactly one instant. One day is enough,
+        // because every UTC offset is smaller.
+        guard offsetChanges.contains(where: { abs($0.from.milliseconds - rough.milliseconds) < 86_400_000 }) else {
             return [Instant(milliseconds: (local - offset(at: rough)) * 1000)]
         }
-        return Set(shifts.map(\.offset)).map { Instant(milliseconds: (local - $0) * 1000) }
-            .filter { self.local(at: $0) == local }.sorted()
+        return Set(offsetChanges.map(\.offset)).map { Instant(milliseconds: (local - $0) * 1000) }
+            .filter { self.localSeconds(at: $0) == local }.sorted()
     }
 
-    /// Converts a local time to an instant. Daylight saving can make a local time occur twice; the result is then the
-    /// second occurrence. So after the result, the clocks never go back to a time before `local`.
+    /// Converts a local time to an instant. If daylight saving repeats that time, returns the second occurrence.
     func lastInstant(atLocal local: Int64) -> Instant {
-        moments(ofLocal: local).last ?? leap(over: local)
+        instants(ofLocal: local).last ?? clockJump(over: local)
     }
 
     /// Returns the first instant at which the local time is at least `local`.
     func firstInstant(atLocal local: Int64) -> Instant {
-        moments(ofLocal: local).first ?? leap(over: local)
+        instants(ofLocal: local).first ?? clockJump(over: local)
     }
 
-    /// Handles a local time that daylight saving skips. Returns the instant when the clocks are put forward over that
-    /// time.
-    private func leap(over local: Int64) -> Instant {
-        let jump = zip(shifts, shifts.dropFirst()).first { before, after in
+    /// Returns the instant when daylight saving puts the clocks forward over this local time.
+    private func clockJump(over local: Int64) -> Instant {
+        let jump = zip(offsetChanges, offsetChanges.dropFirst()).first { before, after in
             let seconds = after.from.milliseconds.floored(by: 1000)
             return seconds + before.offset <= local && local < seconds + after.offset
         }
-        return jump?.1.from ?? Instant(milliseconds: (local - (shifts.last?.offset ?? 0)) * 1000)
+        return jump?.1.from ?? Instant(milliseconds: (local - (offsetChanges.last?.offset ?? 0)) * 1000)
     }
 }

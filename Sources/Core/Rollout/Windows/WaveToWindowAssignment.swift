@@ -13,12 +13,9 @@ package struct WaveToWindowAssignment: Hashable, Sendable {
     /// The number of the first wave that fits into no window of the next two weeks. Nil if all waves fit.
     package private(set) var firstOversizedWave: Int?
 
-    /// Assigns each wave to a maintenance window in which it can finish.
+    /// Assigns each wave to a maintenance window in which it can finish, starting at `now`.
     ///
-    /// - Parameters:
-    ///   - waves: the waves, in order. The field `time` is a wave's maximum duration. The field `soak` is how long the
-    ///     run watches the cluster afterwards, before the next wave starts.
-    ///   - now: the start of the run.
+    /// A wave's `time` is its maximum duration. Its `soak` is the observation period before the next wave.
     package init(
         _ schedule: MaintenanceWindowSchedule,
         waves: [(number: Int, time: Duration, soak: Duration)],
@@ -26,7 +23,8 @@ package struct WaveToWindowAssignment: Hashable, Sendable {
     ) {
         var free = now
         for wave in waves {
-            guard let start = schedule.start(for: wave.time, from: free), let end = schedule.closing(after: start)
+            guard let start = schedule.earliestStart(for: wave.time, from: free),
+                let end = schedule.closingTime(after: start)
             else {
                 firstOversizedWave = wave.number
                 return

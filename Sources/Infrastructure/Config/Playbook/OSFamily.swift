@@ -13,12 +13,9 @@ package enum OSFamily: String, CaseIterable, Codable, Sendable {
         (.rhel, ["red hat", "centos", "rocky", "almalinux", "fedora", "oracle linux", "amazon linux"]),
     ]
 
-    /// Determines the family from the name of an operating system.
-    ///
-    /// - Parameter system: `PRETTY_NAME` of os-release(5).
-    /// - Returns: nil for an unknown operating system.
-    package init?(system: String) {
-        let name = system.lowercased()
+    /// Determines the family from the `PRETTY_NAME` of os-release(5). Nil for an unknown operating system.
+    package init?(prettyName: String) {
+        let name = prettyName.lowercased()
         guard let row = Self.keywords.first(where: { $0.1.contains { name.contains($0) } }) else { return nil }
         self = row.0
     }

@@ -12,8 +12,8 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var rebootTimeout: Duration
     /// The only nodes that the playbook may run on. Nil allows all nodes.
     package var nodes: [NodeNameInPlaybook]?
-    /// True if the playbook needs the full target version of an upgrade: `1.36.2`, not `1.36`. An upgrade through
-    /// several minor versions then needs a patch number for each of these versions.
+    /// True if the playbook needs target versions with a patch number: `1.36.2`, not `1.36`. This also applies to the
+    /// intermediate versions of an upgrade.
     package var needsPatch: Bool
     /// The path of the playbook's file, as the user wrote it.
     package var file: String
@@ -61,15 +61,14 @@ package struct Playbook: Codable, Hashable, Sendable {
     }
 
     /// True if the first control-plane node has different steps than the other control-plane nodes.
-    package var hasLeader: Bool { steps(for: .firstControlPlane) != steps(for: .controlPlane) }
+    package var hasFirstControlPlaneSteps: Bool { steps(for: .firstControlPlane) != steps(for: .controlPlane) }
 
     /// Whether the playbook may run on this node.
     package func allows(node name: String) -> Bool {
         nodes.map { $0.contains { $0.name == name } } ?? true
     }
 
-    /// Checks the node names that the playbook lists under `nodes`. Returns a diagnostic, with the line number, for
-    /// each node that is not in the cluster.
+    /// Returns a diagnostic for each node that the playbook lists under `nodes`, but that is not in the cluster.
     package func unknownNodes(in names: some Sequence<String>) -> [YAMLDiagnostic] {
         let known = Set(names)
         let named = nodes ?? []
@@ -124,8 +123,8 @@ package struct NodeNameInPlaybook: Codable, Hashable, Sendable {
 }
 
 extension Playbook {
-    /// The scripts that `evenkeel plan` may run on a node: the `needed` script, the preflight checks and the included
-    /// shell functions. The `needed` script says whether the node needs maintenance.
+    /// The scripts that `evenkeel plan` may run on a node: `needed`, the preflight checks and the included shell
+    /// functions.
     package var planningScripts: [String] {
         let own = [needed].compactMap(\.self) + stages.flatMap(\.preflight).compactMap(\.run)
         return own.isEmpty ? [] : own + functions.map(\.text)

@@ -81,9 +81,8 @@ extension Playbook {
         return values
     }
 
-    /// Returns the values of the playbook's inputs, with relative file paths made absolute. An input is a file path if
-    /// the source of an upload starts with that input. For example, the source `${DIR}/kubelet` makes the input `DIR` a
-    /// path.
+    /// Returns the input values with relative file paths made absolute. An input counts as a path if an upload's source
+    /// starts with it, like `DIR` in `${DIR}/kubelet`.
     package func resolvingUploadPaths(_ provided: [String: String], _ absolute: (String) -> String) -> [String: String]
     {
         let uploads = stages.flatMap { $0.prepare + $0.steps }.flatMap(\.uploads)

@@ -6,12 +6,7 @@ package enum PlaybookNodeRole: String, CaseIterable, Codable, Hashable, Sendable
     case controlPlane
     case worker
 
-    /// Determines the role of a node.
-    ///
-    /// - Parameters:
-    ///   - first: the control-plane node that is maintained first.
-    ///   - isServer: whether the node runs an API server.
-    package init(of node: String, first: String?, isServer: Bool) {
-        self = node == first ? .firstControlPlane : isServer ? .controlPlane : .worker
+    package init(of node: String, firstControlPlaneNode: String?, runsAPIServer: Bool) {
+        self = node == firstControlPlaneNode ? .firstControlPlane : runsAPIServer ? .controlPlane : .worker
     }
 }

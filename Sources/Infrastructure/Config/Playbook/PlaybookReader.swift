@@ -32,8 +32,7 @@ struct PlaybookReader {
     /// True for an included file, which needs no `name`.
     let isIncluded: Bool
 
-    /// The steps for a set of node roles, together with the position of each step in the YAML file. The positions cover
-    /// the lists `prepare` and `steps`, and are used in error messages.
+    /// The steps for a set of node roles, with each step's YAML position for error messages.
     private typealias LocatedStepsForRoles = (stage: StepsForNodeRoles, places: [YAMLValueWithLocation])
 
     func read(_ text: String) throws(YAMLValidationError) -> Playbook {
@@ -147,8 +146,7 @@ struct PlaybookReader {
         let roles = stage.required("roles").flatMap(roles)
         let preflight = stage["preflight"].flatMap(reader.preflight) ?? []
         let prepare = stage["prepare"].flatMap(reader.preparations) ?? []
-        // A stage of the playbook holds the steps for a set of node roles. It may omit the key `steps` if it has the
-        // key `preflight` or `prepare`.
+        // The key `steps` is optional if `preflight` or `prepare` is present.
         let steps =
             stage.has("prepare") || stage.has("preflight")
             ? stage["steps"].map(reader.steps) ?? [] : stage.required("steps").flatMap(reader.steps)

@@ -1,5 +1,5 @@
-/// Where a playbook may be used: the kinds of plans, Kubernetes distributions and operating systems that it supports.
-/// Also lists the programs that it needs on a node. An empty list sets no restriction.
+/// What a playbook requires: a kind of plan, a Kubernetes distribution, an operating system, and programs on the node.
+/// An empty list sets no restriction.
 package struct PlaybookRequirements: Codable, Hashable, Sendable {
     /// A kind of plan that a playbook can declare support for.
     package enum SupportedPlanKind: String, CaseIterable, Codable, Sendable {
@@ -22,7 +22,7 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
     ///
     /// - Parameter system: `PRETTY_NAME` of os-release(5), which the kubelet reports as `osImage`.
     package func allows(system: String) -> Bool {
-        systems.isEmpty || OSFamily(system: system).map(systems.contains) ?? true
+        systems.isEmpty || OSFamily(prettyName: system).map(systems.contains) ?? true
     }
 
     /// The requirements in the syntax of a playbook, one on each line.

@@ -123,20 +123,23 @@ extension PlaybookSummary {
             lines += ["", "skips the nodes on which nothing is to be done"]
             if withScripts { lines += needed.split(separator: "\n").map { "  \($0)" } }
         }
-        lines += section("checks that change nothing", \.preflight, withScripts)
-        lines += section("before any node leaves service", \.prepare, withScripts)
+        lines += formatSection("checks that change nothing", \.preflight, withScripts)
+        lines += formatSection("before any node leaves service", \.prepare, withScripts)
         let isPrepared = roles.contains { !$0.prepare.isEmpty || !$0.preflight.isEmpty }
-        lines += section(isPrepared ? "while the node is out of service" : nil, \.steps, withScripts)
+        lines += formatSection(isPrepared ? "while the node is out of service" : nil, \.steps, withScripts)
         for file in functions where withScripts {
             lines += ["", "functions of \(file.file):"] + file.text.split(separator: "\n").map { "  \($0)" }
         }
         return lines.joined(separator: "\n")
     }
 
-    /// Formats one section of the playbook, such as its preparation steps. If several node roles have the same steps,
-    /// the steps appear once, with the names of all these roles. If a section with a title has no steps, the result is
-    /// empty.
-    private func section(_ title: String?, _ steps: KeyPath<NodeRoleSteps, [Step]>, _ withScripts: Bool) -> [String] {
+    /// Formats one section of the playbook, such as its preparation steps. Node roles with the same steps are listed
+    /// together.
+    private func formatSection(
+        _ title: String?,
+        _ steps: KeyPath<NodeRoleSteps, [Step]>,
+        _ withScripts: Bool
+    ) -> [String] {
         if title != nil, roles.allSatisfy({ $0[keyPath: steps].isEmpty }) { return [] }
         var lines = title.map { ["", "\($0):"] } ?? []
         for group in groups(by: steps) {
@@ -186,8 +189,7 @@ extension PlaybookSummary.Step {
         return lines
     }
 
-    /// Short labels that describe the step. They name its parts, such as check, upload and reboot, in the order in
-    /// which they run. The timeout, the retries and the use of root follow.
+    /// Short labels for the step: its parts (such as check, upload, reboot), then its timeout, retries and use of root.
     private var traits: [String] {
         let parts: [(String, Bool)] = [
             ("check", check != nil), ("upload", !upload.isEmpty), ("run", run != nil), ("reboot", reboot),

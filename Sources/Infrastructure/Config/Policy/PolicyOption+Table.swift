@@ -10,7 +10,7 @@ extension PolicyOption {
         ),
         PolicyOption(
             "perZone",
-            \.perZone,
+            \.maxOutPerZone,
             PolicyValueParser.nodeLimit.optional(),
             only: (.withZones, unless: nil),
             Flag(
@@ -72,10 +72,10 @@ extension PolicyOption {
                 "What to do with the pods of Jobs: evict, wait:DURATION, or never (skip nodes with running Jobs)."
             )
         ),
-        PolicyOption("skip", \.skip, .nodeNames),
+        PolicyOption("skip", \.skippedNodes, .nodeNames),
         PolicyOption(
             "steering",
-            \.steering,
+            \.taintsWaitingNodes,
             .toggle,
             only: (.kubernetes, unless: false),
             Flag("steering", of: [.plan], "Ask the scheduler to avoid nodes that still wait for maintenance.")
@@ -138,7 +138,7 @@ extension PolicyOption {
                     + "with --pace eager only."
             )
         ),
-        PolicyOption("podsAtOnce", \.podsAtOnce, PolicyValueParser.count.optional(orNone: true)),
+        PolicyOption("podsAtOnce", \.maxConcurrentEvictions, PolicyValueParser.count.optional(orNone: true)),
         PolicyOption(
             "onWindowClose",
             \.onWindowClose,

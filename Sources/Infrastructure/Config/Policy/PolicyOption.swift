@@ -42,15 +42,13 @@ package struct PolicyOption: Sendable {
     /// Applies the values from the command line to the policy, in order. For an on/off flag, the value is `true` or
     /// `false`. Throws `InvalidOptionValueError`.
     package let applyFlag: @Sendable (_ typed: [String], inout PolicySettings) throws -> Void
-    /// Returns the orchestrators, such as Kubernetes or Docker Swarm, that support this option's value in the given
-    /// policy. Nil if all orchestrators support the value, for example because it turns the option off.
+    /// Returns the orchestrators, such as Kubernetes, that support this option's value in the policy. Nil if all do.
     package let supportedOrchestrators: @Sendable (PolicySettings) -> SupportedOrchestrators?
 
     /// Creates an option that stores the value of the YAML key `key` in `property`.
     ///
-    /// - Parameter only: Restricts the option to some orchestrators, such as Kubernetes. Nil means no restriction. The
-    ///   field `systems` lists those orchestrators. The field `unless` is the value that turns the option off; every
-    ///   orchestrator accepts this value.
+    /// - Parameter only: The orchestrators that support the option; nil for all. Its `unless` value turns the option
+    ///   off, and is accepted everywhere.
     init<Value: Equatable & Sendable>(
         _ key: String,
         _ property: any WritableKeyPath<PolicySettings, Value> & Sendable,
@@ -71,12 +69,9 @@ package struct PolicyOption: Sendable {
 }
 
 extension PolicySettings {
-    /// Reads the `policy` section, and keeps the defaults for missing keys. Rejects options that have no effect on this
-    /// kind of cluster.
-    ///
-    /// - Parameter others: the kind of cluster that the settings describe, such as Docker Swarm or ECS. Empty for
-    ///   Kubernetes.
-    init(_ keys: YAMLMapping, on others: Set<NonKubernetesOrchestrator>) {
+    /// Reads the `policy` section, and rejects options that have no effect on the cluster's orchestrator. An empty set
+    /// of orchestrators means Kubernetes.
+    init(_ keys: YAMLMapping, orchestrators others: Set<NonKubernetesOrchestrator>) {
         self.init()
         for option in PolicyOption.table {
             guard let node = keys[option.key] else { continue }

@@ -28,8 +28,7 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// The settings for the canary wave: a small first wave of worker nodes that tests the playbook. After this wave,
-    /// the run watches the cluster for a set time. Then the other waves start.
+    /// The settings for the canary wave: a small first wave that tests the playbook, followed by an observation period.
     package struct Canary: Hashable, Sendable {
         package var nodes: Int
         package var soak: Duration
@@ -60,10 +59,9 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// The user's decision to accept a finding, so that the finding does not block the plan. An example of such a
-    /// finding is a PDB that allows no eviction. The decision has an expiry date.
+    /// The user's temporary acceptance of a finding, so that the finding does not block the plan.
     ///
-    /// The property `rule` names the kind of finding. The planner checks this name; the settings parser does not.
+    /// `rule` is the kind of finding. The planner validates it, not the settings parser.
     package struct Waiver: Hashable, Sendable {
         package var rule: String
         /// The object of the accepted finding: a node's name, or the `NAMESPACE/NAME` of a pod or PDB.
@@ -87,43 +85,39 @@ package struct PolicySettings: Hashable, Sendable {
     /// How many nodes may be out of service at once.
     package var maxOut = CountOrPercent.count(1)
     /// How many nodes of one zone may be out of service at once. Nil sets no limit.
-    package var perZone: CountOrPercent?
+    package var maxOutPerZone: CountOrPercent?
     package var pools: [PoolMaxUnavailableSetting] = []
     package var oneZoneAtATime = false
     package var defaultBudget = DefaultDisruptionBudget.maxUnavailable(.count(1))
     package var canary: Canary?
     package var jobs = JobPodDrainPolicy.evict
-    /// The names of nodes to skip.
-    package var skip: [String] = []
-    /// If true, nodes that still await maintenance get a `PreferNoSchedule` taint. The taint steers evicted pods to
-    /// other nodes.
-    package var steering = true
+    package var skippedNodes: [String] = []
+    /// If true, nodes that await maintenance get a `PreferNoSchedule` taint, so that evicted pods go to other nodes.
+    package var taintsWaitingNodes = true
     /// If true, pods are moved from full nodes to emptier ones after the last node is maintained.
     package var rebalance = false
     /// If true, the replacement of a single-replica pod starts before the old pod stops, where that is safe.
     package var startFirst = false
-    /// If true, a pod's images are pulled on the pod's next node before the eviction. The new pod then starts sooner,
-    /// which shortens the workload's downtime.
+    /// If true, a pod's images are pulled on its next node before the eviction, to shorten the downtime.
     package var pullImages = true
     package var waivers: [Waiver] = []
-    /// When this many nodes have failed their maintenance, the run starts maintenance on no more nodes.
+    /// After this many failed nodes, the run starts no further node.
     package var maxFailures = 1
     package var onFailure = NodeFailureAction.hold
     package var onDrift = ClusterDriftAction.replan
     package var pace = NextWaveStartMode.eager
-    /// How many extra nodes may be drained in advance, beyond the limit `maxOut`. The maintenance of such a node can
-    /// then start as soon as another node is finished. Nil for none.
+    /// How many extra nodes may be drained in advance, beyond `maxOut`, so that their maintenance can start sooner. Nil
+    /// for none.
     package var drainAhead: CountOrPercent?
-    /// The maximum number of concurrent evictions on all nodes together. Nil sets no limit.
-    package var podsAtOnce: Int?
+    /// The limit for all nodes together. Nil sets no limit.
+    package var maxConcurrentEvictions: Int?
     package var onWindowClose = WindowEndAction.finish
 
     /// Controls when the nodes of the next wave start.
     package enum NextWaveStartMode: String, CaseIterable, Hashable, Sendable {
         /// A wave starts when the previous wave is done.
         case wave
-        /// A node does not wait for the end of the previous wave. Evenkeel checks whether the node can be drained while
-        /// other nodes are still out of service. As soon as this check passes, the node's maintenance starts.
+        /// A node starts as soon as it is safe to drain, even before the previous wave has ended.
         case eager
     }
 

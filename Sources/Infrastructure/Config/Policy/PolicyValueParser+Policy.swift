@@ -45,8 +45,8 @@ extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
 }
 
 extension PolicyValueParser<[PolicySettings.PoolMaxUnavailableSetting]> {
-    /// Parses the limits for node pools. Each limit says how many nodes with a certain label may be out of service at
-    /// once. If the command line and the settings file use the same label selector, the command line wins.
+    /// Parses the limits on out-of-service nodes for each node pool. For the same label selector, the command line
+    /// overrides the settings file.
     static let pools = Self(
         form: .values,
         read: { $0.items(of: "pools with `label` and `maxOut`")?.compactMap(pool(at:)) },
@@ -80,9 +80,8 @@ extension PolicyValueParser<[PolicySettings.PoolMaxUnavailableSetting]> {
 }
 
 extension PolicyValueParser<PolicySettings.Canary?> {
-    /// Parses the setting for the canary wave, a small first wave that tests the playbook. The command line accepts
-    /// `none`, `N` or `N:DURATION`. For example, `1:5m` means: maintain one node, then watch the cluster for five
-    /// minutes.
+    /// Parses the canary setting: `none`, `N` or `N:DURATION`. `1:5m` means: maintain one node first, then watch the
+    /// cluster for five minutes.
     static let canary = Self(
         read: { node in
             guard let keys = node.mapping(keys: SettingsSection.canary.keys) else { return nil }

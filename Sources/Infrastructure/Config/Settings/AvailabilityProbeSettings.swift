@@ -50,12 +50,11 @@ package struct AvailabilityProbeSettings: Hashable, Sendable {
         self.via = via
     }
 
-    /// True if Evenkeel itself sends the probe's requests. False for a Prometheus query: Evenkeel reads those results
-    /// later, when it creates a report.
-    package var isActive: Bool { if case .prometheus = target { false } else { true } }
+    /// False only for a Prometheus query, whose results Evenkeel reads later for a report.
+    package var isSentByEvenkeel: Bool { if case .prometheus = target { false } else { true } }
 
     /// The kind of probe: `http`, `tcp`, `command`, `prometheus` or `api`.
-    package var source: String {
+    package var kindName: String {
         switch target {
         case .http: "http"
         case .tcp: "tcp"

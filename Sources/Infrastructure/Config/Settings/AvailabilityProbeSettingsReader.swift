@@ -8,7 +8,7 @@ enum AvailabilityProbeSettingsReader {
         guard let keys = node.mapping(keys: SettingsSection.probe.keys) else { return nil }
         let workload = keys.required("workload").flatMap(workload)
         guard let target = target(keys), let workload else { return nil }
-        let isActive = AvailabilityProbeSettings(workload: workload, name: "", target: target.value).isActive
+        let isActive = AvailabilityProbeSettings(workload: workload, name: "", target: target.value).isSentByEvenkeel
         var probe = AvailabilityProbeSettings(
             workload: workload,
             name: keys["name"]?.singleLine("the probe's name") ?? target.name,

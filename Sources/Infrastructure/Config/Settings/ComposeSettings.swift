@@ -18,8 +18,8 @@ package struct LoadBalancerSettings: Hashable, Sendable {
     /// A script that exits with 0 when the load balancer has no open connections to the host. If nil, Evenkeel does not
     /// wait for the connections to end.
     package var idleCheckScript: String?
-    /// A script that stops all traffic to the host, even from users with a sticky session. The script runs when the
-    /// host has no more open connections. Nil if `drainScript` already stops all traffic.
+    /// A script that stops all traffic to the host, including sticky sessions. It runs after the open connections have
+    /// ended. Nil if `drainScript` is enough.
     package var disableScript: String?
     /// Sends traffic to the host again.
     package var enableScript: String
@@ -48,9 +48,10 @@ package struct LoadBalancerSettings: Hashable, Sendable {
     ///   - servers: each as `BACKEND/SERVER`.
     package init(via: [String], haproxy socket: String, servers: [String]) {
         let socat = "socat -t 5 stdio unix-connect:'\(socket)'"
-        // Returns a script that sets the state of the host's servers in HAProxy. HAProxy answers with an empty line on
-        // success, and with text on an error. The answer "No such server." is not treated as an error, because some
-        // hosts, such as database hosts, are not behind HAProxy.
+        // Returns a script that sets the state of the host's servers in HAProxy.
+        //
+        // HAProxy answers with an empty line on success. "No such server." is accepted too, because some hosts are not
+        // behind HAProxy.
         func set(_ state: String) -> String {
             servers.map { server in
                 """
@@ -62,7 +63,7 @@ package struct LoadBalancerSettings: Hashable, Sendable {
         let names = servers.map { "\"\($0)\"" }.joined(separator: " ")
         // This script checks that the host has no open sessions in HAProxy. The fifth column of `show stat` is the
         // number of open sessions.
-        let idle = """
+        let idleCheck = """
             open=$(echo 'show stat' | \(socat)) || exit 1
             for server in \(names); do
               echo "$open" | awk -F, -v server="$server" '$1 "/" $2 == server && $5 > 0 { busy = 1 } END { exit busy }' || exit 1
@@ -70,7 +71,7 @@ package struct LoadBalancerSettings: Hashable, Sendable {
             """
         // If HAProxy does not answer, assume that the host is configured in HAProxy. The next command to HAProxy then
         // reports the error.
-        let known = """
+        let hasHostCheck = """
             table=$(echo 'show stat' | \(socat)) || exit 0
             for server in \(names); do
               echo "$table" | awk -F, -v server="$server" '$1 "/" $2 == server { found = 1 } END { exit !found }' && exit 0
@@ -80,10 +81,10 @@ package struct LoadBalancerSettings: Hashable, Sendable {
         self.init(
             via: via,
             drainScript: set("drain"),
-            idleCheckScript: idle,
+            idleCheckScript: idleCheck,
             disableScript: set("maint"),
             enableScript: set("ready"),
-            hasHostScript: known
+            hasHostScript: hasHostCheck
         )
     }
 }

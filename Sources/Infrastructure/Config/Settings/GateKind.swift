@@ -15,20 +15,19 @@ extension HealthGateSettings {
         case workloads
         /// A person has approved by creating this file.
         case approval(file: String)
-        /// The SLO `name` uses up its error budget slowly enough: the burn rate is less than the limit `below`. The
-        /// rate is measured over the period `over`, such as the last hour.
+        /// The error budget burn rate of the SLO `name` is less than `below`, measured over the period `over`.
         case objective(name: String, below: Double, over: Duration)
     }
 }
 
-/// Parses which kind of check a gate does. A gate is a health check that must pass before a run continues.
+/// Parses the kind of a health check in the `gates` section of the settings.
 extension HealthGateSettingsReader {
     private static let kinds = [
         "http", "tcp", "prometheus", "command", "controlPlane", "workloads", "approval", "objective",
     ]
 
-    /// For each YAML key, the kinds of health check that accept the key. For example, only a `prometheus` check accepts
-    /// `server`. Keys that are valid for all checks are not listed.
+    /// For each YAML key, the kinds of health check that accept it: only `prometheus` accepts `server`. Keys that all
+    /// kinds accept are not listed.
     private static let kindsByKey = [
         "server": ["prometheus"], "below": ["prometheus", "objective"], "above": ["prometheus"],
         "over": ["objective"], "via": ["http", "tcp", "command"],

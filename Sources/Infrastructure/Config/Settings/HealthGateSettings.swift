@@ -16,8 +16,7 @@ package struct HealthGateSettings: Hashable, Sendable {
     /// Workbook (chapter 5).
     package static let defaultMaxBurnRate = 14.4
 
-    /// A special value for the setting `via`, which chooses the node that runs a health check. With this value, the
-    /// check runs on each maintained node, just before the node is uncordoned.
+    /// The value of `via` that runs a health check on each maintained node, just before its uncordon.
     package static let currentNodePlaceholder = "$NODE"
 
     package var name: String

@@ -62,11 +62,8 @@ package struct NodeSSHSettings: Hashable, Sendable {
 }
 
 extension Settings {
-    /// Returns the SSH options for a node.
-    ///
-    /// For each option, the matching entries under `nodes` in the settings are searched in order. The first entry that
-    /// sets the option wins. If no entry sets the option, the general `ssh` section applies. If that section does not
-    /// set it either, the option stays nil.
+    /// Returns the SSH options for a node. For each option, the first matching entry under `nodes` that sets it wins.
+    /// The general `ssh` section is the fallback.
     package func sshSettings(to nodeName: String, labels: Labels) -> NodeSSHSettings {
         let matching = nodes.filter { $0.match.matches(name: nodeName, labels: labels) }.map(\.ssh)
         func ifExplicit<Value>(_ key: String, _ value: Value) -> Value? { ssh.explicitKeys.contains(key) ? value : nil }
@@ -75,7 +72,7 @@ extension Settings {
             port: matching.lazy.compactMap(\.port).first ?? ifExplicit("port", ssh.port),
             user: matching.lazy.compactMap(\.user).first ?? ssh.user,
             identity: matching.lazy.compactMap(\.identity).first ?? ssh.identity,
-            jump: matching.lazy.compactMap(\.jump).first ?? ifExplicit("jump", ssh.jump)
+            jump: matching.lazy.compactMap(\.jump).first ?? ifExplicit("jump", ssh.jumpHosts)
         )
     }
 

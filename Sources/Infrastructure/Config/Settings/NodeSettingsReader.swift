@@ -10,7 +10,7 @@ enum NodeSettingsReader {
         let port = ssh["port"]?.integer(in: 1...65535)
         let user = ssh["user"]?.userName()
         let identity = ssh["identity"]?.filePath()
-        let jump = ssh["jump"]?.servers()
+        let jump = ssh["jump"]?.jumpHosts()
         guard let match else { return nil }
         if case .name(let pattern) = match, pattern.hasWildcard {
             ssh["host"]?.reportProblem("one host for every node that matches `\(pattern)`", fix: "match one name")

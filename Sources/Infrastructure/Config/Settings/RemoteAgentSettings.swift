@@ -1,22 +1,22 @@
-/// The settings of `evenkeel agent`. The agent maintains a cluster that accepts no connections from outside. These
-/// settings say where the agent fetches its signed instructions, and where it sends its reports.
+/// The settings of `evenkeel agent`, which maintains a cluster that accepts no connections from outside. The agent
+/// fetches signed instructions and sends reports.
 package struct RemoteAgentSettings: Hashable, Sendable {
     /// The name of the agent's location, such as a factory. The agent's reports carry this name.
     package var site: String?
-    /// Where the agent fetches its orders (signed instructions): a local folder, a Git URL, or a web folder URL that
-    /// ends with a slash. Nil if the agent fetches no orders.
+    /// Where the agent fetches its signed instructions: a local folder, a Git URL, or a web URL that ends with a slash.
+    /// Nil if it fetches none.
     package var source: String?
     /// The Git branch that contains the agent's signed instructions. Used only if `source` is a Git repository.
     package var branch: String
-    /// Where the agent sends its reports: a folder, a URL that accepts PUT, or a branch of the Git repository in
-    /// `source`. Nil if the agent sends no reports.
-    package var reports: String?
+    /// A folder, a URL that accepts PUT, or a branch of the Git repository in `source`. Nil if the agent sends no
+    /// reports.
+    package var reportDestination: String?
     /// The file that lists who may sign instructions for the agent.
-    package var signers: String?
+    package var signersFile: String?
     /// The number of signatures that an instruction needs before the agent executes it.
-    package var approvals: Int
+    package var requiredSignatures: Int
     /// The private key that signs the reports; nil for none.
-    package var key: String?
+    package var reportSigningKey: String?
     /// How often the agent checks for new signed instructions.
     package var pollInterval: Duration
 
@@ -24,14 +24,16 @@ package struct RemoteAgentSettings: Hashable, Sendable {
         site: String? = nil,
         source: String? = nil,
         branch: String = "orders",
-        reports: String? = nil,
-        signers: String? = nil,
-        approvals: Int = 1,
-        key: String? = nil,
+        reportDestination: String? = nil,
+        signersFile: String? = nil,
+        requiredSignatures: Int = 1,
+        reportSigningKey: String? = nil,
         pollInterval: Duration = .seconds(300)
     ) {
-        (self.site, self.source, self.branch, self.reports) = (site, source, branch, reports)
-        (self.signers, self.approvals, self.key, self.pollInterval) = (signers, approvals, key, pollInterval)
+        (self.site, self.source, self.branch, self.reportDestination) = (site, source, branch, reportDestination)
+        (self.signersFile, self.requiredSignatures, self.reportSigningKey, self.pollInterval) = (
+            signersFile, requiredSignatures, reportSigningKey, pollInterval
+        )
     }
 
     /// True if `source` is a folder on a web server.

@@ -17,10 +17,14 @@ extension Settings {
         if ssh.config != "none" { settings.ssh.config = Self.resolve(ssh.config, folder: folder, home: home) }
         settings.ssh.sudoPasswordFile = ssh.sudoPasswordFile.map { Self.resolve($0, folder: folder, home: home) }
         func whole(_ path: String?) -> String? { path.map { Self.resolve($0, folder: folder, home: home) } }
-        (settings.ca, settings.secrets) = (whole(ca), whole(secrets))
-        (settings.orders.signers, settings.orders.key) = (whole(orders.signers), whole(orders.key))
-        if !orders.isRepository, !orders.isWebFolder {
-            (settings.orders.source, settings.orders.reports) = (whole(orders.source), whole(orders.reports))
+        (settings.caFile, settings.secretsFile) = (whole(caFile), whole(secretsFile))
+        (settings.remoteAgent.signersFile, settings.remoteAgent.reportSigningKey) = (
+            whole(remoteAgent.signersFile), whole(remoteAgent.reportSigningKey)
+        )
+        if !remoteAgent.isRepository, !remoteAgent.isWebFolder {
+            (settings.remoteAgent.source, settings.remoteAgent.reportDestination) = (
+                whole(remoteAgent.source), whole(remoteAgent.reportDestination)
+            )
         }
         for index in nodes.indices {
             settings.nodes[index].ssh.identity = whole(nodes[index].ssh.identity)

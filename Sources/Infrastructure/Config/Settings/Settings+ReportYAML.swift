@@ -20,8 +20,8 @@ extension Settings {
         var report: Report
     }
 
-    /// The availability objectives (SLOs) and the report settings, as the text of a separate YAML file. Evenkeel stores
-    /// this file next to the recorded availability data. Nil if there are no objectives and no report settings.
+    /// The SLOs and the report settings as YAML, to be stored next to the recorded availability data. Nil if there are
+    /// none.
     package var reportSettingsYAML: String? {
         if objectives.isEmpty, report == ReportSettings() { return nil }
         let document = ReportSettingsDocument(

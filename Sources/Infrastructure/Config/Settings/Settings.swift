@@ -6,14 +6,12 @@ package struct Settings: Hashable, Sendable {
     package var swarm: SwarmSettings
     package var compose: ComposeSettings
     package var ecs: ECSSettings
-    /// The load balancer in front of the hosts. Evenkeel takes each host out of it for the host's maintenance. Nil if
-    /// Evenkeel controls no load balancer.
-    package var balancer: LoadBalancerSettings?
-    /// A file with additional CA certificates. Evenkeel trusts these CAs in HTTPS requests for probes, health checks
-    /// (`gates`), notifications (`hooks`) and Prometheus.
-    package var ca: String?
+    /// The load balancer from which Evenkeel removes each host during its maintenance. Nil for none.
+    package var loadBalancer: LoadBalancerSettings?
+    /// A file with additional CA certificates to trust for probes, health checks, notifications and Prometheus.
+    package var caFile: String?
     /// A private file with `NAME=VALUE` lines for the secret inputs of playbooks.
-    package var secrets: String?
+    package var secretsFile: String?
     package var ssh: SSHSettings
     /// Settings for specific nodes. If several entries match a node and set the same option, the first of them wins.
     package var nodes: [NodeSettings]
@@ -31,9 +29,8 @@ package struct Settings: Hashable, Sendable {
     package var report: ReportSettings
     /// The probes that check workloads from outside.
     package var probes: [AvailabilityProbeSettings]
-    /// The settings of `evenkeel agent`. The agent maintains a cluster that accepts no connections from outside. It
-    /// fetches signed instructions, called orders, and executes them.
-    package var orders: RemoteAgentSettings
+    /// The settings of `evenkeel agent`, which maintains a cluster that accepts no connections from outside.
+    package var remoteAgent: RemoteAgentSettings
     /// The scheduled maintenances, which run unattended in each maintenance window.
     package var maintenance: [ScheduledMaintenanceSettings] = []
     /// Controls when Evenkeel automatically removes the pods from a powered-off node, so that they start elsewhere. Nil
@@ -49,9 +46,9 @@ package struct Settings: Hashable, Sendable {
         swarm: SwarmSettings = SwarmSettings(),
         compose: ComposeSettings = ComposeSettings(),
         ecs: ECSSettings = ECSSettings(),
-        balancer: LoadBalancerSettings? = nil,
-        ca: String? = nil,
-        secrets: String? = nil,
+        loadBalancer: LoadBalancerSettings? = nil,
+        caFile: String? = nil,
+        secretsFile: String? = nil,
         ssh: SSHSettings = SSHSettings(),
         nodes: [NodeSettings] = [],
         policy: PolicySettings = PolicySettings(),
@@ -63,16 +60,16 @@ package struct Settings: Hashable, Sendable {
         objectives: [SLOSettings] = [],
         report: ReportSettings = ReportSettings(),
         probes: [AvailabilityProbeSettings] = [],
-        orders: RemoteAgentSettings = RemoteAgentSettings()
+        remoteAgent: RemoteAgentSettings = RemoteAgentSettings()
     ) {
         self.cluster = cluster
         self.kubernetes = kubernetes
         self.swarm = swarm
         self.compose = compose
         self.ecs = ecs
-        self.balancer = balancer
-        self.ca = ca
-        self.secrets = secrets
+        self.loadBalancer = loadBalancer
+        self.caFile = caFile
+        self.secretsFile = secretsFile
         self.ssh = ssh
         self.nodes = nodes
         self.policy = policy
@@ -84,7 +81,7 @@ package struct Settings: Hashable, Sendable {
         self.objectives = objectives
         self.report = report
         self.probes = probes
-        self.orders = orders
+        self.remoteAgent = remoteAgent
     }
 }
 
@@ -101,8 +98,8 @@ package struct ReportSettings: Hashable, Sendable {
 
 /// How the primary of a database hands over its role before its pod is evicted.
 package struct DatabaseSwitchoverSettings: Hashable, Sendable {
-    /// A shell command that makes another pod the database's primary. It runs on the computer that runs Evenkeel, with
-    /// the variables `$NAMESPACE`, `$POD`, `$WORKLOAD` and `$NODE`. It must exit as soon as the switch is complete.
+    /// A local shell command that makes another pod the database's primary, and exits when the switch is complete. It
+    /// gets `$NAMESPACE`, `$POD`, `$WORKLOAD` and `$NODE`.
     package var command: String
     package var timeout: Duration
 
@@ -116,15 +113,14 @@ package struct DatabaseSwitchoverSettings: Hashable, Sendable {
 package struct KubernetesSettings: Hashable, Sendable {
     /// The path of the kubeconfig file. If nil, `$KUBECONFIG` or `~/.kube/config` is used.
     ///
-    /// The setting `via` can name nodes that Evenkeel logs in to over SSH, to reach the API. Evenkeel then reads the
-    /// kubeconfig file on those nodes. If the path is nil, it tries the usual kubeconfig paths on the nodes.
+    /// If `via` is set, the file is read on those nodes over SSH. Nil then means the usual paths on a node.
     package var kubeconfig: String?
     /// The kubeconfig context to use. Nil for the kubeconfig's current context.
     package var context: String?
     /// URLs of API servers to use instead of the kubeconfig's. If one does not answer, the next is tried.
     package var endpoints: [String]
-    /// Evenkeel logs in to one of these nodes over SSH, and reaches the API from that node. Each is written as
-    /// `[USER@]NODE[:PORT]`. If a node does not answer, the next is tried.
+    /// The nodes through which Evenkeel reaches the API over SSH, each as `[USER@]NODE[:PORT]`. They are tried in
+    /// order.
     package var via: [String]
     /// The sustained rate limit for API requests. `burst` is the number of requests that may be sent at once after an
     /// idle period.
@@ -149,8 +145,8 @@ package struct KubernetesSettings: Hashable, Sendable {
 
 /// How to reach a Docker Swarm. If any value is set, the cluster is a Swarm.
 package struct SwarmSettings: Hashable, Sendable {
-    /// Evenkeel logs in to one of these Swarm managers over SSH to reach the Docker API. Each is written as
-    /// `[USER@]NODE[:PORT]`. If a manager does not answer, the next is tried.
+    /// The Swarm managers through which Evenkeel reaches the Docker API over SSH, each as `[USER@]NODE[:PORT]`. They
+    /// are tried in order.
     package var via: [String]
     /// The local Docker socket, if the computer that runs Evenkeel is a Swarm manager.
     package var socket: String?
@@ -177,12 +173,12 @@ package struct SSHSettings: Hashable, Sendable {
     /// The path of the private key. If nil, the SSH configuration decides.
     package var identity: String?
     /// If true, the keys of the SSH agent at `SSH_AUTH_SOCK` are tried before key files.
-    package var agent = true
+    package var usesAgent = true
     package var knownHosts = "~/.ssh/known_hosts"
     /// If true, servers that are not in `known_hosts` are trusted and added to it.
     package var acceptNewHostKeys = false
     /// The jump hosts, first to last, each as `[USER@]HOST[:PORT]`.
-    package var jump: [String] = []
+    package var jumpHosts: [String] = []
     /// How a script gets root privileges on a node. Ignored if the login user is root.
     package var become = PrivilegeEscalation.sudo
     /// A private file with the sudo password. Nil if sudo needs no password.
@@ -190,8 +186,7 @@ package struct SSHSettings: Hashable, Sendable {
     package var connectTimeout: Duration = .seconds(10)
     /// The user's SSH configuration file. It supplies the values that these settings leave out.
     package var config = "~/.ssh/config"
-    /// The keys that the user has written in the `ssh` section of the settings file. The other SSH settings only have
-    /// their default values.
+    /// The keys that the user has written in the `ssh` section of the settings file.
     package var explicitKeys: Set<String> = []
 
     package init() {}

@@ -18,9 +18,8 @@ private enum SettingsReader {
         guard let document = root.mapping(keys: SettingsSection.document.keys) else { return .default }
         let objectiveEntries = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
         let objectives = objectiveEntries.compactMap(SLOSettingsReader.entry)
-        // A health check under `gates` can refer to an availability objective (SLO) by name. An invalid objective is
-        // missing from `objectives`, so each reference to it would cause a second error. To avoid these errors, set
-        // `names` to nil, which turns off the check of the references.
+        // If an objective (SLO) is invalid, skip the check of references to objectives. Otherwise each reference to it
+        // would cause a second error.
         let names = objectives.count == objectiveEntries.count ? objectives.map(\.name) : nil
         let kubernetes =
             section(document, .kubernetes).map(KubernetesSettingsReader.kubernetes) ?? KubernetesSettings()
@@ -38,12 +37,12 @@ private enum SettingsReader {
             swarm: swarm,
             compose: compose,
             ecs: ecs,
-            balancer: balancer(document),
-            ca: document["ca"]?.filePath(),
-            secrets: document["secrets"]?.filePath(),
+            loadBalancer: balancer(document),
+            caFile: document["ca"]?.filePath(),
+            secretsFile: document["secrets"]?.filePath(),
             ssh: section(document, .ssh).map(ssh) ?? SSHSettings(),
             nodes: document["nodes"]?.items(of: "entries with `match`")?.compactMap(NodeSettingsReader.entry) ?? [],
-            policy: section(document, .policy).map { PolicySettings($0, on: others) } ?? PolicySettings(),
+            policy: section(document, .policy).map { PolicySettings($0, orchestrators: others) } ?? PolicySettings(),
             windows: document["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? [],
             gates: gates(document, objectives: names),
             hooks: document["hooks"]?.items(of: "hooks")?.compactMap(HookSettingsReader.hook) ?? [],
@@ -52,7 +51,7 @@ private enum SettingsReader {
             objectives: objectives,
             report: section(document, .report).map(report) ?? ReportSettings(),
             probes: probes(document),
-            orders: section(document, .orders).map(orders) ?? RemoteAgentSettings()
+            remoteAgent: section(document, .orders).map(orders) ?? RemoteAgentSettings()
         )
         settings.maintenance = document["maintenance"].map(ScheduledMaintenanceSettingsReader.all) ?? []
         settings.deadMachines = deadMachines(document)
@@ -94,10 +93,10 @@ private enum SettingsReader {
             site: keys["site"]?.singleLine("the site's name"),
             source: keys["from"]?.singleLine("a folder or a URL"),
             branch: keys["branch"]?.singleLine("a branch") ?? defaults.branch,
-            reports: keys["reports"]?.singleLine("a folder or a branch"),
-            signers: keys["signers"]?.filePath(),
-            approvals: keys["approvals"]?.integer(in: 1...20) ?? defaults.approvals,
-            key: keys["key"]?.filePath(),
+            reportDestination: keys["reports"]?.singleLine("a folder or a branch"),
+            signersFile: keys["signers"]?.filePath(),
+            requiredSignatures: keys["approvals"]?.integer(in: 1...20) ?? defaults.requiredSignatures,
+            reportSigningKey: keys["key"]?.filePath(),
             pollInterval: keys["every"]?.duration() ?? defaults.pollInterval
         )
     }
@@ -164,10 +163,9 @@ private enum SettingsReader {
         )
     }
 
-    /// Parses the entries under `gates`: health checks that must pass before a run continues.
+    /// Parses the health checks under `gates`.
     ///
-    /// - Parameter objectives: the names of the availability objectives (SLOs) in the settings. Nil if they could not
-    ///   be read.
+    /// - Parameter objectives: the names of the SLOs in the settings. Nil if they could not be read.
     private static func gates(_ document: YAMLMapping, objectives: [String]?) -> [HealthGateSettings] {
         let entries = document["gates"]?.items(of: "gates") ?? []
         var names: Set<String> = []
@@ -198,9 +196,9 @@ private enum SettingsReader {
         guard let keys = section(document, .deadMachines), let offCheck = keys.required("offCheck")?.text() else {
             return nil
         }
-        var settings = DeadMachineSettings(offCheck: offCheck)
-        if let after = keys["after"]?.duration() { settings.after = after }
-        if let perDay = keys["perDay"]?.integer(in: 1...1000) { settings.perDay = perDay }
+        var settings = DeadMachineSettings(powerOffCheck: offCheck)
+        if let after = keys["after"]?.duration() { settings.silenceBeforeCheck = after }
+        if let perDay = keys["perDay"]?.integer(in: 1...1000) { settings.maxNodesPerDay = perDay }
         return settings
     }
 
@@ -228,10 +226,10 @@ private enum SettingsReader {
         if let user = keys["user"]?.userName() { ssh.user = user }
         if let port = keys["port"]?.integer(in: 1...65535) { ssh.port = port }
         if let identity = keys["identity"]?.filePath() { ssh.identity = identity }
-        if let agent = keys["agent"]?.boolean() { ssh.agent = agent }
+        if let agent = keys["agent"]?.boolean() { ssh.usesAgent = agent }
         if let knownHosts = keys["knownHosts"]?.filePath() { ssh.knownHosts = knownHosts }
         if let accepts = keys["acceptNewHostKeys"]?.boolean() { ssh.acceptNewHostKeys = accepts }
-        if let jump = keys["jump"]?.servers() { ssh.jump = jump }
+        if let jump = keys["jump"]?.jumpHosts() { ssh.jumpHosts = jump }
         if let become = keys["become"]?.choice(SSHSettings.PrivilegeEscalation.self) { ssh.become = become }
         ssh.sudoPasswordFile = keys["sudoPasswordFile"]?.filePath()
         if let timeout = keys["connectTimeout"]?.duration() { ssh.connectTimeout = timeout }
@@ -282,7 +280,7 @@ extension YAMLValueWithLocation {
     }
 
     /// Parses a list of jump hosts, first to last.
-    func servers() -> [String]? { items(of: "servers")?.compactMap { $0.server() } }
+    func jumpHosts() -> [String]? { items(of: "servers")?.compactMap { $0.server() } }
 
     func server() -> String? {
         guard let server = singleLine("the server") else { return nil }

@@ -23,8 +23,7 @@ extension String {
     private static let secretNames = [
         "token", "key", "secret", "sig", "pass", "auth", "cred", "jwt", "session", "code",
     ]
-    /// A value in a URL's query counts as a secret if it has at least this many characters. The name of the query
-    /// parameter does not matter.
+    /// Any value in a URL's query with at least this many characters counts as a secret.
     private static let minSecretLength = 16
 
     private static func withoutSecret(_ parameter: Substring) -> String {

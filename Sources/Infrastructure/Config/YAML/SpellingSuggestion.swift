@@ -3,7 +3,7 @@ package enum SpellingSuggestion {
     /// The known word that is most similar to `word`. Nil if none is similar enough.
     package static func nearest(to word: String, in known: [String]) -> String? {
         let lowered = word.lowercased()
-        let ranked = known.map { (distance(lowered, $0.lowercased()), $0) }
+        let ranked = known.map { (editDistance(lowered, $0.lowercased()), $0) }
         guard let best = ranked.min(by: { ($0.0, $0.1) < ($1.0, $1.1) }) else { return nil }
         return best.0 <= max(1, min(word.count, best.1.count) / 3) ? best.1 : nil
     }
@@ -14,9 +14,9 @@ package enum SpellingSuggestion {
         return words.dropLast().joined(separator: ", ") + " \(last) \(final)"
     }
 
-    /// The edit distance between two words: insertions, deletions, replacements and swaps of neighbours (optimal string
-    /// alignment).
-    package static func distance(_ left: String, _ right: String) -> Int {
+    /// Counts the insertions, deletions, replacements and swaps of neighbouring letters between two words (optimal
+    /// string alignment).
+    package static func editDistance(_ left: String, _ right: String) -> Int {
         let a = Array(left)
         let b = Array(right)
         var beforeLast: [Int] = []

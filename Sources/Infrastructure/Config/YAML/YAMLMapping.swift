@@ -32,9 +32,8 @@ struct YAMLMapping {
 }
 
 extension YAMLValueWithLocation {
-    /// If a mapping has more unknown keys than this, the user has probably passed the wrong file. The parser then
-    /// reports one error about the file, instead of one error for each key. A misspelled known key does not count
-    /// toward this limit.
+    /// With more unknown keys than this, the user has probably passed the wrong file, and gets only one error.
+    /// Misspelled known keys do not count.
     private static let maxUnknownKeys = 3
 
     /// Reads a mapping that allows only these keys. Other keys are reported and dropped.

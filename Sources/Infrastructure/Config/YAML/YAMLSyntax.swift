@@ -35,13 +35,13 @@ extension YAMLDiagnosticCollector {
             return
         }
         let origin = began.map { "\($0.text) that began in line \($0.mark.line), " } ?? ""
-        let fix = hint(sign: sign(mark)) ?? began.flatMap { hint(sign: sign($0.mark)) }
+        let fix = hint(forCharacter: sign(mark)) ?? began.flatMap { hint(forCharacter: sign($0.mark)) }
         add("not valid YAML: \(origin)\(problem)", fix: fix, line: mark.line, column: mark.column)
     }
 
     /// A hint for the usual cause of a syntax error at this character. libYAML gives no such hint.
-    private func hint(sign: Character?) -> String? {
-        switch sign {
+    private func hint(forCharacter: Character?) -> String? {
+        switch forCharacter {
         case ":": "put a text that contains `: ` in quotes, and check the indentation"
         case "@", "`", "%", "!", "*", "&": "put a text that begins with a sign in quotes"
         default: nil

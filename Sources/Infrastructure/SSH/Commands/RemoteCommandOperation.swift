@@ -1,11 +1,10 @@
 import CLibSSH2
 import NIOCore
 
-/// Runs one remote command in an SSH channel. This operation waits for a free channel, runs the command, and frees the
-/// channel. Use it only on the SSH session's event loop.
+/// Runs one remote command in an SSH channel. Use it only on the SSH session's event loop.
 final class RemoteCommandOperation: SSHChannelOperation {
     let id: UInt64
-    let isSession = true
+    let isCommand = true
     private let endpoint: SSHEndpoint
     private let line: String
     private var input: ByteBuffer
@@ -15,7 +14,7 @@ final class RemoteCommandOperation: SSHChannelOperation {
     private var receivedBytes = 0
     private let onOutput: (@Sendable (SSHOutputChunk) -> Void)?
     private var promise: EventLoopPromise<SSHCommandResult>?
-    var deadline: Scheduled<Void>?
+    var timeoutTask: Scheduled<Void>?
     var refusalCount = 0
     private(set) var stage = SSHChannelState.waiting
 
@@ -38,8 +37,8 @@ final class RemoteCommandOperation: SSHChannelOperation {
     private func complete(_ outcome: Result<SSHCommandResult, any Error>) {
         promise?.completeWith(outcome)
         promise = nil
-        deadline?.cancel()
-        deadline = nil
+        timeoutTask?.cancel()
+        timeoutTask = nil
         input = ByteBuffer()
         if case .streaming(let channel) = stage { stage = .closing(channel) }
     }
@@ -70,12 +69,11 @@ final class RemoteCommandOperation: SSHChannelOperation {
         }
         switch channel.execute(line) {
         case .wouldBlock:
-            // If the command has no input, send EOF now, without waiting for the reply to the `exec` request. The
-            // server can then handle both messages at once.
+            // With no input, send EOF without waiting for the reply to `exec`, so that the server can handle both at
+            // once.
             //
-            // The EOF cannot overtake the request, because the request is never left half sent. An SSH key exchange may
-            // delay the request. That exchange needs more data from the server, so it is still in progress here and
-            // delays the EOF too.
+            // The EOF cannot overtake `exec`: a key exchange that delays `exec` is still in progress here, and delays
+            // the EOF too.
             if input.readableBytes == 0 { endInput(of: channel) }
             return .wouldBlock
         case .done:
@@ -89,7 +87,7 @@ final class RemoteCommandOperation: SSHChannelOperation {
         }
     }
 
-    func pump() throws(LibSSH2Error) -> Bool {
+    func transferData() throws(LibSSH2Error) -> Bool {
         guard case .streaming(let channel) = stage else { return false }
         let sent = try sendInput(channel)
         let read = try readOutput(channel)
@@ -143,13 +141,12 @@ final class RemoteCommandOperation: SSHChannelOperation {
         return first + second
     }
 
-    func dispose() -> Bool { stage.dispose() }
+    func freeChannel() -> Bool { stage.freeChannel() }
 
-    /// Hands the closed channel over to the SSH session. The session needs a channel to read from, so that libssh2
-    /// answers keepalive requests.
+    /// Hands the closed channel to the SSH session, which needs one to answer keepalive requests.
     ///
-    /// Returns nil if the channel has received a lot of data. libssh2 might then send a flow-control message for the
-    /// channel, although the channel is closed.
+    /// Nil if the channel has received much data, because libssh2 might then send a flow-control message on the closed
+    /// channel.
     func takeClosedChannel() -> (any SSHSessionChannel)? {
         guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
             case .done = channel.waitUntilClosed(), case .done = channel.close()

@@ -60,8 +60,7 @@ struct OutputCollector {
         let forHead = min(headLimit - head.count, bytes.count)
         head.append(contentsOf: bytes.prefix(forHead))
         tail.append(contentsOf: bytes.dropFirst(forHead).suffix(tailLimit))
-        // The buffer `tail` holds the end of the output. Trim this buffer only when it reaches twice its limit.
-        // Trimming on every append would copy the same bytes many times.
+        // Trim `tail` only at twice its limit, because trimming on every append would copy the same bytes many times.
         if tail.count > 2 * tailLimit { tail.removeFirst(tail.count - tailLimit) }
     }
 

@@ -39,9 +39,8 @@ package struct ResolvedSSHHost: Sendable {
     package var connectTimeout: Duration?
     /// The local address to connect from.
     package var bindAddress: String?
-    /// Warnings about SSH options that Evenkeel ignores. These options would change how the `ssh` program connects.
-    /// Each warning names the file and the line.
-    package var unsupportedOptions: [String] = []
+    /// Warnings, with file and line, about options that affect how `ssh` connects but that Evenkeel ignores.
+    package var unsupportedOptionWarnings: [String] = []
     var tokens: SSHConfigPercentTokens
 }
 
@@ -65,8 +64,7 @@ extension SSHConfig {
         try lookup.read(sources)
         let known = host ?? (lookup.first(.hostName) == nil ? address : nil)
         if let known, known != name {
-            // The server's address differs from its name. So apply the configuration files again with the address,
-            // because other `Host` blocks may match the address.
+            // Apply the configuration files again with the server's address, because other `Host` blocks may match it.
             (lookup.name, lookup.fixedHost) = (known, known)
             try lookup.read(sources)
         }
@@ -80,18 +78,17 @@ extension SSHConfig {
 }
 
 extension ResolvedSSHHost.Proxy {
-    /// The name of the last jump host. Empty if there is none.
-    var lastJump: String {
+    /// Empty if there is no jump host.
+    var lastJumpHost: String {
         guard case .jumps(let list) = self else { return "" }
         return SSHJumpHost.parseList(list)?.last?.host ?? ""
     }
 }
 
 extension SSHConfigSystemAccess {
-    /// True if the installed `ssh` includes the jump host in the `%C` token, a hash that identifies a connection.
-    /// OpenSSH does so since version 9.6.
-    var hashesJump: Bool {
-        guard let version = version(), let start = version.firstRange(of: "OpenSSH_") else { return true }
+    /// True if the installed `ssh` includes the jump host in its connection hash (`%C`), as OpenSSH does since 9.6.
+    var includesJumpHostInHash: Bool {
+        guard let version = sshVersion(), let start = version.firstRange(of: "OpenSSH_") else { return true }
         let numbers = version[start.upperBound...].split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
         return !numbers.lexicographicallyPrecedes([9, 6])
     }
@@ -114,14 +111,13 @@ extension SSHConfigResolver {
         resolved.agent = try agent(tokens)
         resolved.identitiesOnly = isOn(.identitiesOnly) ?? false
         resolved.knownHostsFiles = try knownHostsFiles(tokens)
-        // These values of `StrictHostKeyChecking` accept the key of a server that is not yet known. A changed host key
-        // is always refused, even with `StrictHostKeyChecking no`.
-        let trusting = ["accept-new", "no", "off", "false"]
-        resolved.acceptsNewHostKeys = trusting.contains(first(.strictHostKeyChecking)?.lowercased() ?? "ask")
+        // The values of `StrictHostKeyChecking` that accept a new server's key. A changed key is always refused.
+        let acceptNewValues = ["accept-new", "no", "off", "false"]
+        resolved.acceptsNewHostKeys = acceptNewValues.contains(first(.strictHostKeyChecking)?.lowercased() ?? "ask")
         resolved.hostKeyAlias = alias
         resolved.connectTimeout = first(.connectTimeout).flatMap(SSHConfigValueType.seconds).map { .seconds($0) }
         resolved.bindAddress = first(.bindAddress)
-        resolved.unsupportedOptions = unsupported.filter {
+        resolved.unsupportedOptionWarnings = unsupported.filter {
             !SSHConfigValueType.neutralValues.contains($0.values.first?.lowercased() ?? "none")
         }.map { setting in
             (setting.location.map { "\($0): " } ?? "") + "\(setting.keyword) is not supported and has no effect here"

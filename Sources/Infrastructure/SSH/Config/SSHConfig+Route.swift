@@ -1,9 +1,9 @@
 /// The proxy command and the jump hosts through which a server is reached.
 package struct SSHProxyChain: Sendable {
     /// The local `ProxyCommand` that reaches the first server. Nil if that server is reached directly.
-    package var command: String?
+    package var proxyCommand: String?
     /// The jump hosts, first to last, without the target server.
-    package var jumps: [ResolvedSSHHost] = []
+    package var jumpHosts: [ResolvedSSHHost] = []
 }
 
 extension SSHConfig {
@@ -34,17 +34,17 @@ extension SSHConfig {
         case .jumps(let list): jump = try lastJumpHost(of: host.tokens.expand(in: list, .proxy))
         case .command(let command):
             guard let forwarding = JumpHostProxyCommand(command, host.tokens), forwarding.file == file else {
-                return SSHProxyChain(command: try host.tokens.expand(in: command, .proxy))
+                return SSHProxyChain(proxyCommand: try host.tokens.expand(in: command, .proxy))
             }
             jump = try self.host(forwarding.server, forwarding.settings)
         }
         var result = try route(to: jump, passed: passed + [visited])
-        result.jumps.append(jump)
+        result.jumpHosts.append(jump)
         return result
     }
 
-    /// Resolves the last host of a `ProxyJump` list. The last host is reached through the earlier hosts of the list. If
-    /// the list has only one host, the proxy settings of that host apply.
+    /// Resolves the last host of a `ProxyJump` list, which is reached through the earlier hosts. A single host uses its
+    /// own proxy settings.
     private func lastJumpHost(of list: String) throws(SSHConfigError) -> ResolvedSSHHost {
         guard let server = SSHJumpHost.parseList(list)?.last else {
             throw SSHConfigError(location: nil, text: "ProxyJump \(list): is no server: write it as [USER@]HOST[:PORT]")

@@ -70,7 +70,6 @@ extension SSHConfigValueType {
         "smartcarddevice",
     ]
 
-    /// Values that turn an SSH option off. Evenkeel normally warns about an unsupported option, but not if the option
-    /// has one of these values.
+    /// Values that turn an SSH option off. An unsupported option with such a value causes no warning.
     static let neutralValues: Set<String> = ["any", "no", "none", "false"]
 }

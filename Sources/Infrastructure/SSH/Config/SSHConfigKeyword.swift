@@ -25,8 +25,8 @@ enum SSHConfigKeyword: String, Sendable {
     case canonicalizePermittedCNAMEs = "canonicalizepermittedcnames"
 }
 
-/// The type of value that an SSH option takes. OpenSSH rejects a whole file for one invalid value. To behave the same,
-/// Evenkeel also validates the options that it does not use.
+/// The type of value that an SSH option takes. Unused options are validated too, because OpenSSH rejects a whole file
+/// for one invalid value.
 enum SSHConfigValueType: Sendable {
     case word
     case words

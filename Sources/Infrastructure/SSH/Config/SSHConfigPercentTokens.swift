@@ -13,9 +13,9 @@ struct SSHConfigPercentTokens: Sendable, Equatable {
     var home: String
     var localHostName: String
     /// The last server of `ProxyJump`; empty for none.
-    var jump = ""
-    /// True if the installed `ssh` includes the jump host in the `%C` token, a hash that identifies a connection.
-    var hashesJump = true
+    var lastJumpHost = ""
+    /// True if the installed `ssh` includes the jump host in its connection hash (`%C`).
+    var includesJumpHostInHash = true
 
     /// Which tokens, such as `%h`, are allowed in the value of an SSH option.
     enum AllowedTokens {
@@ -36,8 +36,7 @@ struct SSHConfigPercentTokens: Sendable, Equatable {
         }
     }
 
-    /// Expands the tokens, such as `%h`, in `text`. If the caller passes the lookup function `variable`, also expands
-    /// environment variables written as `${NAME}`.
+    /// Expands tokens such as `%h` in `text`. Also expands `${NAME}` if `variable` is given.
     func expand(
         in text: String,
         _ scope: AllowedTokens = .all,
@@ -84,12 +83,14 @@ struct SSHConfigPercentTokens: Sendable, Equatable {
     private func value(of token: Character) -> String? {
         switch token {
         case "C":
-            SHA1.digest(of: Array("\(localHostName)\(host)\(port)\(user)\(hashesJump ? jump : "")".utf8)).hexadecimal
+            SHA1.digest(
+                of: Array("\(localHostName)\(host)\(port)\(user)\(includesJumpHostInHash ? lastJumpHost : "")".utf8)
+            ).hexadecimal
         case "L": String(localHostName.prefix { $0 != "." })
         case "d": home
         case "h": host
         case "i": "\(userID)"
-        case "j": jump
+        case "j": lastJumpHost
         case "k": keyAlias
         case "l": localHostName
         case "n": originalName

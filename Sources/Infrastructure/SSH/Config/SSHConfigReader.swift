@@ -63,8 +63,8 @@ struct SSHConfigReader {
                 throw SSHConfigError(location: location, text: error.text)
             }
         case "include":
-            // Since OpenSSH 9.9, the name of an included file may contain tokens such as `%h`, or variables. Such a
-            // file is read later, when Evenkeel knows which server to connect to. All other files are read now.
+            // Since OpenSSH 9.9, an included file's name may contain variables or tokens such as `%h`. Read such a file
+            // later, when the server is known.
             guard words.contains(where: { $0.contains("%") || $0.contains("${") }) else {
                 return .include(try include(words, location, depth))
             }
@@ -100,9 +100,8 @@ struct SSHConfigReader {
         case .line: return .set(SSHConfigSetting(keyword: keyword, values: [text], location: location))
         case .servers:
             let list = text.split(separator: "#", omittingEmptySubsequences: false)[0].trimmed
-            // Ignore spaces when validating the list of jump hosts. `ssh` does not reject a configuration file for a
-            // space in this list either. `ssh` treats the space as part of a host name, and fails only when it connects
-            // to that host.
+            // Ignore spaces in the list of jump hosts. `ssh` accepts them in its configuration too, and fails only when
+            // it connects.
             guard SSHJumpHost.parseList(list.filter { !$0.isWhitespace }) != nil else {
                 throw SSHConfigError(location: location, text: "proxyjump takes [USER@]HOST[:PORT],…, not `\(list)`")
             }

@@ -5,7 +5,7 @@ extension SSHConfigResolver {
 
     /// Returns the canonical name or address that OpenSSH would connect to for `host`.
     func canonicalHost(_ host: String) throws(SSHConfigError) -> String {
-        if let address = environment.address(host) {
+        if let address = environment.normalizedAddress(host) {
             return address.lowercased() == host.lowercased() ? host : address
         }
         let isLikeAddress = host.contains { $0 == "%" || $0 == ":" } || host.allSatisfy { $0.isNumber || $0 == "." }
@@ -15,13 +15,13 @@ extension SSHConfigResolver {
         // `CanonicalizeHostname` is `always`.
         guard canonicalizes, isDirect || first(.canonicalizeHostname)?.lowercased() == "always" else { return host }
         if host.hasSuffix(".") {
-            if let alias = environment.canonicalName(host) { return followingCNAME(String(host.dropLast()), alias) }
+            if let cname = environment.canonicalName(host) { return followingCNAME(String(host.dropLast()), cname) }
         } else {
             let maxDots = first(.canonicalizeMaxDots).flatMap { Int($0) } ?? 1
             guard host.count(where: { $0 == "." }) <= maxDots else { return followingCNAME(host) }
             for domain in values[.canonicalDomains] ?? [] where domain.lowercased() != "none" {
                 let full = "\(host).\(domain.lowercased())"
-                if let alias = environment.canonicalName(full + ".") { return followingCNAME(full, alias) }
+                if let cname = environment.canonicalName(full + ".") { return followingCNAME(full, cname) }
             }
         }
         if isOn(.canonicalizeFallbackLocal) == false {
@@ -35,17 +35,15 @@ extension SSHConfigResolver {
         values[.canonicalizePermittedCNAMEs] == nil ? host : followingCNAME(host, environment.canonicalName(host) ?? "")
     }
 
-    /// Returns `alias` if the SSH configuration allows replacing `host` with its DNS CNAME. Otherwise returns `host`.
-    ///
-    /// - Parameter alias: the canonical name that DNS gives for the host.
-    private func followingCNAME(_ host: String, _ alias: String) -> String {
+    /// Returns `cname` if the SSH configuration allows replacing `host` with its DNS CNAME. Otherwise returns `host`.
+    private func followingCNAME(_ host: String, _ cname: String) -> String {
         let isPermitted = (values[.canonicalizePermittedCNAMEs] ?? []).contains { rule in
             if rule == "*" { return true }
             let parts = rule.split(separator: ":", maxSplits: 1).map {
                 SSHConfigPatternList(list: String($0), ignoresCase: true)
             }
-            return parts.count == 2 && parts[0].matches(host) && parts[1].matches(alias)
+            return parts.count == 2 && parts[0].matches(host) && parts[1].matches(cname)
         }
-        return isPermitted && !alias.isEmpty ? alias : host
+        return isPermitted && !cname.isEmpty ? cname : host
     }
 }

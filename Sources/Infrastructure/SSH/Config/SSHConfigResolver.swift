@@ -1,8 +1,8 @@
-/// Resolves the SSH options for one server. For each option, the first value that applies to the server wins. Key files
-/// and certificate files are the exception: all their values are collected.
+/// Resolves the SSH options for one server. The first value of each option wins, except that all key and certificate
+/// files are collected.
 struct SSHConfigResolver {
-    /// A key file or a certificate file from the SSH configuration. The same path may appear in both the user's
-    /// configuration and the system configuration. These two entries are not treated as duplicates.
+    /// A key or certificate file from the SSH configuration. The same path counts twice if both the user's and the
+    /// system configuration list it.
     struct ReferencedFile: Hashable {
         let path: String
         let isUserConfig: Bool
@@ -11,8 +11,8 @@ struct SSHConfigResolver {
     let environment: SSHConfigSystemAccess
     /// The server's name as the user wrote it.
     let originalName: String
-    /// The server name to compare with `Host` patterns. At first, this is the name that the user wrote. The
-    /// configuration files may be applied a second time, with the resolved host name or address.
+    /// The name to compare with `Host` patterns. It is the name that the user wrote, or the resolved host in a second
+    /// pass.
     var name: String
     /// The server's final address, which `HostName` cannot change. Nil until it is known.
     var fixedHost: String?
@@ -31,8 +31,8 @@ struct SSHConfigResolver {
     private enum BlockState {
         case off
         case on
-        /// Evenkeel cannot evaluate the condition of this `Match` block. The error is thrown only if a line of the
-        /// block would change a setting. Otherwise the block does not matter.
+        /// Evenkeel cannot evaluate the condition of this `Match` block. The error is thrown only if the block would
+        /// change a setting.
         case undecidable(SSHConfigError)
 
         var isOff: Bool { if case .off = self { true } else { false } }
@@ -176,10 +176,10 @@ struct SSHConfigResolver {
         case .localUser(let patterns): patterns.matches(environment.localUser)
         case .exec(let command): environment.commandSucceeds(try tokens().expand(in: command))
         case .localNetwork(let networks): isLocal(networks)
-        case .tagged(let patterns, let isEmpty): Self.matches(first(.tag) ?? "", patterns, isEmpty: isEmpty)
-        case .version(let patterns): environment.version().map(patterns.matches)
+        case .tagged(let patterns, let isEmpty): Self.matches(first(.tag) ?? "", patterns, isPatternEmpty: isEmpty)
+        case .version(let patterns): environment.sshVersion().map(patterns.matches)
         case .sessionType(let patterns): patterns.matches(sessionType)
-        case .command(let patterns, let isEmpty): Self.matches(Self.stepCommand, patterns, isEmpty: isEmpty)
+        case .command(let patterns, let isEmpty): Self.matches(Self.stepCommand, patterns, isPatternEmpty: isEmpty)
         case .unknown: nil
         }
     }
@@ -189,10 +189,9 @@ struct SSHConfigResolver {
         return answers.contains(nil) ? nil : answers.contains(true)
     }
 
-    /// True if `value` matches the patterns. An empty `value` is a special case: it matches only an empty pattern. The
-    /// parameter `isEmpty` says whether the pattern is empty.
-    private static func matches(_ value: String, _ patterns: SSHConfigPatternList, isEmpty: Bool) -> Bool {
-        value.isEmpty ? isEmpty : patterns.matches(value)
+    /// True if `value` matches the patterns. An empty value matches only an empty pattern.
+    private static func matches(_ value: String, _ patterns: SSHConfigPatternList, isPatternEmpty: Bool) -> Bool {
+        value.isEmpty ? isPatternEmpty : patterns.matches(value)
     }
 
     /// The remote command with which Evenkeel runs playbook scripts. `Match command` lines are compared with this text.
@@ -252,8 +251,8 @@ struct SSHConfigResolver {
             userID: environment.userID,
             home: environment.home,
             localHostName: environment.localHostName,
-            jump: proxy.lastJump,
-            hashesJump: !proxy.lastJump.isEmpty && environment.hashesJump
+            lastJumpHost: proxy.lastJumpHost,
+            includesJumpHostInHash: !proxy.lastJumpHost.isEmpty && environment.includesJumpHostInHash
         )
     }
 }

@@ -6,7 +6,7 @@ package struct SSHConfigSystemAccess: Sendable {
     package var localHostName: String
     package var variable: @Sendable (_ name: String) -> String?
     /// Returns the home directory of a user. Nil if the user does not exist.
-    package var homeOf: @Sendable (_ user: String) -> String?
+    package var homeDirectoryOf: @Sendable (_ user: String) -> String?
     /// Returns a file's content. Nil if the file cannot be read.
     package var contents: @Sendable (_ path: String) -> String?
     /// Whether only the user and root may write to a file.
@@ -16,12 +16,12 @@ package struct SSHConfigSystemAccess: Sendable {
     /// Runs a command in the user's shell, and returns true if it exits with 0.
     package var commandSucceeds: @Sendable (_ command: String) -> Bool
     /// Returns the normalized form of an IP address. Nil if the text is not an address.
-    package var address: @Sendable (_ text: String) -> String?
+    package var normalizedAddress: @Sendable (_ text: String) -> String?
     /// Whether the computer that runs Evenkeel has an address in a network such as `10.0.0.0/8`. Nil if the text is not
     /// a network.
     package var isInNetwork: @Sendable (_ network: String) -> Bool?
     /// The version that `ssh -V` prints, such as `OpenSSH_9.2p1`. Nil if `ssh` is not installed.
-    package var version: @Sendable () -> String?
+    package var sshVersion: @Sendable () -> String?
     /// Returns the canonical DNS name (CNAME) of a host. Empty if it has none, nil if the host does not resolve.
     package var canonicalName: @Sendable (_ name: String) -> String?
 
@@ -31,14 +31,14 @@ package struct SSHConfigSystemAccess: Sendable {
         userID: UInt32 = 0,
         localHostName: String = "localhost",
         variable: @escaping @Sendable (String) -> String? = { _ in nil },
-        homeOf: @escaping @Sendable (String) -> String? = { _ in nil },
+        homeDirectoryOf: @escaping @Sendable (String) -> String? = { _ in nil },
         contents: @escaping @Sendable (String) -> String? = { _ in nil },
         hasSafePermissions: @escaping @Sendable (String) -> Bool = { _ in true },
         glob: @escaping @Sendable (String) -> [String] = { _ in [] },
         commandSucceeds: @escaping @Sendable (String) -> Bool = { _ in false },
-        address: @escaping @Sendable (String) -> String? = { _ in nil },
+        normalizedAddress: @escaping @Sendable (String) -> String? = { _ in nil },
         isInNetwork: @escaping @Sendable (String) -> Bool? = { _ in nil },
-        version: @escaping @Sendable () -> String? = { nil },
+        sshVersion: @escaping @Sendable () -> String? = { nil },
         canonicalName: @escaping @Sendable (String) -> String? = { _ in nil }
     ) {
         self.home = home
@@ -46,14 +46,14 @@ package struct SSHConfigSystemAccess: Sendable {
         self.userID = userID
         self.localHostName = localHostName
         self.variable = variable
-        self.homeOf = homeOf
+        self.homeDirectoryOf = homeDirectoryOf
         self.contents = contents
         self.hasSafePermissions = hasSafePermissions
         self.glob = glob
         self.commandSucceeds = commandSucceeds
-        self.address = address
+        self.normalizedAddress = normalizedAddress
         self.isInNetwork = isInNetwork
-        self.version = version
+        self.sshVersion = sshVersion
         self.canonicalName = canonicalName
     }
 
@@ -71,7 +71,7 @@ package struct SSHConfigSystemAccess: Sendable {
             userID: POSIXCalls.userID,
             localHostName: POSIXCalls.hostName,
             variable: { POSIXCalls.environmentVariable($0) },
-            homeOf: { POSIXCalls.home(of: $0) },
+            homeDirectoryOf: { POSIXCalls.home(of: $0) },
             contents: { path in
                 guard let bytes = tryOrLog({ try POSIXCalls.contents(ofFile: path, limit: 1 << 20) }) else {
                     return nil
@@ -81,9 +81,9 @@ package struct SSHConfigSystemAccess: Sendable {
             hasSafePermissions: { POSIXCalls.hasSafePermissions($0) },
             glob: { POSIXCalls.files(matching: $0) },
             commandSucceeds: { LocalShellCommand.succeeds($0) },
-            address: { POSIXCalls.address($0) },
+            normalizedAddress: { POSIXCalls.address($0) },
             isInNetwork: isInNetwork,
-            version: { OpenSSHProgram.installedVersion },
+            sshVersion: { OpenSSHProgram.installedVersion },
             canonicalName: { POSIXCalls.canonicalName($0) }
         )
     }
@@ -92,7 +92,7 @@ package struct SSHConfigSystemAccess: Sendable {
     func expandingTilde(_ path: String) -> String {
         guard path.hasPrefix("~") else { return path }
         let user = path.dropFirst().prefix { $0 != "/" }
-        guard let home = user.isEmpty ? home : homeOf(String(user)) else { return path }
+        guard let home = user.isEmpty ? home : homeDirectoryOf(String(user)) else { return path }
         let rest = path.dropFirst(user.count + 1).drop { $0 == "/" }
         return home + (home.hasSuffix("/") ? "" : "/") + rest
     }

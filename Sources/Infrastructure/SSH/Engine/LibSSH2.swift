@@ -19,8 +19,8 @@ enum LibSSH2 {
 
         /// Returns the algorithms of one kind, such as ciphers, to offer to a server, best first.
         ///
-        /// - Parameter listedTypes: the server's key types in `known_hosts`. These types are offered first, so that the
-        ///   server sends a key of a known type.
+        /// - Parameter listedTypes: the server's key types in `known_hosts`. They come first, so that the server sends
+        ///   a known key.
         static func algorithms(_ kind: SSHAlgorithmKind, listedTypes: [String]) -> [String] {
             switch kind {
             case .keyExchange:

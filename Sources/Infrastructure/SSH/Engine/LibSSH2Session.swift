@@ -18,9 +18,8 @@ final class LibSSH2Session: SSHChannelProvider {
     /// Creates a libssh2 session for one server.
     ///
     /// - Parameters:
-    ///   - knownKeys: the server's key types in `known_hosts`. These types are preferred. If libssh2 supports none of
-    ///     them, Evenkeel normally falls back to the `ssh` program.
-    ///   - hasNoFallback: true if Evenkeel cannot fall back to the `ssh` program.
+    ///   - knownKeys: the server's key types in `known_hosts`, which are preferred.
+    ///   - hasNoFallback: true if Evenkeel cannot use the `ssh` program for key types that libssh2 lacks.
     init(_ knownKeys: KnownHostKeyTypes, hasNoFallback: Bool = true) throws(SSHError) {
         guard LibSSH2.initResult == 0 else {
             throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initResult)")
@@ -51,8 +50,7 @@ final class LibSSH2Session: SSHChannelProvider {
         }
     }
 
-    /// Frees the libssh2 session. The buffers are marked as disconnected first, so that libssh2 does not wait for
-    /// replies from the server. A single call then frees everything.
+    /// Frees the session. The buffers are marked as disconnected first, so that libssh2 does not wait for the server.
     deinit {
         buffers.isDisconnected = true
         libssh2_session_free(raw)
@@ -67,8 +65,8 @@ final class LibSSH2Session: SSHChannelProvider {
         libssh2_session_banner_get(raw).map { String(cString: $0).hasPrefix("SSH-") } ?? false
     }
 
-    /// Checks whether libssh2 and the server have a common algorithm of each kind, such as a common cipher. Returns the
-    /// mismatch, or nil if there is none. The check runs only once, after the server has sent its algorithms.
+    /// Returns a mismatch if libssh2 and the server share no algorithm of some kind, such as no cipher. Checks only
+    /// once, after the server has sent its algorithms.
     func findAlgorithmMismatch() -> SSHAlgorithmMismatch? {
         guard let algorithms = buffers.handshakeParser?.algorithms else { return nil }
         buffers.handshakeParser = nil
@@ -94,8 +92,8 @@ final class LibSSH2Session: SSHChannelProvider {
                 raw,
                 user,
                 user.utf8.count,
-                key.publicLine,
-                key.publicLine?.utf8.count ?? 0,
+                key.authorizedKeysLine,
+                key.authorizedKeysLine?.utf8.count ?? 0,
                 key.text,
                 key.text.utf8.count,
                 key.passphrase
@@ -108,10 +106,10 @@ final class LibSSH2Session: SSHChannelProvider {
     func authenticate(user: String, with signer: some LibSSH2Signer) -> NonBlockingResult<Void> {
         if !isLoggingIn {
             let banner = libssh2_session_banner_get(raw).map { String(cString: $0) } ?? ""
-            buffers.loginPatch = LibSSH2AuthWorkaround(showing: signer.offeredKey, to: banner)
+            buffers.authWorkaround = LibSSH2AuthWorkaround(offering: signer.offeredKey, serverBanner: banner)
         }
-        let step = step(signer.authenticate(user, raw, buffers.loginPatch))
-        if case .wouldBlock = step { isLoggingIn = true } else { (isLoggingIn, buffers.loginPatch) = (false, nil) }
+        let step = step(signer.authenticate(user, raw, buffers.authWorkaround))
+        if case .wouldBlock = step { isLoggingIn = true } else { (isLoggingIn, buffers.authWorkaround) = (false, nil) }
         return step
     }
 

@@ -8,9 +8,8 @@ import Glibc
 #endif
 
 enum POSIXCalls {
-    /// A dummy file descriptor that libssh2 gets instead of a socket. libssh2 requires a socket, although Evenkeel
-    /// passes all bytes through callbacks. libssh2 only checks whether the descriptor is in blocking mode, so
-    /// `/dev/null` is enough.
+    /// A dummy file descriptor, because libssh2 requires a socket even when all bytes go through callbacks. libssh2
+    /// only checks its blocking mode, so `/dev/null` is enough.
     static let placeholderSocket: CInt = open("/dev/null", O_RDWR | O_NONBLOCK | O_CLOEXEC)
 
     /// The error code for "no data has arrived yet". Evenkeel's read callback returns this code to libssh2 as a

@@ -72,7 +72,6 @@ final class ProxyCommandProcess: Sendable {
         loop.scheduleTask(in: .milliseconds(50)) { self.wait(on: loop, polls: polls + 1) }
     }
 
-    /// After SIGHUP, Evenkeel checks every 50 ms whether the process has exited. After this many checks, Evenkeel sends
-    /// SIGKILL.
+    /// How many times to check, every 50 ms after SIGHUP, whether the process has exited. Then it gets SIGKILL.
     private static let pollsBeforeKill = 40
 }

@@ -6,15 +6,15 @@ package struct SSHAlgorithmMismatch: Sendable, Equatable {
     let kind: String
     /// The keyword of sshd_config(5) that configures this kind of algorithm.
     let keyword: String
-    /// The server's algorithms of this kind. Host key types are a special case. If some of the server's types are in
-    /// `known_hosts`, the list has only those types.
+    /// The server's algorithms of this kind. Host key types are limited to those in `known_hosts`, if it lists any of
+    /// them.
     let offered: [String]
     /// The algorithms that libssh2 supports.
     let supported: [String]
 }
 
-/// The kinds of host keys that `known_hosts` lists for a server. They are looked up before the handshake, so that the
-/// client can ask for a key that it can verify.
+/// The host key types that `known_hosts` lists for a server. The client asks for these types, so that it can verify the
+/// key.
 struct KnownHostKeyTypes: Sendable {
     /// The types of the server's keys in `known_hosts`.
     var keyTypes: [String] = []
@@ -43,11 +43,10 @@ extension LibSSH2 {
         OfferedAlgorithms.algorithms(kind, listedTypes: listedTypes).filter(supported[kind, default: []].contains)
     }
 
-    /// Compares the algorithms of libssh2 and a server. Returns the first kind without a common algorithm, such as the
-    /// ciphers.
+    /// Returns the first kind of algorithm, such as ciphers, for which libssh2 and the server have none in common.
     ///
-    /// - Parameter known: the server's key types in `known_hosts`. If libssh2 supports none of these types, that is a
-    ///   mismatch too. The server would send a key of another type, and `known_hosts` could not verify that key.
+    /// It is also a mismatch if libssh2 supports none of the `known` key types, because the server's key could not be
+    /// verified.
     static func mismatch(to server: SSHServerAlgorithms, _ known: KnownHostKeyTypes) -> SSHAlgorithmMismatch? {
         for kind in SSHAlgorithmKind.allCases {
             let ours = offer(kind)
@@ -77,8 +76,8 @@ extension LibSSH2 {
         cipher.contains("-gcm@") || cipher.hasPrefix("chacha20-poly1305")
     }
 
-    /// Returns the server's algorithms of this kind. Host key types are a special case. If some of the server's types
-    /// are in `known_hosts`, returns only those types.
+    /// Returns the server's algorithms of this kind. Host key types are limited to those in `known_hosts`, if it lists
+    /// any of them.
     private static func acceptableAlgorithms(
         of server: SSHServerAlgorithms,
         _ kind: SSHAlgorithmKind,

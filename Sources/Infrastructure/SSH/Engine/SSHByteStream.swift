@@ -30,8 +30,8 @@ final class SSHByteStream: SSHChannelOperation {
     private static let highWaterMark = 1_048_576
 
     let id: UInt64
-    let isSession: Bool
-    var deadline: Scheduled<Void>?
+    let isCommand: Bool
+    var timeoutTask: Scheduled<Void>?
     var refusalCount = 0
     private(set) var stage = SSHChannelState.waiting
     private let destination: Destination
@@ -50,7 +50,7 @@ final class SSHByteStream: SSHChannelOperation {
         self.destination = destination
         self.engine = engine
         self.consumer = consumer
-        if case .address = destination { isSession = false } else { isSession = true }
+        if case .address = destination { isCommand = false } else { isCommand = true }
     }
 
     var isFinished: Bool { consumer == nil }
@@ -91,8 +91,8 @@ final class SSHByteStream: SSHChannelOperation {
     private func complete(_ error: (any Error)?) {
         guard let consumer else { return }
         self.consumer = nil
-        deadline?.cancel()
-        deadline = nil
+        timeoutTask?.cancel()
+        timeoutTask = nil
         outgoing = []
         outgoingBytes = 0
         if case .streaming(let channel) = stage { stage = .closing(channel) }
@@ -125,7 +125,7 @@ final class SSHByteStream: SSHChannelOperation {
         case .failed(let failure) where failure.endsSession: return .broken(failure)
         case .failed(let failure):
             stage = .waiting
-            if isSession { return .refused(failure) }
+            if isCommand { return .refused(failure) }
             stage = .ended
             complete(SSHError.forwardingRefused(engine.endpoint, to: destination.text, reason: failure.message))
             return .done
@@ -145,8 +145,8 @@ final class SSHByteStream: SSHChannelOperation {
             }
         }
         stage = isFinished ? .closing(channel) : .streaming(channel)
-        deadline?.cancel()
-        deadline = nil
+        timeoutTask?.cancel()
+        timeoutTask = nil
         consumer?.streamOpened()
         return .done
     }
@@ -159,7 +159,7 @@ final class SSHByteStream: SSHChannelOperation {
         }
     }
 
-    func pump() throws(LibSSH2Error) -> Bool {
+    func transferData() throws(LibSSH2Error) -> Bool {
         guard case .streaming(let channel) = stage else { return false }
         let sent = try send(to: channel)
         let received = try receive(from: channel)
@@ -203,11 +203,11 @@ final class SSHByteStream: SSHChannelOperation {
         }
         if moved { consumer?.streamReadComplete() }
         // Read and discard the command's standard error. While it has unread bytes, the channel would not report EOF.
-        if isSession { _ = try channel.drain(.errors) { _ in } }
+        if isCommand { _ = try channel.drain(.errors) { _ in } }
         return moved
     }
 
-    func dispose() -> Bool { stage.dispose() }
+    func freeChannel() -> Bool { stage.freeChannel() }
 
     func takeClosedChannel() -> (any SSHSessionChannel)? { nil }
 }

@@ -1,33 +1,30 @@
 import NIOCore
 
-/// A remote command or a byte stream that uses one SSH channel. Such an operation is also called a job. The jobs of an
-/// SSH session open their channels one after another. Each job transfers data until it ends, and its channel is then
-/// freed.
+/// A remote command or a byte stream that uses one SSH channel. Also called a job.
 protocol SSHChannelOperation: AnyObject {
     var id: UInt64 { get }
-    /// True for a remote command, false for a forwarded TCP port. sshd counts only the channels of commands toward its
-    /// `MaxSessions` limit (sshd_config(5)).
-    var isSession: Bool { get }
+    /// True for a remote command, false for a forwarded TCP port. Only commands count toward sshd's `MaxSessions`
+    /// (sshd_config(5)).
+    var isCommand: Bool { get }
     var stage: SSHChannelState { get }
     /// True if the result of the command or stream is known. Its SSH channel may still be open.
     var isFinished: Bool { get }
     /// The timer that ends the command or stream at its timeout.
-    var deadline: Scheduled<Void>? { get set }
+    var timeoutTask: Scheduled<Void>? { get set }
     /// How often the server has refused to open an SSH channel for this command or stream.
     var refusalCount: Int { get set }
 
     func open(on session: any SSHChannelProvider) -> ChannelOpenResult
     /// Transfers the available data in both directions, and detects whether the command or stream has ended. Returns
     /// true if there was progress.
-    func pump() throws(LibSSH2Error) -> Bool
+    func transferData() throws(LibSSH2Error) -> Bool
     /// Frees the SSH channel of a finished command or stream. Returns true when the channel is completely freed.
-    func dispose() -> Bool
+    func freeChannel() -> Bool
     func fail(_ error: any Error)
-    /// Hands the closed SSH channel over to the session, instead of freeing the channel. Nil if the channel is not
-    /// fully closed, or is not safe to keep.
+    /// Hands the closed channel to the session, instead of freeing it. Nil if it is not fully closed, or not safe to
+    /// keep.
     ///
-    /// libssh2 answers keepalive requests only while it reads from a channel. So the session keeps one closed channel
-    /// to read from.
+    /// The session keeps one channel, because libssh2 answers keepalive requests only while it reads from a channel.
     func takeClosedChannel() -> (any SSHSessionChannel)?
 }
 
@@ -54,7 +51,7 @@ enum ChannelOpenResult {
 
 extension SSHChannelState {
     /// Frees the SSH channel of a finished command or stream. Returns true when the channel is completely freed.
-    mutating func dispose() -> Bool {
+    mutating func freeChannel() -> Bool {
         switch self {
         case .waiting, .ended: return true
         case .opening, .requesting, .streaming: return false

@@ -52,8 +52,7 @@ protocol SSHSessionChannel {
     func close() -> NonBlockingResult<Void>
     /// Closes this side of the channel, waits for the server to close its side, and frees the channel.
     func free() -> NonBlockingResult<Void>
-    /// Processes messages for the whole SSH session, such as keepalive requests. libssh2 handles these messages only
-    /// while it reads from a channel, so this method does such a read. Call it on a closed channel. On an open channel,
-    /// the read would consume a command's output.
+    /// Reads from the channel, because libssh2 handles session messages such as keepalives only during a read. Call
+    /// this only on a closed channel, or it would consume a command's output.
     func processSessionMessages()
 }

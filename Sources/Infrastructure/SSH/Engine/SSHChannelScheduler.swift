@@ -1,21 +1,18 @@
 import DequeModule
 import NIOCore
 
-/// Schedules the jobs of one SSH session. A job is a remote command or a byte stream, and needs its own SSH channel.
-/// The channels are opened one at a time, up to the server's limit on open channels. Jobs with an open channel take
-/// turns transferring data.
+/// Schedules the jobs (remote commands and byte streams) of one SSH session. Opens their channels one at a time, up to
+/// the server's limit.
 ///
-/// While the method `advance` runs, a job's callbacks may start and end other jobs.
+/// A job's callbacks may start and end other jobs while `advance` runs.
 final class SSHChannelScheduler {
     private let endpoint: SSHEndpoint
-    /// How many SSH channels for commands may be open at once. The initial value is sshd's default for `MaxSessions`.
-    /// If the server refuses a channel below this limit, the limit is lowered.
-    private var sessionLimit = 10
+    /// Starts at sshd's default for `MaxSessions`, and is lowered if the server refuses a channel.
+    private var maxCommandChannels = 10
     private var waiting: Deque<any SSHChannelOperation> = []
     private var open: [any SSHChannelOperation] = []
-    /// A closed SSH channel, kept only so that libssh2 has a channel to read from. libssh2 answers the server's
-    /// keepalive requests only during such a read. Without this channel, an idle connection would not answer them.
-    private var keptChannel: (any SSHSessionChannel)?
+    /// A closed channel that is kept because libssh2 answers keepalive requests only while it reads from a channel.
+    private var keepaliveChannel: (any SSHSessionChannel)?
     private var isPaused = false
 
     private static let maxRefusals = 6
@@ -33,9 +30,9 @@ final class SSHChannelScheduler {
         }
     }
 
-    /// True if an SSH channel for a command was requested, but is not open yet. A server normally opens such a
-    /// "session" channel immediately. In contrast, a channel for TCP forwarding may take long to open.
-    var isOpeningSession: Bool { isOpening && waiting.first?.isSession == true }
+    /// True while a channel for a command is being opened. This is normally immediate, unlike a channel for TCP
+    /// forwarding.
+    var isOpeningCommandChannel: Bool { isOpening && waiting.first?.isCommand == true }
 
     func add(_ job: any SSHChannelOperation) { waiting.append(job) }
 
@@ -48,7 +45,7 @@ final class SSHChannelScheduler {
         let jobs = waiting + open
         waiting = []
         open = []
-        keptChannel = nil
+        keepaliveChannel = nil
         for job in jobs { job.fail(error) }
     }
 
@@ -64,13 +61,13 @@ final class SSHChannelScheduler {
         let count = open.count
         open.removeAll { $0.isFinished && dispose($0) }
         if open.count != count { moved = true }
-        if isEmpty, session.buffers.inbound.readableBytes > 0 { keptChannel?.processSessionMessages() }
+        if isEmpty, session.buffers.inbound.readableBytes > 0 { keepaliveChannel?.processSessionMessages() }
         return moved
     }
 
     private func openNext(_ session: any SSHChannelProvider, wakeUp: (TimeAmount) -> Void) throws(LibSSH2Error) -> Bool
     {
-        while let dropped = waiting.first, dropped.isFinished, dropped.dispose() { waiting.removeFirst() }
+        while let dropped = waiting.first, dropped.isFinished, dropped.freeChannel() { waiting.removeFirst() }
         guard let first = waiting.first, !isOverLimit(first) else { return false }
         if first.stage.isWaiting, isPaused { return false }
         switch first.open(on: session) {
@@ -86,16 +83,17 @@ final class SSHChannelScheduler {
     }
 
     private func isOverLimit(_ job: any SSHChannelOperation) -> Bool {
-        job.isSession && open.count >= sessionLimit && open.count(where: \.isSession) >= sessionLimit
+        job.isCommand && open.count >= maxCommandChannels && open.count(where: \.isCommand) >= maxCommandChannels
     }
 
-    /// Handles the server's refusal to open an SSH channel for `job`, a command or stream. Usually too many channels
-    /// are open, so the job waits until another job ends. If no channel is open, the server may still be cleaning up
-    /// the previous channel. In that case the job retries a few times.
+    /// Handles the server's refusal to open a channel for `job`.
+    ///
+    /// Usually too many channels are open, so the job waits for one to close. If none is open, the job retries a few
+    /// times, because the server may still be cleaning up.
     private func handleRefusal(_ job: any SSHChannelOperation, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
-        let sessions = open.count(where: \.isSession)
+        let sessions = open.count(where: \.isCommand)
         guard sessions == 0 else {
-            sessionLimit = sessions
+            maxCommandChannels = sessions
             return
         }
         job.refusalCount += 1
@@ -106,12 +104,11 @@ final class SSHChannelScheduler {
         wakeUp(.milliseconds(10 << Int64(job.refusalCount)))
     }
 
-    /// After the server has refused a channel, the scheduler pauses briefly. This method ends the pause, so that
-    /// channels are opened again.
+    /// Ends the short pause that follows a refused channel, so that channels are opened again.
     func resume() { isPaused = false }
 
     private func pump(_ job: any SSHChannelOperation) throws(LibSSH2Error) -> Bool {
-        do { return try job.pump() } catch {
+        do { return try job.transferData() } catch {
             if error.endsSession { throw error }
             job.fail(SSHError.connectionLost(endpoint, reason: error.message))
             return true
@@ -119,10 +116,10 @@ final class SSHChannelScheduler {
     }
 
     private func dispose(_ job: any SSHChannelOperation) -> Bool {
-        if keptChannel == nil, let channel = job.takeClosedChannel() {
-            keptChannel = channel
+        if keepaliveChannel == nil, let channel = job.takeClosedChannel() {
+            keepaliveChannel = channel
             return true
         }
-        return job.dispose()
+        return job.freeChannel()
     }
 }

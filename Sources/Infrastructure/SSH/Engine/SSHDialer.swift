@@ -34,11 +34,10 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         }
     }
 
-    /// Stores the object from `makeClient` for each connection attempt. A host name with several addresses causes
-    /// several attempts.
+    /// Stores the client of each connection attempt; a host with several addresses causes several attempts.
     ///
-    /// Looking the object up in the SwiftNIO pipeline would not be reliable. A busy server may close the connection at
-    /// once, and SwiftNIO then empties the pipeline.
+    /// The SwiftNIO pipeline cannot be used for this lookup, because it is emptied if the server closes the connection
+    /// at once.
     private typealias ClientBox = NIOLoopBoundBox<[ObjectIdentifier: User]?>
 
     private func open(on loop: any EventLoop, clients: ClientBox) -> EventLoopFuture<any Channel> {
@@ -166,8 +165,8 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
             : .unreachable(endpoint, reason: POSIXCalls.message(ofErrno: error.errnoCode))
     }
 
-    /// Converts SwiftNIO's connection error to an SSH error. If several addresses of the host were tried, reports the
-    /// last failure. If no address was tried, reports the DNS failure.
+    /// Converts SwiftNIO's connection error to an SSH error. Reports the last address's failure, or the DNS failure if
+    /// no address was tried.
     private func mapError(_ error: NIOConnectionError) -> any Error {
         if let last = error.connectionErrors.last { return mapError(last.error) }
         let resolver = error.dnsAError ?? error.dnsAAAAError

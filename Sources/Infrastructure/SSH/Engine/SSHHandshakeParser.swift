@@ -17,8 +17,8 @@ struct SSHHandshakeParser {
     private enum Message {
         static let algorithms: UInt8 = 20
         static let newKeys: UInt8 = 21
-        /// The message numbers of the server's key exchange reply, which starts with the host key. The number is 31, or
-        /// 33 if the server also chooses the Diffie-Hellman group (RFC 4419).
+        /// The message numbers of the server's key exchange reply, which starts with the host key: 31, or 33 for group
+        /// exchange (RFC 4419).
         static let keyExchangeReplies: ClosedRange<UInt8> = 31...33
         static let maxPacketBytes = 262_144
         static let maxLineBytes = 65_536
@@ -74,8 +74,8 @@ struct SSHHandshakeParser {
     }
 }
 
-/// The kinds of SSH algorithms, such as ciphers. Client and server must agree on one algorithm of each kind. The order
-/// is that of SSH_MSG_KEXINIT (RFC 4253, section 7.1).
+/// The kinds of algorithms that client and server must agree on, such as ciphers. In the order of SSH_MSG_KEXINIT (RFC
+/// 4253, section 7.1).
 enum SSHAlgorithmKind: Int, CaseIterable {
     case keyExchange
     case hostKey

@@ -3,26 +3,23 @@ import NIOCore
 
 /// The two buffers that an SSH session reads and writes instead of a socket.
 ///
-/// A write always succeeds, so libssh2 never stops with a half-sent packet. Code that writes much data must check
-/// `outboundIsFull` first.
+/// A write always succeeds, so that no packet is left half sent. Check `outboundIsFull` before writing much data.
 ///
-/// A read from an empty buffer returns "would block", even after the server has closed the connection. So libssh2 sees
-/// no error, and the data in its own buffers stays readable. Because libssh2 does not notice the closed connection,
-/// `SSHSessionDriver` ends the unfinished commands and streams.
+/// An empty buffer reads as "would block" even after a disconnect, so that libssh2's own buffered data stays readable.
+/// `SSHSessionDriver` handles the disconnect.
 final class SSHSessionBuffers {
     private static let outboundLimit = 262_144
 
     private(set) var inbound = ByteBuffer()
     private var outbound = ByteBuffer()
-    /// Set to true just before the SSH session is freed. Bytes that libssh2 sends are then discarded, and libssh2 does
-    /// not wait for replies from the server.
+    /// Set just before the session is freed, so that libssh2's output is discarded and it waits for no reply.
     var isDisconnected = false
 
     /// Parses a copy of the received bytes until the server's algorithms are known.
     var handshakeParser: SSHHandshakeParser?
 
     /// Corrects the algorithm names in the login packet that libssh2 is writing. Needed only for libssh2 before 1.11.
-    var loginPatch: LibSSH2AuthWorkaround?
+    var authWorkaround: LibSSH2AuthWorkaround?
 
     /// True while the underlying connection cannot take more data, so that writing should pause.
     var isCongested = false

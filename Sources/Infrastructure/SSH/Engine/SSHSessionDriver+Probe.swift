@@ -3,22 +3,24 @@ import CLibSSH2
 import NIOCore
 
 extension SSHSessionDriver {
-    /// Checks periodically that the server is alive. If the server sends nothing for one `interval`, Evenkeel sends a
-    /// probe. If no answer comes within three intervals, Evenkeel closes the connection.
+    /// Probes the server after each silent `interval`. Closes the connection if no answer comes within three intervals.
     ///
-    /// The probe asks to open a channel of an unknown type. A live server must answer with a refusal (RFC 4254, section
-    /// 5.1). Keepalive requests are not used, because libssh2 never frees the memory of their replies.
+    /// The probe opens a channel of an unknown type, which a live server must refuse (RFC 4254, section 5.1). Keepalive
+    /// requests are not used, because libssh2 leaks the memory of their replies.
     ///
-    /// - Parameter missed: no probe can be sent while a command is waiting for its channel to open. This parameter
-    ///   counts the intervals that have passed in that state without an answer.
-    func probe(every interval: Duration, missed: Int = 0) {
-        let arrivalAtStart = lastArrival
+    /// - Parameter silentIntervals: the intervals spent waiting for a command's channel to open. No probe can be sent
+    ///   during that wait.
+    func scheduleLivenessProbe(every interval: Duration, silentIntervals: Int = 0) {
+        let arrivalAtStart = lastReceivedAt
         probeTask = loop.assumeIsolated().scheduleTask(in: TimeAmount(interval)) {
             guard self.endError == nil else { return }
-            guard self.lastArrival == arrivalAtStart else { return self.probe(every: interval) }
-            if missed >= 3 { return self.finish(self.noResponseError(for: interval * 3)) }
+            guard self.lastReceivedAt == arrivalAtStart else { return self.scheduleLivenessProbe(every: interval) }
+            if silentIntervals >= 3 { return self.finish(self.noResponseError(for: interval * 3)) }
             if !self.isOpening { self.sendProbe(limit: interval * 3) }
-            self.probe(every: interval, missed: self.jobs.isOpeningSession ? missed + 1 : 0)
+            self.scheduleLivenessProbe(
+                every: interval,
+                silentIntervals: self.jobs.isOpeningCommandChannel ? silentIntervals + 1 : 0
+            )
         }
     }
 
@@ -28,8 +30,7 @@ extension SSHSessionDriver {
 
     private func sendProbe(limit: Duration) {
         let answer = loop.makePromise(of: Void.self)
-        // Ignore the result of the liveness probe, because both outcomes are handled elsewhere. Any answer from the
-        // server updates `lastArrival`, which shows that the server is alive. A timeout closes the connection.
+        // Ignore the result: any answer updates `lastReceivedAt`, and a timeout closes the connection.
         answer.futureResult.whenComplete { _ in }
         let operation = SSHConnectionSetupOperation(answer) { session in
             switch session.openChannel("sign-of-life") {

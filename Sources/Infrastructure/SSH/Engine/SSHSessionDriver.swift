@@ -1,10 +1,9 @@
 import NIOCore
 
-/// Drives one SSH session on an event loop. Passes received bytes to the session, advances its operations, and sends
-/// its output.
+/// Drives one SSH session on an event loop: passes it the received bytes, advances its operations, and sends its
+/// output.
 ///
-/// libssh2 requires that the handshake, the login and the opening of each channel happen one after another. Each remote
-/// command and byte stream has its own channel. These channels take turns transferring data.
+/// The handshake, the login and each channel opening happen one at a time, as libssh2 requires.
 final class SSHSessionDriver: SSHTransportDelegate {
     let endpoint: SSHEndpoint
     let loop: any EventLoop
@@ -23,8 +22,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
     private var isTransportClosed = false
     private var hasReadBanner = false
     private var bytesBeforeBanner = 0
-    /// When bytes last came from the server.
-    private(set) var lastArrival: NIODeadline
+    private(set) var lastReceivedAt: NIODeadline
     /// The next scheduled liveness probe.
     var probeTask: Scheduled<Void>?
     /// The reason why the connection ended. Nil while it is open.
@@ -37,7 +35,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
         self.jobs = SSHChannelScheduler(endpoint: endpoint)
         self.closed = loop.makePromise()
         self.noBannerError = { .noBanner(endpoint) }
-        self.lastArrival = .now()
+        self.lastReceivedAt = .now()
     }
 
     // MARK: The transport
@@ -82,12 +80,11 @@ final class SSHSessionDriver: SSHTransportDelegate {
         drive()
     }
 
-    /// Queues a job: a command or a stream. If the job takes longer than `limit`, it fails with the error `timeout` and
-    /// its channel is closed.
+    /// Queues a command or a stream. After `limit`, it fails with the error `timeout`, and its channel is closed.
     func start(_ job: any SSHChannelOperation, limit: Duration? = nil, timeout: SSHError? = nil) {
         if let endError { return job.fail(endError) }
         if let limit, let timeout {
-            job.deadline = loop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) {
+            job.timeoutTask = loop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) {
                 self.stop(job.id, timeout)
             }
         }
@@ -129,8 +126,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     // MARK: Calling libssh2
 
-    /// Advances the handshake, the login, and all commands and streams as far as possible. A callback may call this
-    /// method while it is already running. Such a nested call returns at once, and the outer call makes one more pass.
+    /// Advances all operations as far as possible. A nested call from a callback returns at once, and makes the outer
+    /// call repeat.
     func drive() {
         guard endError == nil, let session else { return }
         guard !isDriving else {
@@ -138,7 +135,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
             return
         }
         isDriving = true
-        if session.buffers.inbound.readableBytes > 0 { lastArrival = .now() }
+        if session.buffers.inbound.readableBytes > 0 { lastReceivedAt = .now() }
         var isMoving = true
         while isMoving, endError == nil {
             needsAnotherPass = false
@@ -163,9 +160,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     private static let maxBytesBeforeBanner = 65_536
 
-    /// Advances the first queued setup operation, such as the handshake or a login. Returns true if that operation has
-    /// finished. Only libssh2 sessions have such operations, because the `ssh` program does its own handshake and
-    /// login.
+    /// Advances the handshake or the login, and returns true if it has finished. Only libssh2 needs this; the `ssh`
+    /// program logs in by itself.
     private func advanceSetup(_ session: any SSHChannelProvider) -> Bool {
         guard let first = setup.first, let session = session as? LibSSH2Session, first.advance(session) else {
             return false

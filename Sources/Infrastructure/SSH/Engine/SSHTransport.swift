@@ -11,8 +11,7 @@ protocol SSHTransport: AnyObject {
 /// Exchanges bytes with a server over an `SSHTransport`. Use it on one event loop only.
 protocol SSHTransportDelegate: AnyObject, SendableMetatype {
     var endpoint: SSHEndpoint { get }
-    /// The connection to the server. This object does not keep the transport alive. The transport is owned by the code
-    /// that delivers the received bytes. Nil after the transport is released.
+    /// The connection to the server. Not retained, because the code that delivers the received bytes owns it.
     var transport: (any SSHTransport)? { get set }
     /// Returns the error to report if the connection closes before the server has sent its SSH version banner.
     var noBannerError: () -> SSHError { get set }

@@ -1,7 +1,7 @@
 import NIOCore
 
-/// Runs scripts one after another in one remote `sh`, regardless of the user's login shell. A NUL byte marks the end of
-/// each script's reply, because no path in the output can contain NUL.
+/// Runs scripts one after another in one remote `sh`, whatever the login shell is. A NUL byte ends each reply, because
+/// no path can contain NUL.
 final class RemoteShell {
     /// The standard output and standard error of a script, and its exit status.
     struct Reply {
@@ -38,13 +38,11 @@ final class RemoteShell {
         return try await reply(within: limit)
     }
 
-    /// Waits for the next reply of the shell, and returns the reply.
-    ///
-    /// - Parameter start: the timeout `limit` begins at this time.
-    func reply(within limit: Duration, of start: NIODeadline = .now()) async throws -> Reply {
+    /// Waits for the shell's next reply. The timeout `limit` counts from `start`.
+    func reply(within limit: Duration, since start: NIODeadline = .now()) async throws -> Reply {
         while true {
             guard let text = unread.readNullTerminatedString() else {
-                unread.writeImmutableBuffer(try await receive(within: limit, of: start))
+                unread.writeImmutableBuffer(try await receiveRawBytes(within: limit, since: start))
                 continue
             }
             guard let blank = text.lastIndex(of: " ") else { return Reply(text: text, status: nil) }
@@ -54,7 +52,7 @@ final class RemoteShell {
 
     /// Returns the next bytes of the shell's output, unparsed. Use this method for raw data, which has no NUL byte to
     /// mark its end.
-    func receive(within limit: Duration, of start: NIODeadline = .now()) async throws -> ByteBuffer {
+    func receiveRawBytes(within limit: Duration, since start: NIODeadline = .now()) async throws -> ByteBuffer {
         let stall = SSHError.transferStalled(input.connection.endpoint, after: limit)
         let timer = input.connection.loop.scheduleTask(deadline: start + TimeAmount(limit)) { [input] in
             input.close(stall)
@@ -74,7 +72,7 @@ struct RemoteShellWriter: Sendable {
     {
         self.connection = connection
         channel = try await connection.loop.submit {
-            let (engine, channel) = (connection.engine.value, RemoteShellStreamAdapter(connection.endpoint, arrivals))
+            let (engine, channel) = (connection.driver.value, RemoteShellStreamAdapter(connection.endpoint, arrivals))
             let stream = SSHByteStream(id: connection.nextID(), to: .command("sh -s"), on: engine, consumer: channel)
             channel.stream = stream
             engine.start(stream)

@@ -3,15 +3,13 @@ import LibCrypto
 import NIOCore
 
 extension SSHConnection {
-    /// Uploads a file atomically. Creates missing folders.
+    /// Uploads a file atomically, and creates missing folders.
     ///
-    /// The data first goes to a temporary (partial) file next to `target`. Then the SHA-256 digest of this file is
-    /// verified, and the file is renamed. An interrupted upload is resumed. If `target` already has the same content,
-    /// only its permissions are set.
+    /// The data goes to a partial file, which is verified by SHA-256 and then renamed. An interrupted upload is
+    /// resumed. If `target` already has this content, only its permissions are set.
     ///
-    /// - Parameter target: an absolute path, or a path relative to the login folder.
-    /// - Throws: ``SSHError``, or `CancellationError`. The partial file may remain after an error. If the disk is full,
-    ///   the partial file is removed.
+    /// - Parameter target: absolute, or relative to the login folder.
+    /// - Throws: ``SSHError``, or `CancellationError`. The partial file may remain, unless the disk is full.
     package func upload(
         _ file: LocalFileToUpload,
         to target: String,
@@ -21,9 +19,8 @@ extension SSHConnection {
         let path = target.hasPrefix("/") ? target : "./\(target)"
         let name = path.reversed().prefix { $0 != "/" }.reversed()
         let folder = String(path.dropLast(name.count))
-        // The data goes to a temporary (partial) file, which is renamed at the end. This file is in the target's
-        // folder, so the rename is atomic. Its name contains the digest, so uploads of different contents never share
-        // the file.
+        // Put the partial file in the target's folder, so that the final rename is atomic. Its name contains the
+        // digest, so that different contents never share it.
         let partial = "\(folder).\(String(name.prefix(200))).\(file.sha256.prefix(12)).part"
         let variables = ["target": path, "folder": folder, "partial": partial, "mode": String(permissions, radix: 8)]
         let shell = try await RemoteShell(on: self, variables: variables, limit: options.stallTimeout)
@@ -47,14 +44,14 @@ private struct FileUpload {
     private static let wholeFileTimeout = Duration.seconds(3_600)
 
     func run() async throws -> SSHUploadResult {
-        if try await isAlreadyUploaded() { return .alreadyThere }
+        if try await isAlreadyUploaded() { return .alreadyUploaded }
         var resumed = try await preparePartialFile()
-        var found = try await push(from: resumed)
+        var found = try await sendFile(from: resumed)
         if found != file.sha256, resumed > 0 {
             // The partial file from an earlier upload does not match the beginning of the local file. Upload again from
             // the first byte.
             resumed = 0
-            found = try await push(from: 0)
+            found = try await sendFile(from: 0)
         }
         guard found == file.sha256 else {
             try await run(#"rm -f "$partial""#)
@@ -102,17 +99,17 @@ private struct FileUpload {
     /// Sends the local file to the server, starting at the byte offset `start`.
     ///
     /// - Returns: the digest of the temporary (partial) file on the server after the transfer.
-    private func push(from start: UInt64) async throws -> String {
+    private func sendFile(from start: UInt64) async throws -> String {
         await shell.input.write(receiveScript(at: start))
-        // Send no file data until the shell has confirmed that it has read the whole script. A shell reads ahead, and
-        // would otherwise consume file data together with the script.
+        // Wait until the shell has read the whole script. A shell reads ahead, and would otherwise consume file data
+        // too.
         _ = try await shell.reply(within: options.stallTimeout)
         report(start)
         let (file, input, limiter) = (file, shell.input, TransferRateLimiter(options))
         async let sending: Void = Self.send(file, from: start, to: input, limiter)
         var (done, lastGrowth) = (start, NIODeadline.now())
         while true {
-            let reply = try await shell.reply(within: options.stallTimeout, of: lastGrowth)
+            let reply = try await shell.reply(within: options.stallTimeout, since: lastGrowth)
             if reply.status == 0 { break }
             if reply.status != nil { throw SSHUploadError(output: reply.text, needed: file.size - start) }
             guard let size = UInt64(reply.text), size > done else { continue }
@@ -124,15 +121,13 @@ private struct FileUpload {
         return try await digest(of: "$partial")
     }
 
-    /// Returns the script that receives an upload on the server. The script writes its input to a temporary (partial)
-    /// file, and prints the file's size every second.
+    /// Returns the script that writes an upload to the partial file on the server, and prints the file's size every
+    /// second.
     ///
-    /// After a broken connection, an earlier copy of the script may still be writing to the same file. So the script
-    /// writes at `offset` instead of appending. After a failure, the script discards its remaining input. Otherwise the
-    /// shell would run that input as commands.
-    ///
-    /// The script has two workarounds. It uses descriptor 3, because Bash 5.2 turns `1<>` into `0<>` inside `$(…)`. It
-    /// checks the file's size and `df`, because BusyBox's `head` does not report a full disk.
+    /// - It writes at `offset` instead of appending, because an interrupted upload may still be writing.
+    /// - It discards its input after a failure, because the shell would run that input as commands.
+    /// - It uses descriptor 3, because Bash 5.2 turns `1<>` into `0<>` inside `$(…)`.
+    /// - It checks the size and `df`, because BusyBox's `head` does not report a full disk.
     private func receiveScript(at offset: UInt64) -> String {
         let seek = offset == 0 ? #": >"$partial""# : "dd bs=1 seek=\(offset) count=0 conv=notrunc </dev/null"
         return #"""
@@ -184,7 +179,7 @@ private struct FileUpload {
         var hash = SHA256()
         var count = 0
         while count < file.size {
-            let bytes = try await shell.receive(within: options.stallTimeout)
+            let bytes = try await shell.receiveRawBytes(within: options.stallTimeout)
             bytes.withUnsafeReadableBytes { hash.update($0) }
             count += bytes.readableBytes
         }
@@ -202,7 +197,7 @@ private struct FileUpload {
     }
 
     private func report(_ done: UInt64) {
-        options.onProgress?(SSHUploadProgress(done: done, total: file.size))
+        options.onProgress?(SSHUploadProgress(confirmedBytes: done, totalBytes: file.size))
     }
 }
 

@@ -24,14 +24,14 @@ package struct SSHUploadOptions: Sendable {
 
 package struct SSHUploadProgress: Sendable, Equatable {
     /// The bytes that the server has confirmed, including those of an earlier, interrupted transfer.
-    package let done: UInt64
-    package let total: UInt64
+    package let confirmedBytes: UInt64
+    package let totalBytes: UInt64
 }
 
 /// The result of a successful upload.
 package enum SSHUploadResult: Sendable, Equatable {
     /// The target file already had the same content.
-    case alreadyThere
+    case alreadyUploaded
     /// The file was uploaded. `resumedAt` is the number of bytes that an earlier, interrupted upload had already
     /// written.
     case uploaded(resumedAt: UInt64)

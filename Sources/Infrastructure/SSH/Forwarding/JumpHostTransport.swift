@@ -51,8 +51,8 @@ final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
 }
 
 extension SSHConnection {
-    /// Connects to `endpoint` through this connection, whose server acts as the jump host. `makeClient` creates the
-    /// object that uses the new connection, and this object is returned.
+    /// Connects to `endpoint`, using this connection's server as the jump host. Returns the client that `makeClient`
+    /// creates.
     func dial<User: SSHTransportDelegate>(
         _ endpoint: SSHEndpoint,
         timeouts: SSHTimeouts,

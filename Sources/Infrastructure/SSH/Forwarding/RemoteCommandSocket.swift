@@ -1,19 +1,17 @@
 import NIOCore
 import NIOPosix
 
-/// A private Unix socket that leads to a remote command. Each connection to the socket starts the command, and carries
-/// the command's input and output.
+/// A private Unix socket that starts a remote command for each connection, and carries its input and output.
 ///
 /// A loopback port is not used, because every local user could then run the command.
 package final class RemoteCommandSocket: Sendable {
-    /// The socket's path.
-    package let socket: String
+    package let socketPath: String
     private let folder: PrivateTempFolder
     private let forwarding: SSHPortForwarding
 
-    fileprivate init(_ forwarding: SSHPortForwarding, socket: String, in folder: PrivateTempFolder) {
+    fileprivate init(_ forwarding: SSHPortForwarding, socketPath: String, in folder: PrivateTempFolder) {
         self.forwarding = forwarding
-        self.socket = socket
+        self.socketPath = socketPath
         self.folder = folder
     }
 
@@ -45,7 +43,7 @@ extension SSHConnection {
             closeFuture.whenComplete { _ in listener.close(promise: nil) }
             return RemoteCommandSocket(
                 SSHPortForwarding(listener, port: 0, children: children),
-                socket: socket,
+                socketPath: socket,
                 in: folder
             )
         } catch {

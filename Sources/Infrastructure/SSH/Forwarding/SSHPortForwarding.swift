@@ -68,7 +68,7 @@ extension SSHConnection {
         connectLimit: Duration,
         onFailure: (@Sendable (any Error) -> Void)?
     ) -> ServerBootstrap {
-        let engine = engine
+        let engine = driver
         return ServerBootstrap(group: loop)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelInitializer { [self] channel in
@@ -161,8 +161,8 @@ final class ForwardedSocket: ChannelInboundHandler, SSHStreamConsumer {
     func streamEnded(_ error: (any Error)?) {
         stream = nil
         if let error, !isOpen { onFailure?(error) }
-        // Closing the local connection at once would drop data that is still waiting for a slow reader. So write an
-        // empty buffer, and close when this write completes. All earlier data has been sent by then.
+        // Close only after all data is sent, or a slow reader would lose data. An empty write completes after all
+        // earlier writes.
         let channel = channel
         channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(promise: nil) }
     }

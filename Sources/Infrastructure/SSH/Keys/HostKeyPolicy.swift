@@ -2,8 +2,7 @@
 package enum HostKeyPolicy: Sendable {
     /// Trusts only keys that `known_hosts` lists.
     case strict(KnownHosts)
-    /// Trusts the keys in `known_hosts`. Also trusts a new server that has no entry in `known_hosts`, and records its
-    /// key before the login. A known server with a different key is still refused.
+    /// Also trusts a server that is not in `known_hosts`, and records its key. A changed key is still refused.
     case acceptNew(KnownHostsFile)
 
     var knownHosts: KnownHosts {
@@ -22,10 +21,10 @@ package enum HostKeyPolicy: Sendable {
         }
     }
 
-    /// Checks a server's host key against `known_hosts`, and throws unless the key is trusted.
+    /// Throws unless `known_hosts` trusts the server's host key.
     ///
-    /// - Parameter unknown: called with an error if the server is not in `known_hosts`. The closure throws this error
-    ///   to refuse the server, or returns to trust the server.
+    /// - Parameter unknown: called for a server that is not in `known_hosts`. It throws to refuse the server, or
+    ///   returns to trust it.
     static func verify(
         _ key: SSHPublicKey,
         of endpoint: SSHEndpoint,

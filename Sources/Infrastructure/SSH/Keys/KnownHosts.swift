@@ -62,8 +62,8 @@ package struct KnownHosts: Sendable {
 
     /// Checks the key that a server has sent.
     ///
-    /// As in OpenSSH, a `known_hosts` entry without a port is trusted for all ports of the host. But another port may
-    /// belong to another SSH server. So a different key on such a port counts as unknown, not as a mismatch.
+    /// As in OpenSSH, an entry without a port is trusted for all ports. A different key on another port is unknown, not
+    /// a mismatch, because another SSH server may run there.
     package func verify(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
         let listed = entries(for: Self.name(host: host, port: port))
         let bareHostEntries = port == 22 ? [] : entries(for: host)

@@ -27,10 +27,9 @@ package final class KnownHostsFile: Sendable {
         }
     }
 
-    /// Throws unless the key is trusted. The key of a new server is written to disk before it is trusted.
+    /// Throws unless the key is trusted. A new server's key is first written to disk.
     ///
-    /// Two connections may reach a new server at the same time. A mutex covers both the check and the write. So the
-    /// first connection records the key, and the second accepts only the same key.
+    /// A mutex covers the check and the write, so that two concurrent connections cannot accept different keys.
     func verify(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         try state.withLock { state throws(SSHError) in
             let known = state.known

@@ -4,14 +4,12 @@ import CLibSSH2
 protocol LibSSH2Signer: AnyObject {
     /// The public key or certificate that is sent to the server.
     var offeredKey: SSHPublicKey { get }
-    /// Signs the bytes. Returns the bare signature, without the algorithm name that SSH puts in front of a signature.
-    ///
-    /// - Returns: `.wouldBlock` until the signature is ready. libssh2 then calls again with the same bytes.
+    /// Returns the signature of the bytes, without the algorithm name in front. Returns `.wouldBlock` until the
+    /// signature is ready; libssh2 then calls again.
     func sign(_ data: UnsafeRawBufferPointer) -> NonBlockingResult<[UInt8]>
 }
 
-/// The context for libssh2's C callback that signs a login. The callback uses this context to find the `LibSSH2Signer`
-/// object.
+/// Gives libssh2's C signing callback access to the `LibSSH2Signer`.
 private final class LibSSH2SignerContext {
     let signer: any LibSSH2Signer
     let patch: LibSSH2AuthWorkaround?
@@ -21,17 +19,15 @@ private final class LibSSH2SignerContext {
 }
 
 extension LibSSH2Signer {
-    /// Starts or continues the login of `user` with this key, without blocking.
-    ///
-    /// - Parameter draft: corrects the algorithm names in the login packet, which old libssh2 versions get wrong. Nil
-    ///   if no correction is needed.
-    func authenticate(_ user: String, _ session: OpaquePointer, _ draft: LibSSH2AuthWorkaround?) -> CInt {
-        guard let draft else {
+    /// Starts or continues the login of `user` with this key, without blocking. `workaround` is needed only for old
+    /// libssh2 versions.
+    func authenticate(_ user: String, _ session: OpaquePointer, _ workaround: LibSSH2AuthWorkaround?) -> CInt {
+        guard let workaround else {
             return offeredKey.blob.withUnsafeBufferPointer {
                 authenticate(user, session, $0, LibSSH2SignerContext(self, nil))
             }
         }
-        return authenticate(user, session, draft.key, LibSSH2SignerContext(self, draft))
+        return authenticate(user, session, workaround.keyForLibSSH2, LibSSH2SignerContext(self, workaround))
     }
 
     private func authenticate(
@@ -77,7 +73,7 @@ extension LibSSH2SignerContext {
             // libssh2 frees this memory with C's `free`, so it must come from `malloc`.
             guard let memory = POSIXCalls.allocate(bytes) else { return LIBSSH2_ERROR_ALLOC }
             signature = memory
-            length = patch?.length(of: bytes, at: memory) ?? bytes.count
+            length = patch?.adjustedSignatureLength(of: bytes, at: memory) ?? bytes.count
             return 0
         }
     }

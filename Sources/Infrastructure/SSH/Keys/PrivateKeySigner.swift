@@ -7,10 +7,8 @@ struct CachedSSHSigningKey: Sendable {
     private let algorithm: SigningKey.Algorithm
     private let key: SigningKey
 
-    /// Parses a private key in OpenSSH format.
-    ///
-    /// - Parameter section: the unencrypted private section of the key file (PROTOCOL.key in the OpenSSH sources). It
-    ///   holds two copies of a check number, the key type, the key's fields and a comment.
+    /// Parses the unencrypted private section of an OpenSSH key file (PROTOCOL.key in the OpenSSH sources). Its fields
+    /// are: a check number twice, the key type, the key and a comment.
     init?(section: [UInt8]) {
         var reader = SSHWireReader(section)
         guard let check = reader.uint32(), check == reader.uint32(), let type = reader.string() else { return nil }
@@ -66,18 +64,16 @@ struct CachedSSHSigningKey: Sendable {
 /// Signs a login with a private key in memory. Never blocks.
 final class PrivateKeySigner: LibSSH2Signer {
     let offeredKey: SSHPublicKey
-    private let secret: CachedSSHSigningKey
+    private let signingKey: CachedSSHSigningKey
 
-    /// Creates a signer that signs with the private key `secret`.
-    ///
-    /// - Parameter offeredKey: the public key that is sent to the server, or a certificate for that key.
-    init(_ offeredKey: SSHPublicKey, _ secret: CachedSSHSigningKey) {
+    /// Creates a signer. `offeredKey` is the public key or certificate that is sent to the server.
+    init(_ offeredKey: SSHPublicKey, _ signingKey: CachedSSHSigningKey) {
         self.offeredKey = offeredKey
-        self.secret = secret
+        self.signingKey = signingKey
     }
 
     func sign(_ data: UnsafeRawBufferPointer) -> NonBlockingResult<[UInt8]> {
-        if let signature = secret.signature(of: data) { return .done(signature) }
+        if let signature = signingKey.signature(of: data) { return .done(signature) }
         return .failed(LibSSH2Error(code: LIBSSH2_ERROR_PUBLICKEY_UNVERIFIED, message: "the key cannot sign"))
     }
 }

@@ -13,8 +13,8 @@ struct SSHAgentKey: Sendable, Hashable {
     var isSupported: Bool {
         LibSSH2.OfferedAlgorithms.hostKeys.contains(publicKey.type) || SSHUserCertificate(publicKey) != nil
     }
-    /// The plain public key. If the agent holds a certificate, this is the public key inside the certificate.
-    var subject: SSHPublicKey { SSHUserCertificate(publicKey)?.subject ?? publicKey }
+    /// For a certificate, the public key inside it. Otherwise the key itself.
+    var plainKey: SSHPublicKey { SSHUserCertificate(publicKey)?.subject ?? publicKey }
 }
 
 enum SSHAgentError: Error, CustomStringConvertible {
@@ -114,8 +114,8 @@ final class SSHAgentConnection: ChannelInboundHandler {
         }
     }
 
-    /// Returns the flags that tell the agent which hash function to use with an RSA key. `data` is the login request,
-    /// which names an algorithm. The hash function must match this algorithm (RFC 8332).
+    /// Returns the flags that select the agent's RSA hash function. It must match the algorithm in the login request
+    /// `data` (RFC 8332).
     private static func flags(forSigning data: ByteBuffer) -> UInt32 {
         let algorithm = data.withUnsafeReadableBytes { SSHLoginRequestParser.algorithm(in: $0) } ?? ""
         return algorithm.hasPrefix("rsa-sha2-256") ? 2 : algorithm.hasPrefix("rsa-sha2-512") ? 4 : 0

@@ -17,14 +17,13 @@ package enum SSHAgentKeyLister {
 }
 
 extension SSHPublicKey {
-    /// The plain public key. For a certificate, this is the public key inside the certificate.
-    package var subject: SSHPublicKey { SSHUserCertificate(self)?.subject ?? self }
+    /// For a certificate, the public key inside it. Otherwise the key itself.
+    package var plainKey: SSHPublicKey { SSHUserCertificate(self)?.subject ?? self }
 }
 
 extension SSHPrivateKey {
-    /// Returns the public key for an SSH identity file. The identity file may contain a private key or a public key. If
-    /// the public key cannot be read from this file, the `.pub` file next to it is read. The identity file may even be
-    /// missing, if an SSH agent holds the private key.
+    /// Returns the public key from an SSH identity file, or else from its `.pub` file. The identity file may be missing
+    /// if an agent holds the private key.
     package static func publicKey(of path: String) -> SSHPublicKey? {
         if let key = tryOrLog({ try publicInfo(path).publicKey }) { return key }
         for file in [path, path + ".pub"] {
@@ -35,8 +34,7 @@ extension SSHPrivateKey {
         return nil
     }
 
-    /// Reads a key file without its passphrase. Returns the public key, and whether the file is encrypted. The public
-    /// key of an encrypted file is readable only if the file is in OpenSSH format.
+    /// Reads a key file without its passphrase. An encrypted file reveals its public key only in OpenSSH format.
     package static func publicInfo(_ path: String) throws(SSHError) -> (publicKey: SSHPublicKey?, isEncrypted: Bool) {
         let key = try SSHPrivateKey(path: path, passphrase: "")
         return (key.publicKey, key.isEncrypted)

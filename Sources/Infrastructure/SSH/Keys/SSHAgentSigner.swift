@@ -1,10 +1,9 @@
 import CLibSSH2
 import NIOCore
 
-/// Gets a login signature from an SSH agent, without blocking libssh2.
+/// Gets a login signature from an SSH agent.
 ///
-/// libssh2 asks for the signature through a callback, which must return at once. So the first call only sends the
-/// request to the agent, and returns "would block". The login continues when the signature arrives.
+/// libssh2's callback must return at once, so the first call only asks the agent and returns "would block".
 final class SSHAgentSigner: LibSSH2Signer {
     private enum State {
         case idle

@@ -9,19 +9,17 @@ final class SSHAuthenticator {
         case agent(SSHAgentSigner)
 
         init(_ key: SSHPrivateKey) {
-            guard let publicKey = key.publicKey, let secret = key.secret else {
+            guard let publicKey = key.publicKey, let secret = key.signingKey else {
                 self = .file(key)
                 return
             }
             self = .key(key, PrivateKeySigner(publicKey, secret))
         }
 
-        /// Combines a certificate and its private key for one login attempt.
-        ///
-        /// - Returns: nil if the certificate is for another key. Also nil if only libssh2, not Evenkeel, can sign with
-        ///   this key.
+        /// Combines a certificate and its private key for one login attempt. Nil if they do not match, or if only
+        /// libssh2 can sign with the key.
         init?(_ certificate: SSHUserCertificate, for key: SSHPrivateKey) {
-            guard key.publicKey == certificate.subject, let secret = key.secret else { return nil }
+            guard key.publicKey == certificate.subject, let secret = key.signingKey else { return nil }
             self = .key(key, PrivateKeySigner(certificate.certificate, secret))
         }
     }

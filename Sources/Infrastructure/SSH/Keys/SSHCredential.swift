@@ -8,8 +8,8 @@ package enum SSHCredential: Sendable, Hashable {
     case privateKeyFile(path: String, passphrase: String?)
     /// A private key that is already loaded and decrypted.
     case privateKey(SSHPrivateKey)
-    /// A certificate file. The private key for the certificate comes from an SSH agent or from another credential.
-    /// Certificates are tried before plain keys.
+    /// A certificate file, whose private key comes from an SSH agent or another credential. Certificates are tried
+    /// before plain keys.
     case certificateFile(path: String)
 }
 

@@ -7,8 +7,7 @@ struct SSHLoginKeys: Sendable {
     private struct ConnectedAgent: Sendable {
         let connection: NIOLoopBound<SSHAgentConnection>
         var allKeys: [SSHAgentKey] = []
-        /// The agent's keys to offer to the server, in the order of the attempts. Each key is offered on its own,
-        /// without a separate certificate file.
+        /// The agent's keys to offer to the server without a separate certificate file, in order.
         var offeredKeys: [SSHAgentKey] = []
     }
 
@@ -46,9 +45,9 @@ struct SSHLoginKeys: Sendable {
         only: [SSHPublicKey]?,
         known: [SSHPrivateKey]
     ) -> [SSHAgentKey] {
-        let usable = held.filter { key in key.isSupported && only?.contains(key.subject) ?? true }
+        let usable = held.filter { key in key.isSupported && only?.contains(key.plainKey) ?? true }
         let configured = known.compactMap(\.publicKey)
-        return usable.filter { configured.contains($0.subject) } + usable.filter { !configured.contains($0.subject) }
+        return usable.filter { configured.contains($0.plainKey) } + usable.filter { !configured.contains($0.plainKey) }
     }
 
     private static func identities(

@@ -18,7 +18,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
     let isEncrypted: Bool
     /// The parsed private key. Nil if Evenkeel cannot sign with this key itself. In that case, libssh2 reads the key
     /// and signs.
-    let secret: CachedSSHSigningKey?
+    let signingKey: CachedSSHSigningKey?
 
     package static func == (left: SSHPrivateKey, right: SSHPrivateKey) -> Bool {
         left.path == right.path && left.text == right.text && left.passphrase == right.passphrase
@@ -29,8 +29,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
         hasher.combine(text)
     }
 
-    /// The public key as an `authorized_keys` line.
-    var publicLine: String? { publicKey?.text }
+    var authorizedKeysLine: String? { publicKey?.text }
 
     static let maxFileBytes = 65_536
 
@@ -75,7 +74,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
         self.type = parsed.publicKey?.type ?? parsed.type
         self.publicKey = parsed.publicKey
         self.isEncrypted = parsed.isEncrypted
-        self.secret = parsed.secret
+        self.signingKey = parsed.secret
     }
 
     var isRSA: Bool { type == "ssh-rsa" }

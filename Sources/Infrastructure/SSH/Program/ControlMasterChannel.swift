@@ -22,8 +22,7 @@ struct ControlMasterChannel: SSHSessionChannel {
         fileprivate var remoteWindow = 0
         fileprivate var remoteMaxPacketBytes = 0
         fileprivate var received = [CommandOutputStream.output: ByteBuffer(), .errors: ByteBuffer()]
-        /// How many bytes Evenkeel has read, but not yet acknowledged to the server. An SSH window adjustment message
-        /// acknowledges them.
+        /// The bytes that Evenkeel has read, but not yet acknowledged with an SSH window adjustment.
         fileprivate var unacknowledgedBytes = 0
         fileprivate var isRequestPending = false
         fileprivate var requestSucceeded: Bool?
@@ -201,8 +200,7 @@ extension ControlMasterChannel.State {
         if !isAbandoned { received[stream]?.writeImmutableBuffer(bytes) }
     }
 
-    /// Handles a channel request from the server. The request is either the command's exit status or a keepalive. For a
-    /// keepalive, any reply is enough.
+    /// Handles a channel request from the server: the command's exit status, or a keepalive, which accepts any reply.
     private func handleRequest(_ message: inout ByteBuffer, on session: ControlMasterSession) -> Bool {
         guard let kind = message.readSSHString().map({ String(buffer: $0) }),
             let wantsAnswer = message.readInteger(as: UInt8.self)

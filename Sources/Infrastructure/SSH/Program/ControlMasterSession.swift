@@ -1,9 +1,8 @@
 import CLibSSH2
 import NIOCore
 
-/// Opens SSH channels (RFC 4254) through a ControlMaster. A ControlMaster is an `ssh` process that holds the encrypted
-/// connection and shares it with other processes. This class uses the "proxy mode" of PROTOCOL.mux in the OpenSSH
-/// sources.
+/// Opens SSH channels (RFC 4254) through a ControlMaster: an `ssh` process that shares its connection. Uses the "proxy
+/// mode" of OpenSSH's PROTOCOL.mux.
 final class ControlMasterSession: SSHChannelProvider {
     let buffers = SSHSessionBuffers()
     let hasBanner = true

@@ -1,9 +1,9 @@
 import NIOCore
 import NIOPosix
 
-/// An SSH agent inside Evenkeel, on a private socket (protocol: draft-miller-ssh-agent). The agent offers the keys for
-/// one login to the `ssh` program. So `ssh` needs no key file or passphrase. `ssh` also tries the same keys in the same
-/// order as libssh2 does.
+/// An SSH agent inside Evenkeel that offers the keys for one login to the `ssh` program (draft-miller-ssh-agent).
+///
+/// So `ssh` needs no key file or passphrase, and tries the same keys in the same order as libssh2.
 final class EmbeddedSSHAgent {
     private var candidates: [SSHAuthenticator.CandidateKey] = []
     private let notes: [String]
@@ -36,8 +36,7 @@ final class EmbeddedSSHAgent {
         candidates.compactMap { candidate in candidate.signer.map { ($0, candidate.text) } }
     }
 
-    /// Some requests from the `ssh` program may be waiting for a signature. Answers each such request if its signature
-    /// is ready now.
+    /// Answers the waiting requests of the `ssh` program whose signatures are now ready.
     private func answerPendingRequests() { for connection in connections.values { connection.answerAll() } }
 
     /// Makes the agent listen on a Unix socket at `path`.
@@ -89,8 +88,8 @@ final class EmbeddedSSHAgent {
         return answer
     }
 
-    /// Signs `data`, and returns the algorithm name followed by the signature. For a certificate, the algorithm name
-    /// comes from the key inside the certificate, not from the certificate's type.
+    /// Signs `data`, and returns the algorithm name followed by the signature. A certificate uses the algorithm name of
+    /// the key inside it.
     private func signature(of data: ByteBuffer, by key: [UInt8]) -> NonBlockingResult<ByteBuffer> {
         guard let signer = signers.first(where: { $0.signer.offeredKey.blob == key })?.signer else {
             return .failed(.noKey)

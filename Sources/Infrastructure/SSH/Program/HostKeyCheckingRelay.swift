@@ -1,19 +1,17 @@
 import NIOCore
 import NIOPosix
 
-/// Relays bytes between the `ssh` program and a server. Evenkeel opens the connection, so its own address, jump hosts
-/// and ProxyCommand apply to `ssh` too. Use the relay on one event loop only.
+/// Relays bytes between the `ssh` program and a server, and checks the server's host key. Use it on one event loop
+/// only.
 ///
-/// The server sends its host key unencrypted, so the relay can read the key. The relay checks the key by the same rules
-/// as for a libssh2 connection. Only then does `ssh` get the key, and verify that the server has the matching private
-/// key.
+/// Evenkeel opens the connection, so that its own address and proxy settings apply. It can read the host key, which is
+/// sent unencrypted. `ssh` then verifies that the server has the matching private key.
 final class HostKeyCheckingRelay: SSHTransportDelegate {
     let endpoint: SSHEndpoint
     let loop: any EventLoop
     weak var transport: (any SSHTransport)?
     var noBannerError: () -> SSHError
-    /// True if the connection to the server cannot take more data now. The relay ignores this flag, because the flow
-    /// control of the SSH channels already limits how much `ssh` writes.
+    /// Ignored by the relay, because SSH flow control already limits how much `ssh` writes.
     var isCongested = false
     /// Fulfilled when `ssh` has exited.
     let ended: EventLoopPromise<Void>
@@ -28,9 +26,8 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
     private var isTransportClosed = false
     private var login: EventLoopPromise<Void>?
     private var deadline: Scheduled<Void>?
-    /// The reason why the login failed. Nil if the relay has seen no error itself; only the `ssh` program then knows
-    /// the reason.
-    private var cause: (any Error)?
+    /// Nil if the relay itself has seen no error. The `ssh` program may still have failed.
+    private var loginError: (any Error)?
 
     init(_ endpoint: SSHEndpoint, on loop: any EventLoop, verifyHostKey: @escaping (SSHPublicKey) throws -> Void) {
         self.endpoint = endpoint
@@ -63,7 +60,7 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
         guard !isTransportClosed else { return }
         isTransportClosed = true
         drive()
-        if !handshakeParser.hasBanner { cause = cause ?? noBannerError() }
+        if !handshakeParser.hasBanner { loginError = loginError ?? noBannerError() }
         if let program { program.close(mode: .output, promise: nil) } else { end() }
     }
 
@@ -71,7 +68,7 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
 
     /// Ends `ssh` and closes the connection.
     func abort(_ error: any Error) {
-        cause = cause ?? error
+        loginError = loginError ?? error
         transport?.close()
         if let program { program.close(promise: nil) } else { end() }
     }
@@ -79,8 +76,8 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
     // MARK: The connection to the `ssh` program
 
     /// Starts `ssh` and waits until it has logged in.
-    func logIn(_ command: String, master: String, _ timeouts: SSHTimeouts, _ promise: EventLoopPromise<Void>) {
-        if let cause { return promise.fail(cause) }
+    func logIn(_ command: String, controlSocket: String, _ timeouts: SSHTimeouts, _ promise: EventLoopPromise<Void>) {
+        if let loginError { return promise.fail(loginError) }
         login = promise
         let process: ProxyCommandProcess
         do { process = try ProxyCommandProcess(command, by: "/bin/sh") } catch {
@@ -102,7 +99,7 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
                     self.program = channel
                     self.drive()
                     if self.isTransportClosed { channel.close(mode: .output, promise: nil) }
-                    self.waitForControlSocket(master, timeouts.authenticate)
+                    self.waitForControlSocket(controlSocket, timeouts.authenticate)
                 case .failure(let error):
                     process.closePipes()
                     self.abort(error)
@@ -118,9 +115,9 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
     }
 
     /// Polls until `ssh` has created its control socket. This socket is the only sign of a successful login.
-    private func waitForControlSocket(_ master: String, _ limit: Duration, isLoggingIn: Bool = false) {
+    private func waitForControlSocket(_ controlSocket: String, _ limit: Duration, isLoggingIn: Bool = false) {
         guard login != nil else { return }
-        if POSIXCalls.exists(master) {
+        if POSIXCalls.exists(controlSocket) {
             deadline?.cancel()
             login?.succeed()
             login = nil
@@ -129,7 +126,7 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
         if isHostKeyVerified, !isLoggingIn { self.setTimeout(limit) { .authentication } }
         let isLoggingIn = isHostKeyVerified
         loop.assumeIsolated().scheduleTask(in: .milliseconds(5)) {
-            self.waitForControlSocket(master, limit, isLoggingIn: isLoggingIn)
+            self.waitForControlSocket(controlSocket, limit, isLoggingIn: isLoggingIn)
         }
     }
 
@@ -141,7 +138,7 @@ final class HostKeyCheckingRelay: SSHTransportDelegate {
         transport?.close()
         let login = login
         self.login = nil
-        login?.fail(cause ?? exitError)
+        login?.fail(loginError ?? exitError)
         process?.terminate(on: loop)
         process = nil
         program = nil

@@ -50,7 +50,9 @@ extension SSHConnection {
             return relay
         }
         let promise = loop.makePromise(of: Void.self)
-        loop.execute { relay.value.logIn(program.command(files), master: files.controlSocket, timeouts, promise) }
+        loop.execute {
+            relay.value.logIn(program.command(files), controlSocket: files.controlSocket, timeouts, promise)
+        }
         do {
             try await withTaskCancellationHandler {
                 try await promise.futureResult.get()

@@ -1,9 +1,8 @@
 import Foundation
 
-/// Describes an error for the debug log. The description has only the error's type, its enum case, and any numbers or
-/// file name that the error carries.
+/// Describes an error for the debug log by its type, enum case, numbers and file name.
 ///
-/// All other text is left out, because an error message can quote a URL, a response body or the output of a script.
+/// Other text is left out, because it can quote a URL, a response body or a script's output.
 enum ErrorSummary {
     static func text(of error: any Error) -> String {
         if let error = error as? CocoaError {
@@ -17,8 +16,7 @@ enum ErrorSummary {
     }
 
     private static func enumCase(of value: Any) -> String {
-        // An enum case without associated values is described by a constant text. That text contains no secret, so it
-        // is safe to log.
+        // An enum case without associated values contains no secret, so it is safe to log.
         guard let (name, payload) = Mirror(reflecting: value).children.first else { return "\(value)" }
         let mirror = Mirror(reflecting: payload)
         return (name ?? "") + (mirror.displayStyle == .tuple ? details(mirror.children) : details([(nil, payload)]))

@@ -29,7 +29,7 @@ package struct LogDestination: Sendable {
             let reason = String(cString: strerror(errno))
             throw UserError(
                 "--log-file \(file): cannot be written (\(reason)): name a file in a folder that you can write to",
-                isUsage: true
+                isUsageError: true
             )
         }
         descriptors.append(descriptor)

@@ -37,9 +37,7 @@ package struct DrainResult: Encodable, Sendable {
     }
 
     /// Returns a summary of the drain for the user.
-    ///
-    /// - Parameter command: the command that the user can run to uncordon the node.
-    package func text(_ command: String) -> String {
+    package func summary(uncordonCommand command: String) -> String {
         let deleted =
             podsDeleted.isEmpty ? "" : ", \(podsDeleted.count) of them deleted past their \(terms.limit)s by waivers"
         let pods = "\(podsGone.count.counted(terms.pod)) \(terms.evicted)"

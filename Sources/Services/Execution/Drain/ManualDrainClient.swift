@@ -2,8 +2,8 @@ import BackendAPI
 package import ClusterModel
 import Planning
 
-/// Wraps a cluster's API for a manual drain. Evenkeel records who has cordoned a node, and this wrapper records the
-/// user instead of a run. The node stays cordoned after the drain. A node that is already cordoned can be drained too.
+/// The cluster API for a manual drain. It records the user, not a run, as having cordoned the node. The node stays
+/// cordoned afterwards.
 struct ManualDrainClient: ClusterMaintenanceAPI {
     let base: any ClusterMaintenanceAPI
     let node: String
@@ -35,10 +35,12 @@ struct ManualDrainClient: ClusterMaintenanceAPI {
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> { base.observe() }
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome { try await base.evict(pod: pod, uid: uid) }
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { try await base.delete(pod: pod, uid: uid) }
-    func addSteeringTaint(node: String, owner: String) async throws {
-        try await base.addSteeringTaint(node: node, owner: owner)
+    func addPreferNoScheduleTaint(node: String, owner: String) async throws {
+        try await base.addPreferNoScheduleTaint(node: node, owner: owner)
     }
-    func removeSteeringTaint(node: String) async throws { try await base.removeSteeringTaint(node: node) }
+    func removePreferNoScheduleTaint(node: String) async throws {
+        try await base.removePreferNoScheduleTaint(node: node)
+    }
 
     func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult {
         try await base.acquireLease(holder: holder, duration: duration)
@@ -60,8 +62,8 @@ struct ManualDrainValidator: WaveValidator {
 }
 
 extension Cluster {
-    /// Returns a copy of the cluster in which the node is schedulable. With this copy, a manual drain can be planned
-    /// for a node that is already cordoned.
+    /// Returns a copy of the cluster with the node uncordoned, so that a drain can be planned for an already cordoned
+    /// node.
     package func uncordoning(_ name: String) -> Cluster {
         guard var node = node(name), node.unschedulable else { return self }
         node.unschedulable = false

@@ -5,8 +5,7 @@ package import Planning
 package import Rollout
 package import Support
 
-/// A manual drain of one node. The drain is executed as a small run that has one wave with one node, and no playbook
-/// steps.
+/// A manual drain of one node, executed as a run with one wave and no playbook steps.
 package struct NodeDrain: Sendable {
     package let record: RunMetadata
     /// The input for the run's state machine.
@@ -15,30 +14,26 @@ package struct NodeDrain: Sendable {
     private let plan: Plan
     private let timeout: Duration
 
-    /// Prepares the drain of `node`.
+    /// Prepares the drain of `node`. `record` must be created from the same plan.
     ///
     /// - Parameters:
-    ///   - record: created by ``RunMetadata/init(drainOf:_:cluster:by:process:at:)`` from the same plan.
-    ///   - timeout: the timeout for all pods to leave the node and to run elsewhere.
-    ///   - podLimit: the timeout for one pod to terminate. If nil, only `timeout` applies.
-    package init(_ node: String, _ plan: Plan, as record: RunMetadata, timeout: Duration, podLimit: Duration?) {
+    ///   - timeout: for all pods to leave the node and run elsewhere.
+    ///   - podTimeout: for one pod to terminate. If nil, only `timeout` applies.
+    package init(_ node: String, _ plan: Plan, as record: RunMetadata, timeout: Duration, podTimeout: Duration?) {
         (self.node, self.plan, self.record, self.timeout) = (node, plan, record, timeout)
         spec = RunSpec(
-            waves: [plan.wave(emptying: node)],
+            waves: [plan.wave(draining: node)],
             steps: [:],
             defaultBudget: plan.policy.defaultBudget,
             jobs: plan.policy.jobs,
             waivers: plan.policy.waivers,
             returnsNodes: false,
-            timeouts: RunTimeouts(drain: timeout, pod: podLimit, nodeReady: timeout, recover: timeout)
+            timeouts: RunTimeouts(drain: timeout, pod: podTimeout, nodeReady: timeout, recover: timeout)
         )
     }
 
-    /// Returns the executor that performs the drain.
-    ///
-    /// - Parameter wasCordoned: true if the node was already cordoned before the drain. The existing cordon is then
-    ///   never removed.
-    package func run(
+    /// Returns the executor that performs the drain. If `wasCordoned` is true, the existing cordon is never removed.
+    package func makeExecutor(
         on control: any ClusterMaintenanceAPI,
         journal: any RunJournal,
         time: any WallClock,
@@ -70,12 +65,8 @@ package struct NodeDrain: Sendable {
 }
 
 extension RunMetadata {
-    /// Creates the record of a manual drain, with a unique ID.
-    ///
-    /// - Parameters:
-    ///   - cluster: the name of the cluster in the record.
-    ///   - person: the user who cordons the node, as `USER@HOST`.
-    ///   - process: the process ID, so that two drains in the same second get different IDs.
+    /// Creates the record of a manual drain. `person` is the user, as `USER@HOST`. The `process` ID keeps two drains in
+    /// the same second apart.
     package init(
         drainOf node: String,
         _ plan: Plan,
@@ -86,9 +77,9 @@ extension RunMetadata {
     ) throws {
         let moment = "\(now)".prefix(19).filter { $0.isNumber }
         var plan = plan
-        // If a PDB blocks the drain at the moment, the plan has no wave. But the run's history lists only nodes that
-        // are in a wave. So add a wave with the node anyway.
-        if plan.waves.isEmpty { plan.waves = [plan.wave(emptying: node)] }
+        // The plan has no wave if a PDB blocks the drain. Add one, because the run's history lists only nodes that are
+        // in a wave.
+        if plan.waves.isEmpty { plan.waves = [plan.wave(draining: node)] }
         self.init(
             id: "drain-\(node)-\(moment)-\(process)",
             startedAt: now,
@@ -101,7 +92,7 @@ extension RunMetadata {
 
 extension Plan {
     /// Returns the wave that drains `node`. A manual drain has only this one wave.
-    fileprivate func wave(emptying node: String) -> Wave {
+    fileprivate func wave(draining node: String) -> Wave {
         Wave(number: 1, rounds: waves.first?.rounds ?? 1, nodes: [node], moves: [])
     }
 }

@@ -16,13 +16,8 @@ package struct PoweredOffNodeDrain: Sendable {
     private let record: RunMetadata
     private let time: any WallClock
 
-    /// Prepares the drain of a powered-off node.
-    ///
-    /// - Parameters:
-    ///   - control: removes the pods from the node.
-    ///   - proof: a description of the evidence that the machine is off.
-    ///   - cluster: the name of the cluster in the record of the run.
-    ///   - person: the user who cordons the node, as `USER@HOST`.
+    /// Prepares the drain of a powered-off node. `proof` describes the evidence that the machine is off. `person` is
+    /// the user, as `USER@HOST`.
     package init(
         _ node: Node,
         on backend: any ClusterBackend,
@@ -68,7 +63,7 @@ package struct PoweredOffNodeDrain: Sendable {
                 try await write(.etcdMemberRemoved(node: node.name, member: member))
                 note(member)
             }
-            let pods = try await empty(while: shouldContinue)
+            let pods = try await cordonAndRemovePods(while: shouldContinue)
             if deletesNode { try await backend.poweredOffNodes?.deleteNode(node.name, uid: node.uid) }
             try await write(deletesNode ? .deleted(node: node.name) : .retired(node: node.name))
             try await write(.finished)
@@ -87,10 +82,8 @@ package struct PoweredOffNodeDrain: Sendable {
 
     private func write(_ event: RunEvent) async throws { try await journal.record(event, run: record.id, at: time.now) }
 
-    /// Cordons the powered-off node, and removes its pods.
-    ///
-    /// - Returns: the pods that were removed.
-    private func empty(while shouldContinue: () async throws -> Bool) async throws -> [Pod] {
+    /// Returns the removed pods.
+    private func cordonAndRemovePods(while shouldContinue: () async throws -> Bool) async throws -> [Pod] {
         if case .cordoned = try await backend.cordon(node: node.name, owner: record.startedBy) {
             try await write(.cordoned(node: node.name))
         }

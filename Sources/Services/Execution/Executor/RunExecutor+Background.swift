@@ -38,12 +38,12 @@ extension RunExecutor {
     }
 
     func takeLease() async throws {
-        // This process may be taking the run over from another computer. If the previous Evenkeel process has crashed,
-        // its Lease becomes free only when it expires. So wait for the Lease a little longer than the Lease duration.
+        // Wait a little longer than the Lease duration, because the Lease of a crashed Evenkeel process becomes free
+        // only when it expires.
         let end = time.now + setup.leaseDuration + .seconds(5)
         while true {
             let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
-            guard case .heldBy(let holder, let renewed) = outcome else { return await readToken() }
+            guard case .heldBy(let holder, let renewed) = outcome else { return await readFencingToken() }
             guard setup.takesOver, time.now < end else {
                 throw FatalRunError.leaseHeld(by: holder, renewed: renewed)
             }
@@ -51,18 +51,17 @@ extension RunExecutor {
         }
     }
 
-    /// Reads the fencing token: the time when this process acquired the Lease. The token is sent to the nodes with the
-    /// playbook scripts. An earlier Lease holder has a smaller token, so a node can recognize and reject its scripts.
-    private func readToken() async {
+    /// Reads the fencing token: the time when this process acquired the Lease. Nodes use it to reject scripts from
+    /// earlier Lease holders.
+    private func readFencingToken() async {
         leaseConfirmedAt = time.now
-        token = await tryOrLog { try await control.leaseAcquireTime() }?.milliseconds
+        fencingToken = await tryOrLog { try await control.leaseAcquireTime() }?.milliseconds
     }
 
-    /// True if the run holds Evenkeel's Lease (its lock on the cluster). Also true if the run needs no Lease at the
-    /// moment.
+    /// True if the run holds Evenkeel's Lease (its lock on the cluster), or needs none now.
     ///
-    /// A run releases the Lease while it waits for its maintenance window, so that other runs can work. When the window
-    /// opens, the run waits until the Lease is free again.
+    /// A run releases the Lease while it waits for a maintenance window, so that other runs can work. This method then
+    /// tries to take it back.
     func hasLease() async throws -> Bool {
         switch lease {
         case .held: return true
@@ -70,9 +69,8 @@ extension RunExecutor {
         case .released:
             if stateMachine.isIdle(at: time.now, for: .zero) { return true }
             if stateMachine.stopReason != nil {
-                // The run is stopping and does not hold the Lease, so stop saving the run's state in the cluster.
-                // Another computer would need that state only to finish interrupted work. This run has no work in
-                // progress.
+                // Stop saving the run's state in the cluster. That state is needed only to finish interrupted work, and
+                // this stopping run has none.
                 stateWriter = nil
                 return true
             }
@@ -83,15 +81,14 @@ extension RunExecutor {
             return false
         }
         lease = .held
-        await readToken()
+        await readFencingToken()
         try await openStore(try await journal.events(of: setup.run.id))
         return true
     }
 
-    /// Renews the Lease three times per Lease duration. The run stops at once if another process holds the Lease.
+    /// Renews the Lease three times per Lease duration. Stops the run if another process holds the Lease.
     ///
-    /// If a renewal fails because the API is unreachable, the run continues. That is safe, because the run confirms
-    /// that it holds the Lease before each write.
+    /// An unreachable API does not stop the run, because the run confirms its Lease before each write.
     func renewLeaseRepeatedly() async throws {
         var unreachableSince: Instant?
         while true {

@@ -4,9 +4,8 @@ import Rollout
 
 /// Handles nodes whose machine is powered off.
 extension RunExecutor {
-    /// Removes the pods from a powered-off node, and returns the events for the journal. Returns no events if the run
-    /// cancels the removal early.
-    func evacuate(_ node: String) async throws -> [RunEvent] {
+    /// Returns the events for the journal, or none if the run cancels the removal.
+    func removePodsFromPoweredOffNode(_ node: String) async throws -> [RunEvent] {
         guard let deadNodes else {
             let reason = "its machine is off, and this cluster's dead nodes cannot be emptied from here"
             return [.nodeFailed(node: node, phase: .draining, reason: reason)]
@@ -23,9 +22,8 @@ extension RunExecutor {
         }
     }
 
-    /// Removes leftover out-of-service taints. An earlier Evenkeel process may have crashed while it was removing the
-    /// pods of a powered-off node.
-    func endEvacuations() async throws {
+    /// Cleans up after an Evenkeel process that crashed while removing the pods of a powered-off node.
+    func removeLeftoverOutOfServiceTaints() async throws {
         guard let deadNodes else { return }
         for (node, progress) in stateMachine.nodes where progress.isPoweredOff {
             try await deadNodes.unmarkOutOfService(node, owner: setup.run.id)

@@ -4,8 +4,8 @@ import Rollout
 
 /// Starts the maintenance of nodes before their planned wave, while nodes of an earlier wave are still in maintenance.
 extension RunExecutor {
-    /// Checks against the live cluster which candidate nodes can safely be drained now, before their planned wave.
-    /// Returns one journal event for each such node. Recording this event starts the node's maintenance.
+    /// Returns a journal event for each candidate node that can safely be drained before its planned wave. Recording
+    /// the event starts the node's maintenance.
     func validateEarlyStarts(_ candidates: [String]) async throws -> [RunEvent] {
         guard let cluster = stateMachine.cluster else { return [] }
         return try await safeEarlyStarts(among: candidates, in: cluster).map {
@@ -13,11 +13,9 @@ extension RunExecutor {
         }
     }
 
-    /// Reorders the waves when the current wave is blocked. Nodes that can be drained now move to the front.
+    /// Reorders the waves when the current wave is blocked, so that drainable nodes come first.
     ///
-    /// - Parameter reason: why the current wave cannot start.
-    /// - Returns: the journal event with the new waves. Nil if no other node can be drained now, or if the waves must
-    ///   keep their order.
+    /// - Returns: the journal event with the new waves, or nil if reordering is not possible.
     func startOtherNodes(insteadOf wave: Wave, _ reason: String) async throws -> [RunEvent]? {
         let candidates = stateMachine.alternativeNodes(for: wave)
         guard !candidates.isEmpty, let cluster = stateMachine.cluster else { return nil }
@@ -43,25 +41,24 @@ extension RunExecutor {
             candidates: candidates.filter { stateMachine.nodes[$0]?.phase == .pending },
             cordoned: out,
             draining: nodes([.admitted, .draining]),
-            version: stateMachine.wave?.version,
+            version: stateMachine.currentWave?.version,
             remaining: stateMachine.spec.waves[stateMachine.waveIndex...].flatMap(\.nodes).filter {
                 stateMachine.nodes[$0]?.phase == .pending
             },
-            settled: Set(nodes([.returned, .recovered]))
+            finishedNodes: Set(nodes([.returned, .recovered]))
         )
         let earlyStarts = await inBackground { [validator] in validator.earlyStarts(for: request, in: cluster.snapshot)
         }
         if earlyStarts.isEmpty { return [] }
         let leaving = out + earlyStarts.map(\.node)
-        return try await quorum?.obstacle(toLeaving: leaving, in: cluster.snapshot) == nil ? earlyStarts : []
+        return try await quorum?.reasonToStayUp(leaving: leaving, in: cluster.snapshot) == nil ? earlyStarts : []
     }
 
-    /// Returns the health of the workloads that have pods on the node in `earlyStart`. This node's maintenance starts
-    /// before its planned wave.
+    /// Returns the health of the workloads that have pods on the node of `earlyStart`.
     private func health(around earlyStart: EarlyStart, in cluster: WatchedClusterCache) -> [WorkloadHealth] {
         let concerned = Set(cluster.pods(on: earlyStart.node).filter(\.isEvictable).compactMap(\.workload))
         let healthy = cluster.healthyPods
-        let waiting = podsWaitingForNode(on: [earlyStart.node], in: cluster, earlyStart.waiting)
+        let waiting = podsWaitingForNode(on: [earlyStart.node], in: cluster, earlyStart.podsLeftPending)
         return concerned.filter(\.mayKeepReplicas).sorted().map {
             WorkloadHealth(workload: $0, healthy: healthy[$0, default: 0], waiting: waiting[$0])
         }

@@ -23,9 +23,9 @@ extension RunExecutor {
         case .uncordon(let node): try await uncordon(node)
         case .copyNodeMetadata(let node, let replacementNode):
             try await copyNodeMetadata(from: node, to: replacementNode)
-        case .evacuate(let node): try await evacuate(node)
+        case .evacuate(let node): try await removePodsFromPoweredOffNode(node)
         case .deleteNode(let node): try await delete(node)
-        case .steer(let nodes, let mark, let unmark): try await steer(nodes, mark: mark, unmark: unmark)
+        case .steer(let nodes, let mark, let unmark): try await updateTaints(nodes, addTo: mark, removeFrom: unmark)
         case .rebalance(let mayMove):
             await inBackground { [stateMachine] in [stateMachine.nextRelocation(mayMove: mayMove)].compactMap(\.self) }
         case .record, .wake, .conclude: []
@@ -35,8 +35,8 @@ extension RunExecutor {
     /// Validates against the live cluster that the wave with this number is safe to start. Returns the events for the
     /// journal. The result is empty if the wave is not safe at the moment.
     private func validateWave(_ number: Int) async throws -> [RunEvent] {
-        proofFailure = nil
-        guard let cluster = stateMachine.cluster, let wave = stateMachine.waveToProve, wave.number == number else {
+        validationFailureReason = nil
+        guard let cluster = stateMachine.cluster, let wave = stateMachine.waveToValidate, wave.number == number else {
             return []
         }
         if wave.nodes.isEmpty { return [admission(of: number, in: cluster, [])] }
@@ -48,15 +48,15 @@ extension RunExecutor {
             settled: settled,
             cluster: cluster.snapshot
         )
-        if let failedProof, failedProof.isValid(question, at: time.now) {
-            return reportUnproven(number, failedProof.reason, fix: failedProof.fix)
+        if let lastFailedValidation, lastFailedValidation.isValid(question, at: time.now) {
+            return reportUnproven(number, lastFailedValidation.reason, fix: lastFailedValidation.fix)
         }
         let verdict = await inBackground { [validator] in
             validator.validate(wave, remaining: remaining, settled: settled, in: cluster.snapshot)
         }
         switch verdict {
         case .safe(let waiting):
-            if let reason = try await quorum?.obstacle(toLeaving: wave.nodes, in: cluster.snapshot) {
+            if let reason = try await quorum?.reasonToStayUp(leaving: wave.nodes, in: cluster.snapshot) {
                 return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason)
             }
             return [admission(of: number, in: cluster, waiting)]
@@ -67,14 +67,14 @@ extension RunExecutor {
             }
             return [.replanned(reason: "\(reason): \(difference)", waves: waves)]
         case .blocked(let reason, let fix):
-            failedProof = CachedWaveValidationFailure(input: question, reason: reason, fix: fix, at: time.now)
+            lastFailedValidation = CachedWaveValidationFailure(input: question, reason: reason, fix: fix, at: time.now)
             return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason, fix: fix)
         }
     }
 
     private func reportUnproven(_ wave: Int, _ reason: String, fix: String? = nil) -> [RunEvent] {
-        proofFailure = reason
-        reportWait(.unproven(wave: wave, reason: reason, until: stateMachine.proofDeadline, fix: fix))
+        validationFailureReason = reason
+        reportWait(.unsafeWave(wave: wave, reason: reason, until: stateMachine.validationDeadline, fix: fix))
         return []
     }
 
@@ -101,32 +101,28 @@ extension RunExecutor {
 
     private func admission(of number: Int, in cluster: WatchedClusterCache, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
-        let waiting = podsWaitingForNode(on: stateMachine.wave?.nodes ?? [], in: cluster, waiting)
-        // At the start of a wave, the run records each workload's number of healthy pods. Later it compares with these
-        // counts to detect missing pods. A resumed run may already have evicted pods from cordoned nodes, so new counts
-        // would be too low. In that case, keep the counts from before the evictions.
-        let before = stateMachine.cordonedNodes.isEmpty ? [:] : stateMachine.baseline
+        let waiting = podsWaitingForNode(on: stateMachine.currentWave?.nodes ?? [], in: cluster, waiting)
+        // A resumed run may already have evicted pods, so a new count of healthy pods would be too low. If nodes are
+        // cordoned, keep the earlier counts.
+        let before = stateMachine.cordonedNodes.isEmpty ? [:] : stateMachine.healthyPodsAtWaveStart
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
         }
         return .waveAdmitted(wave: number, healthy: baseline)
     }
 
-    /// Counts, by workload, the pods that will stay down until `nodes` are back in service. A pod counts in three
-    /// cases:
-    /// - The validation of the wave found no other node for the pod. The parameter `proven` lists these pods.
-    /// - The pod can run only on its own node.
-    /// - The user has explicitly accepted the pod's downtime.
+    /// Counts, by workload, the pods that will stay down until `nodes` are back in service. Such a pod fits on no other
+    /// node, or the user has accepted its downtime.
     func podsWaitingForNode(
         on nodes: [String],
         in cluster: WatchedClusterCache,
-        _ proven: Set<PodID>
+        _ unplaceablePods: Set<PodID>
     ) -> [WorkloadID: Int] {
         let waivers = stateMachine.spec.waivers.filter { $0.letsPodsWait && time.now < $0.expires }
         let accepted = Set(waivers.map(\.subject))
         let pods = nodes.flatMap { cluster.pods(on: $0) }.filter { pod in
             if !pod.isEvictable { return false }
-            if pod.drainBehavior == .leavesWithNode || proven.contains(pod.id) { return true }
+            if pod.drainBehavior == .leavesWithNode || unplaceablePods.contains(pod.id) { return true }
             return !accepted.isEmpty && !accepted.isDisjoint(with: pod.waiverSubjects)
         }
         return pods.reduce(into: [:]) { counts, pod in
@@ -253,17 +249,17 @@ extension RunExecutor {
         guard let job = setup.jobs[node], step < job.steps.count else {
             return [.skipped(node: node, because: .gone)]
         }
-        let version = stateMachine.wave?.version
+        let version = stateMachine.currentWave?.version
         let stepGuard = makeStepGuard(for: "\(version.map { "\($0)/" } ?? "")\(step)", step: step, on: node)
         do {
             var before = MachineIdentity(bootID: rebootedFrom ?? "")
             if rebootedFrom == nil {
-                try await stepGuard.admit()
+                try await stepGuard.requestPermission()
                 before = try await requireMachine(of: node, at: job.target)
                 if let events = resetIfMachineReplaced(before, on: node) { return events }
                 if step == 0 { try await control.closeForMaintenance(node: node, owner: setup.run.id) }
             }
-            guard isWanted(on: node) else { return [] }
+            guard shouldRunSteps(on: node) else { return [] }
             stateMachine.receive(.stepStarted(node: node), at: time.now)
             let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)
             var report = try await runSkippableStep(job.steps[step], on: node, at: job.target) { [shell] in
@@ -318,26 +314,26 @@ extension RunExecutor {
         }
     }
 
-    /// Handles a node that has refused a script because of its fencing token. Each script carries this token: the time
-    /// when its process acquired the Lease. A node refuses a script if it has already seen a larger token.
+    /// Handles a node that rejected a script because it has seen a larger fencing token.
     ///
-    /// A larger token has two possible causes: another process has taken the Lease, or a clock was set back. If this
-    /// run still holds the Lease, the run continues with a new token.
+    /// The token is the time when the Lease was acquired. So either another process took the Lease, or a clock was set
+    /// back. If this run still holds the Lease, it continues with a new token.
     private func handleLargerToken(on node: String) async throws -> [RunEvent] {
         leaseConfirmedAt = Instant(milliseconds: 0)
-        do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).admit() } catch let refusedError
+        do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).requestPermission() } catch let
+            refusedError
             as PlaybookStepRefusedError
         {
             return refusedError.events
         }
-        let last = token ?? 0
+        let last = fencingToken ?? 0
         let next = max(last + 1, time.now.milliseconds)
         guard next - last > 1000 else {
             let reason =
                 "its machine has served a later run, by the record in .evenkeel-locks there: \(StepSupersededError())"
             return [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)]
         }
-        token = next
+        fencingToken = next
         return []
     }
 
@@ -357,12 +353,12 @@ extension RunExecutor {
         }
         let stepGuard = makeStepGuard(for: "\(step)/undo", step: step, on: node)
         do {
-            try await stepGuard.admit()
+            try await stepGuard.requestPermission()
             _ = try await requireMachine(of: node, at: job.target)
             try await recordEvent(.undoing(node: node, step: step))
             let undo = PlaybookStep(name: name, run: script, timeout: done.timeout, become: done.become)
             let variables = job.variables(
-                towards: stateMachine.wave?.version,
+                towards: stateMachine.currentWave?.version,
                 from: stateMachine.cluster?.node(node)?.kubeletVersion
             )
             let report = try await runSkippableStep(undo, on: node, at: job.target) { [shell] in
@@ -393,9 +389,8 @@ extension RunExecutor {
 }
 
 extension PlaybookStepResult {
-    /// Records the node's machine ID and boot ID after a playbook step.
-    ///
-    /// - Parameter before: the IDs from when the step began. A different boot ID means that the machine has rebooted.
+    /// Records the node's machine ID and boot ID after a playbook step. A boot ID that differs from `before` means a
+    /// reboot.
     fileprivate mutating func recordIdentity(_ identity: MachineIdentity?, after before: MachineIdentity) {
         guard let identity else { return }
         if !identity.machineID.isEmpty { machineID = identity.machineID }

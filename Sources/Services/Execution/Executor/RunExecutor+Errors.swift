@@ -8,13 +8,12 @@ import Support
 extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 
-    /// Handles an API error during an action of the run. If the API was unreachable, the action is retried.
+    /// Handles an API error during an action. Retries if the API was unreachable.
     ///
-    /// Any other error stops the run, because the API may refuse further requests too. The run first completes the
-    /// maintenance that is already in progress. It also uncordons the other nodes that it has cordoned.
+    /// Any other error stops the run in an orderly way, because the API may refuse further requests too.
     func handleError(_ error: ClusterAPIError, of effect: RunEffect) async throws {
         if case .unreachable(let reason) = error {
-            reportWait(.unreadable(reason: reason))
+            reportWait(.watchLost(reason: reason))
             DebugLog.retry("run-action", delay: Self.pause, error: error)
             try await time.sleep(until: time.now + Self.pause)
         } else {
@@ -31,8 +30,7 @@ extension RunExecutor {
 
     private func consequences(of error: ClusterAPIError, for effect: RunEffect) -> [RunEvent] {
         if stateMachine.stopReason == nil { return [.drifted(reason: "\(error)")] }
-        // The run is already stopping, so only record the failure, and do not retry the failed action. The action
-        // `.steer` updates the `PreferNoSchedule` taints of nodes.
+        // The run is already stopping, so record the failed taint update (`.steer`) and do not retry it.
         if case .steer(let nodes, _, _) = effect { return [.steered(nodes: nodes, failure: "\(error)")] }
         guard let node = effect.node else { return [] }
         if stateMachine.isAborting { return [.leftCordoned(node: node, reason: "\(error)")] }

@@ -4,13 +4,13 @@ import Support
 
 /// Handles nodes that are removed permanently, and uncordoned nodes that need some time before they accept pods.
 extension RunExecutor {
-    /// Some events may be written to the journal only after extra work. This method does that work. For example, before
-    /// the event `.finished`, it waits until all uncordoned nodes accept pods again.
+    /// Does the work that must come before an event is written to the journal. For example, before `.finished`, waits
+    /// until all nodes accept pods again.
     ///
-    /// - Returns: the event to write. If the work fails, an event that reports the failure.
+    /// - Returns: the event to write, or a failure event.
     func finalize(_ event: RunEvent) async throws -> RunEvent {
         switch event {
-        case .retired(let node): return try await retire(node)
+        case .retired(let node): return try await prepareForRemoval(node)
         case .leftCordoned(let node, let reason) where stateMachine.isAborting:
             guard let script = await leftoverScript(on: node) else { return event }
             return .leftCordoned(node: node, reason: "\(reason), and its script still runs there (\(script.text))")
@@ -21,8 +21,7 @@ extension RunExecutor {
         }
     }
 
-    /// An earlier Evenkeel process may have started a playbook script on the node. Returns that script if it is still
-    /// executing. If an abort leaves the node cordoned, the message to the user names the script.
+    /// Returns the playbook script that an earlier Evenkeel process left running on the node, if any.
     private func leftoverScript(on node: String) async -> RunningScript? {
         guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node], let step = job.steps.first else {
             return nil
@@ -34,10 +33,9 @@ extension RunExecutor {
         }
     }
 
-    /// Prepares a node for its permanent removal: stops whatever still runs on it, such as Amazon ECS daemon tasks.
-    /// Normally Evenkeel stops such tasks before the node's first playbook step. But a removal may have no playbook
-    /// steps, so the tasks are stopped here.
-    private func retire(_ node: String) async throws -> RunEvent {
+    /// Stops whatever still runs on a node before its permanent removal, such as Amazon ECS daemon tasks. Normally the
+    /// first playbook step triggers this cleanup, but a removal may have no steps.
+    private func prepareForRemoval(_ node: String) async throws -> RunEvent {
         do {
             try await control.closeForMaintenance(node: node, owner: setup.run.id)
             return .retired(node: node)
@@ -51,11 +49,10 @@ extension RunExecutor {
         if let reason = try await awaitReturns() { report(.notice(reason)) }
     }
 
-    /// Waits until the uncordoned nodes accept pods again. Ctrl-C ends the waiting.
+    /// Waits until the uncordoned nodes accept pods again, or until Ctrl-C. The run must not end earlier, because no
+    /// other process would finish returning these nodes to service.
     ///
-    /// The run must not end earlier. After its end, no Evenkeel process would finish returning these nodes to service.
-    ///
-    /// - Returns: nil if all nodes accept pods. Otherwise a message that names the other nodes and gives advice.
+    /// - Returns: a message about the nodes that still accept no pods, or nil.
     private func awaitReturns() async throws -> String? {
         guard lease == .held else { return nil }
         do {
@@ -75,14 +72,14 @@ extension RunExecutor {
     ///
     /// - Returns: false if the user pressed Ctrl-C first.
     private func waitForReturnsOrStop() async throws -> Bool {
-        let count = stateMachine.isHurried ? 0 : stop.count
+        let count = stateMachine.stopsAfterCurrentStep ? 0 : stop.count
         return try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask { [control] in
                 try await control.waitForReturningNodes()
                 return true
             }
             group.addTask { [stop] in
-                await stop.next(after: count)
+                await stop.waitForRequest(after: count)
                 return false
             }
             defer { group.cancelAll() }

@@ -3,8 +3,7 @@ import Config
 import Rollout
 import Support
 
-/// Waits for gates. A gate is a health check from the settings, and must pass before the run continues. The check must
-/// pass without interruption for a configured time. The run stops waiting at the check's timeout.
+/// Waits for gates: the configured health checks that must pass before the run continues.
 extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 
@@ -15,8 +14,8 @@ extension RunExecutor {
         let deadline = time.now + gate.timeout
         var openSince: Instant?
         while true {
-            let obstacle = try await gates.obstacle(
-                at: gate,
+            let obstacle = try await gates.failureReason(
+                of: gate,
                 variables: variables(at: position),
                 in: stateMachine.cluster?.snapshot
             )

@@ -7,11 +7,9 @@ import Support
 extension RunExecutor {
     private static let shortestPollInterval: Duration = .milliseconds(200)
     private static let longestPollInterval: Duration = .seconds(2)
-    /// If the test pod has not started after this time, Evenkeel reads the pod's Kubernetes Events to find the reason.
-    /// The Events are not read earlier, because reading them costs an extra API request.
+    /// How long to wait for the test pod before reading its Kubernetes Events. Reading them costs an extra API request.
     private static let explanationDelay: Duration = .seconds(3)
-    /// Before a node is uncordoned, a test pod must start on it. This timeout for the pod applies after the node's
-    /// playbook steps were undone, or after an abort. In other cases, the setting `timeouts.nodeReady` applies.
+    /// The timeout for starting the test pod after an undo or an abort. Otherwise `timeouts.nodeReady` applies.
     private static let undoTimeout: Duration = .seconds(60)
 
     /// Starts a test pod on the node, and waits until the pod has started.
@@ -42,7 +40,7 @@ extension RunExecutor {
                 if !isVerifying, waited >= min(Self.undoTimeout, stateMachine.spec.timeouts.nodeReady) {
                     return [.leftCordoned(node: node, reason: "no pod starts there: \(reason)")]
                 }
-                enqueue(.probeWaits(node: node, reason: reason))
+                enqueue(.testPodPending(node: node, reason: reason))
             }
             let interval = min(max(Self.shortestPollInterval, waited / 8), Self.longestPollInterval)
             try await time.sleep(until: time.now + interval)

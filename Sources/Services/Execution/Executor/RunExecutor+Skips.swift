@@ -15,19 +15,14 @@ extension RunExecutor {
         enqueue(.outcome([.skipRequested(node: node, by: who)], of: nil))
     }
 
-    /// True if the run should still execute playbook steps on this node. False if the node is skipped, or if a user has
-    /// asked to skip the node.
-    func isWanted(on node: String) -> Bool {
+    /// False if the node is skipped, or if a user has asked to skip it.
+    func shouldRunSteps(on node: String) -> Bool {
         stateMachine.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
     }
 
-    /// Runs a playbook step until it ends, or until a user skips the node.
+    /// Runs a playbook step, and terminates its script if a user skips the node.
     ///
-    /// If a user skips the node, Evenkeel asks the step's script to terminate. The step's undo script may run
-    /// afterwards. Normally the run waits for both scripts to end. The run stops waiting if the node does not answer,
-    /// or if no script is executing, for example during a reboot.
-    ///
-    /// - Throws: ``PlaybookStepSkippedError`` if the run stopped waiting for the step, and any error from `body`.
+    /// - Throws: ``PlaybookStepSkippedError`` if a skip finds no script to wait for, for example during a reboot.
     func runSkippableStep(
         _ step: PlaybookStep,
         on node: String,
@@ -51,11 +46,8 @@ extension RunExecutor {
         }
     }
 
-    /// Terminates the node's current playbook script each time a user asks to skip the node. The first request
-    /// terminates the step's own script. The step's undo script may run next, and a second request terminates that
-    /// script.
-    ///
-    /// This method returns when a request comes and no script is executing.
+    /// Terminates the node's current playbook script each time a user asks to skip the node. Returns when a request
+    /// finds no running script.
     private func endScripts(
         on node: String,
         _ step: PlaybookStep,
@@ -66,7 +58,7 @@ extension RunExecutor {
         while true {
             let count = skips.count
             if skipRequests[node, default: 0] <= known {
-                await skips.next(after: count)
+                await skips.waitForRequest(after: count)
                 try Task.checkCancellation()
                 continue
             }

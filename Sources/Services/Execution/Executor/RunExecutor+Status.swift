@@ -10,7 +10,7 @@ extension RunExecutor {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
             guard let workload = stateMachine.cluster?.pod(pod)?.workload else { return }
-            report(.leaving(pod, of: workload, from: node, at: instant))
+            report(.evicting(pod, of: workload, from: node, at: instant))
         default: break
         }
     }
@@ -43,7 +43,7 @@ extension RunExecutor {
             step: isInStep ? steps[progress.stepsDone] : nil,
             isCordoned: progress.isCordoned,
             podsLeft: isLeaving ? stateMachine.podsToLeave(node) : nil,
-            since: progress.phase == .pending ? nil : progress.since,
+            since: progress.phase == .pending ? nil : progress.phaseStartedAt,
             wait: waits.nodes[node],
             runningStep: stepWaits[node] == nil ? self.steps.runningStep(on: node) : nil
         )

@@ -6,23 +6,22 @@ import Rollout
 extension RunExecutor {
     private static let maxConcurrentTaintRequests = 16
 
-    /// Adds a `PreferNoSchedule` taint to the nodes in the list `mark`, and removes it from those in `unmark`. The
-    /// taint keeps evicted pods away from nodes that still await maintenance.
+    /// Adds and removes the `PreferNoSchedule` taint, which keeps evicted pods away from nodes that await maintenance.
     ///
-    /// If adding a taint fails, the failure is only recorded: at worst, some pods are evicted twice. If removing a
-    /// taint fails, an error is thrown.
-    func steer(_ nodes: [String], mark: [String], unmark: [String]) async throws -> [RunEvent] {
+    /// A failure to remove the taint throws. A failure to add it is only recorded, because at worst some pods are
+    /// evicted twice.
+    func updateTaints(_ nodes: [String], addTo mark: [String], removeFrom unmark: [String]) async throws -> [RunEvent] {
         let (control, owner) = (control, setup.run.id)
         let failures = try await forEachNode(mark) { node in
             do {
-                try await control.addSteeringTaint(node: node, owner: owner)
+                try await control.addPreferNoScheduleTaint(node: node, owner: owner)
                 return nil
             } catch let error as ClusterAPIError {
                 return "\(node) could not be marked: \(error)"
             }
         }
         _ = try await forEachNode(unmark) { node in
-            try await control.removeSteeringTaint(node: node)
+            try await control.removePreferNoScheduleTaint(node: node)
             return nil
         }
         return [.steered(nodes: nodes, failure: failures.first)]

@@ -4,14 +4,13 @@ import Config
 import Rollout
 import Support
 
-/// The safety checks before any script runs on a node. The run must hold the Lease, and the node must be cordoned and
-/// drained. The control plane must keep its quorum, and the SSH address must lead to this node's machine.
+/// The safety checks before a script runs on a node, for example that the node is still cordoned.
 ///
-/// The checks run before each script, not once for each step, because an earlier script may have taken a long time.
+/// They are repeated for each script, because the previous script may have taken a long time.
 extension RunExecutor {
-    /// A playbook script may start only if the run has confirmed its Lease within this time. The Lease duration is
-    /// longer than this time plus the script's startup time. So the Lease cannot expire before the script has started.
-    private static let freshness: Duration = .seconds(5)
+    /// A script may start only if the Lease was confirmed within this time. The limit is short, so that the Lease
+    /// cannot expire before the script has started.
+    private static let maxLeaseConfirmationAge: Duration = .seconds(5)
     private static let pause: Duration = .seconds(5)
 
     /// Creates the safety checks that run before each script of a playbook step.
@@ -20,16 +19,16 @@ extension RunExecutor {
     ///   cordoned and drained are then skipped.
     func makeStepGuard(for work: String, step: Int, on node: String, isInService: Bool = false) -> StepGuard {
         StepGuard(
-            ticket: token.map {
+            fencingToken: fencingToken.map {
                 ScriptFencingToken(token: $0, stepID: "\(setup.run.id)/\(work)", skipsIfSucceeded: true)
             },
-            admit: {
+            requestPermission: {
                 try await self.requireLease(on: node)
                 if !isInService { try await self.requireReadiness(of: node) }
                 await self.endStepWait(on: node)
             },
             willReboot: { bootID in try await self.recordEvent(.rebooting(node: node, step: step, bootID: bootID)) },
-            mayRetry: { await self.isWanted(on: node) },
+            mayRetry: { await self.shouldRunSteps(on: node) },
             onActivity: { [steps, time] activity in
                 steps.record(activity, on: node, at: time.now)
                 if let event = Self.event(for: activity, on: node) { self.enqueue(.outcome([event], of: nil)) }
@@ -37,9 +36,8 @@ extension RunExecutor {
         )
     }
 
-    /// Converts an activity during a playbook step, such as a retry, to a journal event. Nil if the journal does not
-    /// record this kind of activity.
-    private static func event(for activity: StepActivity, on node: String) -> RunEvent? {
+    /// Converts an activity of a playbook step, such as a retry, to a journal event. Nil if it is not recorded.
+    private static func event(for activity: PlaybookStepProgress, on node: String) -> RunEvent? {
         switch activity {
         case .notice(let step, let text): .stepNotice(node: node, step: step, text: text)
         case .retry(let step, let attempt, let attempts, let reason):
@@ -48,16 +46,13 @@ extension RunExecutor {
         }
     }
 
-    /// Confirms that the run still holds the Lease.
+    /// Confirms that the run still holds the Lease. Waits while the API is unreachable, because another process could
+    /// have taken the Lease.
     ///
-    /// While the API is unreachable, another process could take the Lease and work on the same node. So this method
-    /// waits until the API answers, and no script starts during that time.
-    ///
-    /// - Throws: `FatalRunError.leaseLost` if the Lease is lost. `PlaybookStepRefusedError` if the run stops or skips
-    ///   the node while this method waits.
+    /// - Throws: `FatalRunError.leaseLost`, or `PlaybookStepRefusedError` if the run stops or skips the node.
     private func requireLease(on node: String) async throws {
         let wasSuspended = time.now.since(leaseConfirmedAt) > setup.leaseDuration
-        while time.now.since(leaseConfirmedAt) > Self.freshness {
+        while time.now.since(leaseConfirmedAt) > Self.maxLeaseConfirmationAge {
             let requestedAt = time.now
             do {
                 let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
@@ -78,23 +73,21 @@ extension RunExecutor {
     ///   journal.
     private func requireReadiness(of node: String) async throws {
         var deadline: Instant?
-        while let reason = try await obstacle(toWorkOn: node) {
+        while let reason = try await reasonToDelayStep(on: node) {
             deadline = deadline ?? time.now + stateMachine.spec.timeouts.recover
             try await wait(on: node, because: reason, until: deadline)
         }
     }
 
-    /// Checks whether a playbook step may start on the node now. For example, the control plane must keep its quorum
-    /// without the node.
-    ///
-    /// - Returns: the reason why the step must not start yet; nil if the step may start.
-    private func obstacle(toWorkOn node: String) async throws -> String? {
+    /// Returns why a playbook step must not start yet, such as a risk to the quorum. Nil if it may start.
+    private func reasonToDelayStep(on node: String) async throws -> String? {
         guard let cluster = stateMachine.cluster, livenessCheck == nil || !watchFreshness.isStale(at: time.now) else {
             return "the cluster cannot be seen"
         }
         // A node that is no longer in the cluster has no pods to protect.
         guard let liveNode = cluster.node(node) else { return nil }
-        if !stateMachine.ownsCordon(liveNode), !stateMachine.isWaived(node), !stateMachine.hasAcceptedCordon(liveNode),
+        if !stateMachine.ownsCordon(liveNode), !stateMachine.mayIgnoreExternalBlock(node),
+            !stateMachine.hasAcceptedCordon(liveNode),
             let events = try await restoreCordon(node)
         {
             throw PlaybookStepRefusedError(events: events)
@@ -109,7 +102,7 @@ extension RunExecutor {
         if let problem = await inBackground({ [validator] in validator.quorumProblem(without: node, in: snapshot) }) {
             return problem
         }
-        return liveNode.ready ? try await quorum?.obstacle(toLeaving: [node], in: snapshot) : nil
+        return liveNode.ready ? try await quorum?.reasonToStayUp(leaving: [node], in: snapshot) : nil
     }
 
     /// Cordons the node again if it was uncordoned after its drain. The node is then drained again before the next
@@ -132,12 +125,11 @@ extension RunExecutor {
 
     /// Reports why a playbook step cannot start yet, and sleeps briefly.
     ///
-    /// - Throws: `PlaybookStepRefusedError` if the deadline has passed, the node is being skipped, or the run is
-    ///   stopping. Exception: a stopping run keeps waiting if it must still finish this node's maintenance.
+    /// - Throws: `PlaybookStepRefusedError` to give up waiting, for example after the deadline.
     private func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
         let isNeedless = stateMachine.nodes[node]?.isUntouched ?? true
-        let isOver = stateMachine.isHurried || stateMachine.stopReason != nil && isNeedless
-        if isOver || !isWanted(on: node) { throw PlaybookStepRefusedError(events: []) }
+        let isOver = stateMachine.stopsAfterCurrentStep || stateMachine.stopReason != nil && isNeedless
+        if isOver || !shouldRunSteps(on: node) { throw PlaybookStepRefusedError(events: []) }
         if let deadline, time.now > deadline {
             let reason = "its next step would do harm: \(reason)"
             throw PlaybookStepRefusedError(events: [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)])
@@ -154,11 +146,11 @@ extension RunExecutor {
         let identity = try await shell.identity(of: target)
         guard let cluster = stateMachine.cluster?.snapshot, let liveNode = cluster.node(node) else { return identity }
         let isFresh = stateMachine.nodes[node]?.isUntouched ?? true
-        if identity.isMachine(of: liveNode, in: cluster, sinceBoot: isFresh) { return identity }
+        if identity.isMachine(of: liveNode, in: cluster, expectsSameBootID: isFresh) { return identity }
         throw SSHAddressMismatchError(
             node: node,
             host: target.ssh.host,
-            other: cluster.nodes.first { $0.bootID == identity.bootID }?.name
+            answeringNode: cluster.nodes.first { $0.bootID == identity.bootID }?.name
         )
     }
 }
@@ -173,30 +165,27 @@ struct PlaybookStepRefusedError: Error {
 struct SSHAddressMismatchError: Error, CustomStringConvertible {
     var node: String
     var host: String
-    /// The name of the other cluster node that answered at the SSH address. Nil if the machine that answered is not a
-    /// node of this cluster.
-    var other: String?
+    /// The node that answered instead. Nil if that machine is not in this cluster.
+    var answeringNode: String?
 
     var description: String {
-        "the machine at \(host) is not \(node)\(other.map { " but \($0)" } ?? ""), by its boot id: "
+        "the machine at \(host) is not \(node)\(answeringNode.map { " but \($0)" } ?? ""), by its boot id: "
             + "correct the address of \(node) in the settings or in ~/.ssh/config"
     }
 }
 
 extension MachineIdentity {
-    /// Checks that SSH has reached the right server for `node`. The machine ID and the boot ID were read over SSH, and
-    /// are compared with the Node object. An ID is ignored if it is missing on either side.
+    /// True if these IDs, read over SSH, match those in the Node object. Servers made from one image may share a
+    /// machine ID, so the boot ID is compared too.
     ///
-    /// Servers made from one image may share a machine ID. Only the boot ID can tell such servers apart.
-    ///
-    /// - Parameter sinceBoot: true if the run cannot have rebooted the node yet. The boot IDs should then be equal.
-    func isMachine(of node: Node, in cluster: Cluster, sinceBoot: Bool) -> Bool {
+    /// - Parameter expectsSameBootID: true if the run cannot have rebooted the node yet.
+    func isMachine(of node: Node, in cluster: Cluster, expectsSameBootID: Bool) -> Bool {
         if !bootID.isEmpty, bootID == node.bootID { return true }
         if machineID.isEmpty || node.machineID.isEmpty {
-            return bootID.isEmpty || node.bootID.isEmpty || !sinceBoot
+            return bootID.isEmpty || node.bootID.isEmpty || !expectsSameBootID
         }
         if machineID != node.machineID { return false }
-        return !sinceBoot || bootID.isEmpty || node.bootID.isEmpty
+        return !expectsSameBootID || bootID.isEmpty || node.bootID.isEmpty
             || cluster.nodes.count { $0.machineID == machineID } == 1
     }
 }

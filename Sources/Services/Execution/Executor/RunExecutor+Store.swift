@@ -30,9 +30,8 @@ extension RunExecutor {
         guard state.isWritten(by: setup.holder) else {
             throw FatalRunError.takenOver(by: state.user, at: state.savedAt)
         }
-        // Each event is first written to the local journal, and then saved in the cluster with the same timestamp. So
-        // the cluster's copy of the run state is never newer than a complete journal. If the copy is newer, the journal
-        // has lost entries.
+        // Each event goes to the local journal first, and then to the cluster. So if the cluster's copy is newer, the
+        // journal has lost entries.
         guard past.contains(where: { $0.at >= state.savedAt }) else {
             throw FatalRunError.journalTruncated(keptAt: state.savedAt)
         }

@@ -1,18 +1,16 @@
 package import ClusterModel
 import Rollout
 
-/// A function that moves the primary role to another pod, for example to another database replica. It returns the
-/// reason for a failure, or nil on success.
+/// Moves the primary role to another pod, such as a database replica. Returns the reason for a failure, or nil.
 ///
-/// `successor` is a healthy pod of the same workload, or nil if there is none. A pod is preferred as successor if its
-/// node needs no more maintenance.
+/// `successor` is a healthy pod of the same workload, if there is one.
 package typealias PrimarySwitchover = @Sendable (_ primary: Pod, _ successor: Pod?) async throws -> String?
 
 extension RunExecutor {
-    /// If the pod is a primary, as in a database, moves the primary role to another pod before the eviction. Such a
-    /// planned switchover is faster than a failover. The switchover is not repeated when the eviction is retried.
+    /// If the pod is a database primary, moves that role to another pod before the eviction. A planned switchover is
+    /// faster than a failover.
     ///
-    /// - Returns: the reason if the switchover has failed; otherwise nil.
+    /// - Returns: the reason for a failure, or nil.
     func switchPrimary(_ pod: PodID, _ uid: String) async throws -> String? {
         guard let switchOver, !formerPrimaries.contains(uid) else { return nil }
         guard let primary = stateMachine.cluster?.snapshot.pod(pod), primary.uid == uid, primary.isPrimary else {

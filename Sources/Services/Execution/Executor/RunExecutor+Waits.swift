@@ -22,10 +22,10 @@ extension RunExecutor {
     func watchWaits() async throws {
         while true {
             try await time.sleep(
-                until: time.now + (setup.isWatched ? Self.minReportedWait : WaitMessageThrottle.interval)
+                until: time.now + (setup.showsWaitReasons ? Self.minReportedWait : WaitMessageThrottle.interval)
             )
             for wait in waitThrottle.current.values.sorted(by: { $0.key < $1.key }) { reportWait(wait) }
-            if setup.isWatched { refreshWaits() }
+            if setup.showsWaitReasons { refreshWaits() }
         }
     }
 
@@ -33,14 +33,13 @@ extension RunExecutor {
         let now = time.now
         let before = waits
         waits = CurrentWaitReasons()
-        waits.run = stateMachine.wait().map { wait in
-            // Decide since when the run has been waiting. The state machine's start time can be too late if a change in
-            // the cluster caused the waiting. So keep the start time from the previous call of this method, if that
-            // time is earlier.
+        waits.run = stateMachine.waveWaitDescription().map { wait in
+            // Keep the earlier start time of the wait. The state machine's time can be too late if a cluster change
+            // caused the wait.
             WaitDescription(wait.reason, since: min(before.run?.since ?? now, wait.since), until: wait.until)
         }
         for node in stateMachine.nodeCounts().unrecovered {
-            waits.nodes[node] = stepWaits[node] ?? stateMachine.wait(of: node)
+            waits.nodes[node] = stepWaits[node] ?? stateMachine.waitDescription(of: node)
         }
         for (node, wait) in waits.nodes.sorted(by: { $0.key < $1.key })
         where now.since(wait.since) >= Self.minReportedWait {
@@ -56,12 +55,11 @@ extension RunExecutor {
         report(.status(status()))
     }
 
-    /// Stops repeating a "waiting for …" message when an event shows that the waiting is over. For example, if the
-    /// event shows progress on a node, the messages about that node stop.
+    /// Stops repeating a "waiting for …" message once an event shows that the wait is over.
     func endWait(after event: RunEvent) {
-        if case .gatePassed(let gate, _) = event { waitThrottle.gateOpened(gate) }
-        guard let node = event.node, setup.isWatched, !event.isReadinessChange else { return }
-        waits.nodes[node] = event.isEvictionEvent ? stateMachine.wait(of: node) : nil
+        if case .gatePassed(let gate, _) = event { waitThrottle.gatePassed(gate) }
+        guard let node = event.node, setup.showsWaitReasons, !event.isReadinessChange else { return }
+        waits.nodes[node] = event.isEvictionEvent ? stateMachine.waitDescription(of: node) : nil
         if event.isEvictionEvent { return }
         stepWaits[node] = nil
         waitThrottle.nodeAdvanced(node)

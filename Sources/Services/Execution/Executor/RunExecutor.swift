@@ -8,8 +8,8 @@ package import Support
 package actor RunExecutor {
     let setup: RunSetup
     let control: any ClusterMaintenanceAPI
-    /// Checks that the cluster's API still answers. Without this check, a watch could stop delivering changes without
-    /// any error. Nil if the check is not needed, because this orchestrator's watch always reports its failures.
+    /// Checks that the API still answers, because a watch can hang without an error. Nil if the watch always reports
+    /// its failures.
     let livenessCheck: (@Sendable () async throws -> Void)?
     let shell: any NodeShell
     let journal: any RunJournal
@@ -23,8 +23,7 @@ package actor RunExecutor {
     let probePods: (any ProbePodAPI)?
     let switchOver: PrimarySwitchover?
     let report: @Sendable (RunUpdate) -> Void
-    /// Several inputs, such as watch events, often arrive together. This function waits until they are all in the input
-    /// queue. The state machine can then make one decision for all of them.
+    /// Waits until a burst of inputs is fully queued, so that the state machine decides once for all of them.
     private let waitForPendingInputs: @Sendable () async -> Void
 
     var stateMachine: RunStateMachine
@@ -33,7 +32,6 @@ package actor RunExecutor {
     var waitThrottle = WaitMessageThrottle()
     private var conditions: MaintenanceConditions
     /// A compact form of the run's events. It is stored in the cluster, so that another computer can continue the run.
-    /// When the run resumes, the value is rebuilt from the journal.
     var checkpoint = RunCheckpoint()
     var waits = CurrentWaitReasons()
     /// The reason why the next playbook step cannot start yet, by node. Kept only in memory, so it is lost when the run
@@ -43,33 +41,29 @@ package actor RunExecutor {
     var start: RunStatus.SessionStart?
     nonisolated let steps = RunningStepTracker()
     var stateWriter: SharedRunStateWriter?
-    /// The last failed attempt to validate the next wave against the live cluster. Not restored from the journal when
-    /// the run resumes.
-    var failedProof: CachedWaveValidationFailure?
-    /// The reason why the next wave failed its validation against the live cluster. Not restored from the journal when
-    /// the run resumes.
-    var proofFailure: String?
+    /// The last failed validation of the next wave. Kept only in memory.
+    var lastFailedValidation: CachedWaveValidationFailure?
+    /// Why the next wave failed its validation. Kept only in memory.
+    var validationFailureReason: String?
     var hasReportedPreparation = false
     /// The UIDs of database pods that have handed their primary role over to another pod. Their labels may still mark
     /// them as primary. Kept only in memory.
     var formerPrimaries: Set<String> = []
-    /// The names of all nodes that the run has seen so far. The run uses them to report nodes that join the cluster.
-    /// Nil before the first snapshot. Kept only in memory.
+    /// All nodes seen so far, used to detect nodes that join the cluster. Nil before the first snapshot.
     var knownNodes: Set<String>?
     var watchFreshness = WatchFreshness()
     var lease = RunLeaseState.held
     /// When the API last confirmed that this run holds the Lease. Kept only in memory.
     var leaseConfirmedAt = Instant(milliseconds: 0)
-    /// The fencing token, which is sent to the nodes with each script. This number is read from the Lease, and grows
-    /// with each new Lease holder. So a node can reject the scripts of an earlier holder. Nil if the orchestrator
-    /// provides no such token.
-    var token: Int64?
-    /// An ID that changes each time another computer takes the run over. The value here is read from the local journal.
-    /// A different ID in the cluster shows that this computer no longer executes the run.
+    /// A number that grows with each new Lease holder, so that nodes can reject an earlier holder's scripts. Nil if the
+    /// orchestrator provides none.
+    var fencingToken: Int64?
+    /// An ID from the local journal that changes with each takeover of the run. If the cluster stores a different ID,
+    /// another computer has taken over.
     var ownershipID: String?
     /// The IDs of earlier runs that have ended. Read from the run state that is stored in the cluster.
     var endedRuns: [String] = []
-    /// The times of the timers that will wake the state machine, the earliest first.
+    /// The times when timers will wake the state machine, earliest first.
     private var ticks: [Instant] = []
 
     package init(
@@ -141,7 +135,7 @@ package actor RunExecutor {
         do {
             try await openStore(past)
             try await beginSession(isNew: past.isEmpty)
-            let conclusion = try await drive()
+            let conclusion = try await runMainLoop()
             try await control.releaseLease(holder: setup.holder)
             return conclusion
         } catch let error as FatalRunError {
@@ -164,12 +158,12 @@ package actor RunExecutor {
         return .halted(reason: "\(error)")
     }
 
-    /// Keeps the journal's timestamps from going backwards if the system clock is set back. Two things still use the
-    /// system clock: maintenance windows, and the expiry of findings that the user has accepted.
+    /// Keeps the journal's timestamps from going backwards if the system clock is set back. Maintenance windows and
+    /// expiry dates still use the system clock.
     private func useMonotonicTime(after past: [RecordedEvent]) {
         let steady = JournalAlignedClock(time, notBefore: past.map(\.at).max())
         time = steady
-        stateMachine = RunStateMachine(stateMachine.spec.ahead(by: steady.ahead))
+        stateMachine = RunStateMachine(stateMachine.spec.convertedToRunClock(aheadBy: steady.ahead))
         if steady.ahead <= .seconds(60) { return }
         report(
             .notice(
@@ -182,7 +176,7 @@ package actor RunExecutor {
     private func beginSession(isNew: Bool) async throws {
         if stateMachine.conclusion == .finished || stateMachine.conclusion == .aborted { return }
         if let session = setup.session { try await recordEvent(.sessionStarted(by: session)) }
-        try await endEvacuations()
+        try await removeLeftoverOutOfServiceTaints()
         if let (node, proof) = setup.poweredOffNode {
             try await recordEvent(.declaredPoweredOff(node: node, evidence: proof))
         }
@@ -239,12 +233,10 @@ package actor RunExecutor {
 
     // MARK: The loop
 
-    /// Runs the main loop and its background tasks. The tasks end with the loop, and send their errors through the
-    /// input queue.
+    /// Runs the main loop and its background tasks.
     ///
-    /// A `DiscardingTaskGroup` is used, so that finished tasks are freed. Keeping them would cost 0.5 MiB of memory for
-    /// each node.
-    private func drive() async throws -> RunConclusion {
+    /// A `DiscardingTaskGroup` frees finished tasks, which would otherwise cost 0.5 MiB for each node.
+    private func runMainLoop() async throws -> RunConclusion {
         try await withDiscardingTaskGroup { group -> Result<RunConclusion, any Error> in
             group.addTask { await tryOrLog { try await self.watchCluster() } }
             group.addTask { await tryOrLog { try await self.renewLeaseRepeatedly() } }
@@ -269,9 +261,8 @@ package actor RunExecutor {
                 )
             }
             if livenessCheck != nil, watchFreshness.isStale(at: time.now) {
-                // The computer that runs Evenkeel may have been suspended, so the run may have missed changes in the
-                // cluster. Decide nothing until the watch is up to date. Otherwise the run could report a timeout for
-                // something that has already succeeded.
+                // This computer may have been asleep, so decide nothing until the watch is up to date. Otherwise the
+                // run could report a false timeout.
                 pending = []
             } else if try await hasLease() {
                 pending = stateMachine.handle(.tick, at: time.now)
@@ -281,8 +272,7 @@ package actor RunExecutor {
         }
     }
 
-    /// Executes the requests (effects) of the state machine. For an action, such as an eviction, starts a task. For an
-    /// event, writes the event to the journal. Repeats until the state machine requests nothing more.
+    /// Executes what the state machine requests, such as evictions, until it requests nothing more.
     ///
     /// - Returns: how the run has ended or halted; nil while the run continues.
     private func start(
@@ -329,8 +319,8 @@ package actor RunExecutor {
         switch input {
         case .tick: if !ticks.isEmpty { ticks.removeFirst() }
         case .upToDate: break
-        case .probeWaits(let node, let reason):
-            stateMachine.receive(.probeWaits(node: node, reason: reason), at: time.now)
+        case .testPodPending(let node, let reason):
+            stateMachine.receive(.probePodPending(node: node, reason: reason), at: time.now)
         case .failed(let error): throw error
         case .snapshot(let cluster):
             waitThrottle.watchRestored()
@@ -341,16 +331,16 @@ package actor RunExecutor {
             stateMachine.receive(.observed(cluster), at: time.now)
             for node in cluster.nodes { try await recordReadiness(of: node) }
         case .changed(let change):
-            stateMachine.receive(.changed(change), at: time.now)
+            stateMachine.receive(.clusterChanged(change), at: time.now)
             guard case .node(let node) = change else { break }
             reportIfNew(node)
             try await recordReadiness(of: node)
         case .watchLost(let reason, let since):
             watchFreshness.end()
             stateMachine.receive(.watchLost(since: since), at: time.now)
-            reportWait(.unreadable(reason: reason))
+            reportWait(.watchLost(reason: reason))
         case .outcome([], of: .validateWave(let wave)):
-            stateMachine.receive(.unproven(wave: wave, reason: proofFailure), at: time.now)
+            stateMachine.receive(.validationFailed(wave: wave, reason: validationFailureReason), at: time.now)
         case .outcome([], of: .validateEarlyStart): stateMachine.receive(.noEarlyStart, at: time.now)
         case .outcome([], of: .some(let effect)): stateMachine.receive(.dropped(effect), at: time.now)
         case .outcome(let events, let effect):
@@ -370,19 +360,19 @@ package actor RunExecutor {
     }
 
     private func recordReadiness(of node: Node) async throws {
-        guard setup.isWatched else { return }
+        guard setup.showsWaitReasons else { return }
         let inMaintenance = stateMachine.nodes[node.name].map { $0.isCordoned && !$0.isUntouched } ?? false
         if let event = readiness.event(for: node, inMaintenance: inMaintenance) { try await recordEvent(event) }
     }
 
-    /// Writes an event to the journal, applies the event to the state machine, and then reports the event. This method
-    /// does not start the actions that follow from the event. Only the run's main loop starts actions.
+    /// Writes an event to the journal, applies it to the state machine, and reports it. Only the main loop starts the
+    /// resulting actions.
     func recordEvent(_ event: RunEvent) async throws {
         let instant = time.now
         reportEviction(event, at: instant)
         try await journal.record(event, run: setup.run.id, at: instant)
         applyToState(RecordedEvent(at: instant, event: event))
-        if setup.isWatched {
+        if setup.showsWaitReasons {
             let changes = conditions.apply(event, at: instant, in: stateMachine)
             if !changes.isEmpty { report(.conditions(changes)) }
         }
@@ -397,7 +387,7 @@ package actor RunExecutor {
     }
 
     private func applyToState(_ entry: RecordedEvent) {
-        if store != nil { checkpoint.add(entry, in: stateMachine.wave) }
+        if store != nil { checkpoint.add(entry, in: stateMachine.currentWave) }
         readiness.apply(entry.event)
         stateMachine.apply(entry.event, at: entry.at)
     }

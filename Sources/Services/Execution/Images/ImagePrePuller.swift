@@ -5,11 +5,10 @@ import Rollout
 package import Support
 import Synchronization
 
-/// Shortens the downtime of single-replica workloads by pulling their images in advance. The plan names a target node
-/// for each evicted pod, and the images are pulled on that node.
+/// Pulls the images of single-replica workloads on their planned target nodes, to shorten the downtime.
 ///
-/// The pulls happen in the background, and the run never waits for them. The scheduler prefers nodes that already have
-/// a pod's image. So a pull also makes it more likely that the pod goes to its target node.
+/// The run never waits for a pull. A pull also draws the pod to its target, because the scheduler prefers nodes that
+/// have the image.
 package final class ImagePrePuller: Sendable {
     /// A planned move of a workload's only healthy pod to another node.
     struct OnlyHealthyPodMove: Hashable, Sendable {
@@ -105,8 +104,7 @@ package final class ImagePrePuller: Sendable {
         while !isEmpty, !Task.isCancelled {
             while let next = takeNext() { await prepare(next) }
             if isEmpty { return }
-            // All remaining images are needed on nodes that are cordoned now. Images are pulled on such a node only
-            // after it is uncordoned. So sleep until there is work again.
+            // All remaining pulls are for cordoned nodes. Sleep until one of them is uncordoned.
             for await _ in wakeSignal.stream { break }
         }
     }

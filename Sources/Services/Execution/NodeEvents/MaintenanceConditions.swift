@@ -18,12 +18,10 @@ struct MaintenanceConditions {
         var text: String
     }
 
-    /// A node condition announces planned maintenance. At most this many nodes get the condition, because each node
-    /// costs two API writes.
+    /// At most this many nodes get the "maintenance planned" condition, because each node costs two API writes.
     private static let maxPlannedNodes = 100
-    /// A node condition shows the estimated start of the node's maintenance. The condition is updated only if the
-    /// estimate changes by at least this much.
-    private static let tolerance: Duration = .seconds(1800)
+    /// The estimated start time in a node condition is updated only if it changes by at least this much.
+    private static let minStartTimeChange: Duration = .seconds(1800)
 
     init(of run: String) { self.run = run }
 
@@ -77,7 +75,8 @@ struct MaintenanceConditions {
     private func conditions(of node: String, in stateMachine: RunStateMachine) -> [MaintenanceNodeCondition] {
         guard let progress = stateMachine.nodes[node] else { return [] }
         guard progress.isCordoned else {
-            return startTimes[node].map { [condition(.planned, "begins at about \($0.minute) or earlier")] } ?? []
+            return startTimes[node].map { [condition(.planned, "begins at about \($0.textToTheMinute) or earlier")] }
+                ?? []
         }
         if let failure = progress.failure { return failed(while: failure.phase, failure.reason) }
         if let remark = progress.remark { return failed(while: progress.phase, remark) }
@@ -86,8 +85,7 @@ struct MaintenanceConditions {
             let obstacle = refusals[node].map { "waits for \($0.text)" } ?? "its pods leave"
             return [condition(.inMaintenance, "the node is being drained"), condition(.draining, obstacle)]
         case .inMaintenance, .verifying, .returning: return [condition(.inMaintenance, "the node is in work"), drained]
-        // The node's maintenance has finished, but the node is still cordoned. This means that the node was permanently
-        // removed from service. So the node keeps its "drained" condition.
+        // A finished node that is still cordoned was removed from service for good, so it stays "drained".
         case .returned, .recovered: return [drained]
         case .failed, .skipped: return []
         }
@@ -115,12 +113,12 @@ struct MaintenanceConditions {
         for wave in spec.waves.dropFirst(present) {
             let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
             let time = (maintenanceTimes.max() ?? .zero) + spec.expected.round * max(1, wave.rounds)
-            if !spec.windows.isAlwaysOpen { start = spec.windows.start(for: time, from: start) ?? start }
+            if !spec.windows.isAlwaysOpen { start = spec.windows.earliestStart(for: time, from: start) ?? start }
             for node in wave.nodes
             where stateMachine.nodes[node].map({ [.pending, .admitted].contains($0.phase) }) == true {
                 if startTimes.count == Self.maxPlannedNodes { return }
                 let published = earlier[node].flatMap {
-                    abs($0.since(start).seconds) < Self.tolerance.seconds ? $0 : nil
+                    abs($0.since(start).seconds) < Self.minStartTimeChange.seconds ? $0 : nil
                 }
                 startTimes[node] = published ?? start
             }
@@ -141,6 +139,6 @@ extension RunEvent {
 }
 
 extension Instant {
-    /// The time to the minute, for example `2026-12-21T02:45Z`.
-    fileprivate var minute: String { "\(self)".prefix(16) + "Z" }
+    /// For example `2026-12-21T02:45Z`.
+    fileprivate var textToTheMinute: String { "\(self)".prefix(16) + "Z" }
 }

@@ -13,10 +13,7 @@ package struct MaintenanceEventPublisher: Sendable {
 
     /// Creates the publisher for one run.
     ///
-    /// - Parameters:
-    ///   - announcer: writes the events to the cluster. Nil if the orchestrator has nothing like Kubernetes Events.
-    ///   - setsConditions: whether nodes get maintenance conditions. If nil, nodes get the conditions only if the
-    ///     cluster's version supports them.
+    /// - Parameter setsConditions: whether nodes get maintenance conditions. If nil, the cluster's version decides.
     package init(of run: String, by announcer: (any EventRecorder)?, setsConditions: Bool? = nil, time: any WallClock) {
         self.run = run
         outbox = MessageOutbox(time: time) { notice in await tryOrLog { try await announcer?.recordEvent(notice) } }
@@ -31,8 +28,8 @@ package struct MaintenanceEventPublisher: Sendable {
     package func handle(_ update: RunUpdate) {
         switch update {
         case .event(let event, let instant):
-            if let notice = event.notice(of: run, at: instant) { outbox.put(notice) }
-        case .leaving(let pod, let workload, let node, let instant):
+            if let notice = event.nodeEvent(of: run, at: instant) { outbox.put(notice) }
+        case .evicting(let pod, let workload, let node, let instant):
             guard workloads.isFirst(workload, on: node) else { return }
             outbox.put(
                 NodeMaintenanceEvent(
@@ -73,9 +70,8 @@ private final class WorkloadEventDeduplicator: Sendable {
 }
 
 extension RunEvent {
-    /// Converts this event of the run to a Kubernetes Event for the node. The Event says why the node is cordoned, or
-    /// that the node is back in service. Nil if nothing needs to be published.
-    fileprivate func notice(of run: String, at instant: Instant) -> NodeMaintenanceEvent? {
+    /// Converts this run event to a Kubernetes Event for the node. Nil if there is nothing to publish.
+    fileprivate func nodeEvent(of run: String, at instant: Instant) -> NodeMaintenanceEvent? {
         func notice(_ node: String, _ reason: String, _ text: String, isWarning: Bool = false) -> NodeMaintenanceEvent {
             NodeMaintenanceEvent(
                 node: node,

@@ -5,8 +5,8 @@ import Support
 extension Plan {
     /// Checks that the plan was made for this cluster.
     ///
-    /// - Throws: ``UserError`` if the cluster's nodes have the names from the plan, but different UIDs.
-    package func requireOwnNodes(in cluster: Cluster) throws {
+    /// - Throws: ``UserError`` if nodes have the planned names but different UIDs.
+    package func requireSameCluster(as cluster: Cluster) throws {
         guard isForOtherNodes(than: cluster) else { return }
         throw UserError(
             "the plan was made for another cluster, or all its nodes were installed again since: their names are the same, "

@@ -30,9 +30,8 @@ package struct PlaybookFile: Sendable {
         }
     }
 
-    /// Loads a playbook that the settings file names. Evenkeel puts the settings file's folder in front of every
-    /// playbook name, even a built-in name. So `path` may not be a real file. In that case, the last component of
-    /// `path` is tried as the name of a built-in playbook.
+    /// Loads a playbook that the settings file names. Even a built-in name arrives with the settings folder in front,
+    /// so the last path component is tried as a built-in name.
     package init(inSettings path: String) throws {
         let name = URL(fileURLWithPath: path).lastPathComponent
         guard let builtIn = Self.builtInText(path, named: name) else {

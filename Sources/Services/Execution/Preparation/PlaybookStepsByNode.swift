@@ -10,15 +10,10 @@ package struct PlaybookStepsByNode: Sendable {
     /// playbook has no such steps.
     package let leader: String?
 
-    /// Determines the playbook steps, and the SSH target, for each node of the plan.
+    /// Determines the playbook steps and the SSH target for each node of the plan.
     ///
-    /// - Parameters:
-    ///   - run: the run's ID, which scripts can read.
-    ///   - offNode: a node whose machine is powered off. No playbook steps run on this node.
-    ///   - skipsMissing: if true, nodes that are no longer in the cluster are left out. Otherwise such a node is an
-    ///     error.
-    ///   - target: returns the SSH target of a node.
-    /// - Throws: ``UserError`` for a node that is no longer in the cluster.
+    /// - Parameter offNode: a powered-off node, which gets no steps.
+    /// - Throws: ``UserError`` for a node that has left the cluster, unless `skipsMissing` is true.
     package init(
         _ plan: Plan,
         _ work: PlaybookWithInputs,
@@ -30,13 +25,13 @@ package struct PlaybookStepsByNode: Sendable {
     ) throws {
         let servers = cluster.controlPlane.servers.keys
         let first = plan.nodes.first(where: servers.contains)
-        leader = work.playbook.hasLeader ? first : nil
+        leader = work.playbook.hasFirstControlPlaneSteps ? first : nil
         for name in plan.nodes where byNode[name] == nil {
             guard let node = cluster.node(name) else {
                 if skipsMissing { continue }
                 throw UserError("\(name) is in the plan, but no longer in the cluster: plan again")
             }
-            let role = PlaybookNodeRole(of: name, first: first, isServer: servers.contains(name))
+            let role = PlaybookNodeRole(of: name, firstControlPlaneNode: first, runsAPIServer: servers.contains(name))
             var environment = ScriptEnvironmentVariables(
                 node: name,
                 role: role,

@@ -20,9 +20,8 @@ package struct RunExecutionSettings: Hashable, Sendable {
     package var undoesFailures: Bool
     /// The number of the wave after which the run halts. Nil to execute the whole plan.
     package var lastWave: Int?
-    /// The settings from the start of the run, which the journal records. They are the maintenance windows and, for a
-    /// scheduled run, the name of the scheduled maintenance.
-    package var conditions = RunStartSettings()
+    /// The settings that the journal records at the start of the run, such as its maintenance windows.
+    package var startSettings = RunStartSettings()
     /// True if the run only finishes the nodes that are already in maintenance, and then halts. See
     /// ``RunSpec/startsNoWave``.
     package var startsNoWave = false
@@ -33,7 +32,7 @@ package struct RunExecutionSettings: Hashable, Sendable {
         self.gates = HealthGateNames(gates)
         pace = policy.pace == .eager ? .eager : .wave
         drainAhead = policy.drainAhead
-        maxConcurrentEvictions = policy.podsAtOnce
+        maxConcurrentEvictions = policy.maxConcurrentEvictions
         onWindowClose = policy.onWindowClose == .pause ? .pause : .finish
         maxFailures = policy.maxFailures
         haltsOnDrift = policy.onDrift == .halt
@@ -42,24 +41,25 @@ package struct RunExecutionSettings: Hashable, Sendable {
 }
 
 extension RunExecutionSettings {
-    /// Returns the execution settings for resuming a run. The resume command may have maintenance windows as options.
-    /// These windows then replace the run's original windows.
+    /// Returns the settings for resuming a run. Maintenance windows given to the resume command replace the original
+    /// ones.
     ///
-    /// - Parameter takesOver: true if the run is resumed on another computer, with that computer's settings file. If
-    ///   that file has no maintenance windows, the run keeps its own windows.
+    /// - Parameter takesOver: true when resuming on another computer. If its settings have no windows, the run keeps
+    ///   its own.
     package func continuing(
         _ earlier: RunStartSettings,
         takesOver: Bool,
         at now: Instant
     ) throws -> RunExecutionSettings {
         var rules = self
-        if conditions.maintenance == nil {
-            (rules.conditions.maintenance, rules.conditions.order) = (earlier.maintenance, earlier.order)
+        if startSettings.maintenance == nil {
+            (rules.startSettings.maintenance, rules.startSettings.order) = (earlier.maintenance, earlier.order)
         }
-        guard conditions.followsSettings, !earlier.followsSettings || takesOver && conditions.windows.isEmpty else {
+        guard startSettings.followsSettings, !earlier.followsSettings || takesOver && startSettings.windows.isEmpty
+        else {
             return rules
         }
-        (rules.conditions.windows, rules.conditions.followsSettings) = (earlier.windows, false)
+        (rules.startSettings.windows, rules.startSettings.followsSettings) = (earlier.windows, false)
         rules.windows = try MaintenanceWindowSchedule(
             earlier.windows.compactMap { MaintenanceWindowSettings($0) },
             from: now

@@ -3,10 +3,8 @@ package import Planning
 package import Rollout
 
 extension RunSpec {
-    /// Creates the input of the run's state machine from a plan and its settings.
-    ///
-    /// - Parameter times: the duration estimates, each with a lower and an upper bound. The run uses the upper bounds.
-    ///   The plan also uses the upper bounds, when it assigns waves to maintenance windows.
+    /// Creates the input of the run's state machine from a plan and its settings. Uses the upper bound of each duration
+    /// estimate, as the plan does for maintenance windows.
     package init(
         _ plan: Plan,
         _ jobs: PlaybookStepsByNode,
@@ -45,7 +43,7 @@ extension RunSpec {
             timeouts: RunTimeouts(timeouts)
         )
         maxConcurrentEvictions = rules.maxConcurrentEvictions
-        (isUnattended, startsNoWave) = (rules.conditions.maintenance != nil, rules.startsNoWave)
+        (isUnattended, onlyFinishesStartedNodes) = (rules.startSettings.maintenance != nil, rules.startsNoWave)
     }
 }
 

@@ -9,14 +9,10 @@ package protocol NodeShell: Sendable {
     /// Reads the boot ID and the machine ID of the node.
     func identity(of node: NodeSSHTarget) async throws -> MachineIdentity
 
-    /// Performs one playbook step (check, run, reboot, verify) with its retries and its timeout.
+    /// Performs one playbook step, with its retries and its timeout. A failed step is reported in the result.
     ///
-    /// A failed step does not throw: the returned report describes the failure. This method throws only in three cases:
-    /// the connection fails, a callback of the ``StepGuard`` throws, or a newer run has worked on the node
-    /// (``StepSupersededError``).
-    /// - Parameters:
-    ///   - rebootedFrom: the node's old boot ID, if an interrupted earlier attempt has already started the reboot.
-    ///     Otherwise nil.
+    /// - Parameter rebootedFrom: the old boot ID, if an interrupted attempt has already started the reboot.
+    /// - Throws: a connection error, an error from the ``StepGuard``, or ``StepSupersededError``.
     func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
@@ -36,13 +32,11 @@ package protocol NodeShell: Sendable {
         variables: [String: String]
     ) async throws -> PlaybookStepResult
 
-    /// Checks whether a playbook script is executing on the node. The script may have been started by any Evenkeel
-    /// process.
+    /// Returns the playbook script that any Evenkeel process has running on the node, or nil.
     ///
     /// - Parameters:
-    ///   - step: the step that may have started the script. The check runs as the same user as this step.
-    ///   - terminate: if true, the script and all its child processes are asked to end.
-    /// - Returns: nil if no script is executing.
+    ///   - step: determines the user as which the check runs.
+    ///   - terminate: true to also end the script and its child processes.
     func runningScript(like step: PlaybookStep, on node: NodeSSHTarget, terminate: Bool) async throws -> RunningScript?
 
     /// Closes the SSH connection to a node. Called when the run has no more work on the node for now.

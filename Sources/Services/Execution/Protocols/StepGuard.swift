@@ -2,44 +2,39 @@ import ClusterModel
 package import Config
 package import Support
 
-/// The safety checks for a playbook step on a node. Before the step changes the node, the step calls a callback of this
-/// struct to get the run's permission. The struct also has the run's fencing token, so that the node can reject scripts
-/// of an older run.
+/// The callbacks through which a playbook step asks the run for permission to change a node.
 package struct StepGuard: Sendable {
-    /// The fencing token of the run: a number that grows with each new holder of Evenkeel's Lease. The node stores the
-    /// largest token that it has seen, and rejects scripts with a smaller token. Nil if no takeover by another run is
-    /// possible.
-    package var ticket: ScriptFencingToken?
-    /// Asks the run for permission to change the node. Called before each upload, each reboot, and each script that
-    /// changes the node.
-    ///
-    /// Returns when the action may start. Throws if the action must not start; the playbook step then ends.
-    package var admit: @Sendable () async throws -> Void
+    /// A number that grows with each new Lease holder, so that the node can reject an earlier holder's scripts. Nil if
+    /// no takeover is possible.
+    package var fencingToken: ScriptFencingToken?
+    /// Called before each upload, reboot or script that changes the node. Returns when the action may start, and throws
+    /// to end the step.
+    package var requestPermission: @Sendable () async throws -> Void
     /// Called with the current boot ID before the machine is rebooted.
     package var willReboot: @Sendable (_ bootID: String) async throws -> Void
     /// Returns whether a failed step may be retried, if its playbook asks for retries.
     package var mayRetry: @Sendable () async -> Bool
     /// Called when the playbook step starts a new activity, such as a script, a reboot or a retry.
-    package var onActivity: @Sendable (StepActivity) -> Void
+    package var onActivity: @Sendable (PlaybookStepProgress) -> Void
 
     package init(
-        ticket: ScriptFencingToken? = nil,
-        admit: @escaping @Sendable () async throws -> Void = {},
+        fencingToken: ScriptFencingToken? = nil,
+        requestPermission: @escaping @Sendable () async throws -> Void = {},
         willReboot: @escaping @Sendable (_ bootID: String) async throws -> Void = { _ in },
         mayRetry: @escaping @Sendable () async -> Bool = { true },
-        onActivity: @escaping @Sendable (StepActivity) -> Void = { _ in }
+        onActivity: @escaping @Sendable (PlaybookStepProgress) -> Void = { _ in }
     ) {
-        (self.ticket, self.admit, self.willReboot) = (ticket, admit, willReboot)
+        (self.fencingToken, self.requestPermission, self.willReboot) = (fencingToken, requestPermission, willReboot)
         (self.mayRetry, self.onActivity) = (mayRetry, onActivity)
     }
 }
 
 /// What a playbook step is currently doing on its node.
-package enum StepActivity: Sendable {
+package enum PlaybookStepProgress: Sendable {
     /// A script has started, with `limit` as its timeout. The closure `output` returns the last part of the script's
     /// output so far.
     case script(limit: Duration, output: @Sendable () -> String)
-    /// The step is waiting, because another script that Evenkeel has started is still running on the node.
+    /// The step waits for another Evenkeel script on the node to end.
     case busyMachine
     /// The machine is rebooting, with `limit` as the timeout.
     case reboot(limit: Duration)
@@ -50,25 +45,22 @@ package enum StepActivity: Sendable {
 }
 
 extension StepGuard {
-    /// How long a permission from the `admit` callback stays valid. If the step's action has not started within this
-    /// time, `admit` must be called again.
-    private static let freshness: Duration = .seconds(5)
+    /// How long a result of `requestPermission` stays valid.
+    private static let permissionLifetime: Duration = .seconds(5)
 
-    /// Waits until the run allows the playbook step's next action, by calling the callback `admit`. The permission may
-    /// already be too old when it arrives, for example because this process was suspended. In that case, `admit` is
-    /// called again.
+    /// Waits until the run allows the step's next action. Asks again if the permission arrives too late, for example
+    /// after the computer has slept.
     package func waitForPermission(clock time: any WallClock) async throws {
         var requestedAt = time.now
-        try await admit()
-        while time.now.since(requestedAt) > Self.freshness {
+        try await requestPermission()
+        while time.now.since(requestedAt) > Self.permissionLifetime {
             requestedAt = time.now
-            try await admit()
+            try await requestPermission()
         }
     }
 }
 
-/// A node refused a playbook step, because a newer run has already worked on the node. Each run sends a number (its
-/// fencing token) with its scripts, and a newer run has a larger number.
+/// A node refused a playbook step, because a newer run has already worked on the node.
 package struct StepSupersededError: Error, Hashable, CustomStringConvertible {
     package init() {}
 

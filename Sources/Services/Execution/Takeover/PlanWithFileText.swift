@@ -29,16 +29,15 @@ package struct PlanWithFileText: Sendable {
     ///
     /// - Throws: ``UserError`` if the names belong to another snapshot.
     package func restored(with names: AnonymizedNameMap) throws -> PlanWithFileText {
-        guard plan.anonymizedAt == names.at else {
+        guard plan.anonymizedAt == names.anonymizedAt else {
             let snapshot = plan.anonymizedAt.map { "the snapshot of \($0)" } ?? "no anonymous snapshot"
-            throw UserError("the names are those of \(names.at), and the plan was made from \(snapshot)")
+            throw UserError("the names are those of \(names.anonymizedAt), and the plan was made from \(snapshot)")
         }
         var plan = plan
-        // The next lines replace the anonymized names in the plan with real names. The playbook contains no names from
-        // the cluster, so its text must stay unchanged. Take the playbook out of the plan now, and put it back
-        // afterwards.
+        // Take the playbook out while the real names are restored. It contains no names from the cluster, and must stay
+        // unchanged.
         (plan.playbook, plan.anonymizedAt) = (nil, nil)
-        var source = try PlanWithFileText(text: names.restored(in: try plan.text()), named: "the plan")
+        var source = try PlanWithFileText(text: names.restoringNames(in: try plan.text()), named: "the plan")
         source.plan.playbook = self.plan.playbook
         source.text = try source.plan.text()
         return source

@@ -6,13 +6,11 @@ import Support
 
 /// Continues a run that Evenkeel has started on another computer.
 package enum RunTakeover {
-    /// Imports the run's state from the cluster into this computer's journal.
+    /// Imports the run's state from the cluster into this computer's journal. `approve` sees the plan first, and can
+    /// throw to prevent the import.
     ///
-    /// - Parameters:
-    ///   - note: receives a message that names the run and its last user.
-    ///   - approve: receives the plan before anything is written. If `approve` throws, the run is not taken over.
-    /// - Throws: ``UserError`` if there is no run that this computer could take over.
-    package static func fetch(
+    /// - Throws: ``UserError`` if there is no run to take over.
+    package static func importRun(
         from store: any RunStateStore,
         into journal: any TransferableRunJournal,
         note: (String) -> Void,
@@ -34,9 +32,9 @@ package enum RunTakeover {
         try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 
-    /// True if another computer has taken over this computer's last run, and has ended that run. The cluster may still
-    /// store the run's events. In that case, this method also copies them into the local journal.
-    package static func hasEnded(
+    /// True if another computer has taken over and ended this computer's last run. Also copies that run's stored events
+    /// into the local journal.
+    package static func hasEndedElsewhere(
         _ last: LastRun?,
         from store: any RunStateStore,
         in journal: any TransferableRunJournal,
@@ -52,12 +50,9 @@ package enum RunTakeover {
         return true
     }
 
-    /// Returns the user who has continued the run on another computer. Nil if no other computer has continued the run.
+    /// Returns the user who has continued the run on another computer, or nil.
     ///
-    /// - Parameters:
-    ///   - holder: this computer's holder name in the Lease.
-    ///   - lock: the current state of the Lease.
-    ///   - stored: the run state that is now stored in the cluster.
+    /// - Parameter holder: this computer's holder name in the Lease.
     package static func newHolder(
         in run: String,
         after holder: String,
@@ -73,14 +68,12 @@ package enum RunTakeover {
         return state.run.id == run && !state.isWritten(by: holder) ? state.user : nil
     }
 
-    /// Checks that a new run may overwrite the previous run's state in the cluster. That state may be the only record
-    /// of the nodes that the previous run has cordoned.
-    ///
-    /// - Throws: ``UserError`` if another computer's run is unfinished and still has cordoned nodes.
+    /// Throws if another computer's unfinished run still has cordoned nodes. A new run would overwrite what may be the
+    /// only record of those nodes.
     package static func requireNoAbandonedRun(in cluster: Cluster, _ backend: any ClusterBackend) async throws {
         // No check is needed if the previous run is still active: its Lease already prevents a new run.
         if let lock = try await backend.lock(), !lock.isExpired { return }
-        guard let stored = await tryOrLog({ try await backend.store?.loadRunState() }) else { return }
+        guard let stored = await tryOrLog({ try await backend.runStateStore?.loadRunState() }) else { return }
         guard let left = tryOrLog({ try SharedRunState(text: stored.text) }) else {
             throw FatalRunError.unreadableCopy
         }
@@ -94,11 +87,9 @@ package enum RunTakeover {
         )
     }
 
-    /// Releases the Lease of a run that has already ended or halted. Such a Lease remains if the Evenkeel process
-    /// crashed before it could release the Lease.
+    /// Releases a Lease that a crashed process left behind after its run had ended or halted.
     ///
-    /// Call this only while holding the journal's lock, so that no other process can be executing the run.
-    /// - Parameter holder: the Lease holder name of this computer and its journal.
+    /// The caller must hold the journal's lock, so that no other process is executing the run.
     package static func releaseLeftoverLease(
         in journal: any TransferableRunJournal,
         of control: any ClusterMaintenanceAPI,

@@ -36,11 +36,9 @@ package struct RunToExecute: Sendable {
         self.init(last.record, plan)
     }
 
-    /// Selects the run for a plan: the last run if it has the same plan, otherwise a new one.
+    /// Selects the last run if it has the same plan, and otherwise creates a new run.
     ///
-    /// - Parameters:
-    ///   - commands: the exact commands that resume and abort the last run, for the error message.
-    ///   - new: creates the record of a new run.
+    /// - Parameter commands: the resume and abort commands to suggest in the error.
     /// - Throws: ``UserError`` if the last run has another plan and is unfinished.
     package init(
         executing source: PlanWithFileText,

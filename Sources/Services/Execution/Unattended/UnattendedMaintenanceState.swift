@@ -24,8 +24,7 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
 
     /// The name of the entry under `maintenance` in the settings.
     package var maintenance: String
-    /// The time when the maintenance window closes. This time distinguishes the window from other windows of the same
-    /// `maintenance` entry in the settings.
+    /// When the maintenance window closes. Also identifies the window.
     package var closing: Instant
     /// The time when the outcome was recorded.
     package var at: Instant
@@ -73,10 +72,10 @@ package struct PendingHookNotification: Hashable, Sendable, Codable {
     }
 }
 
-/// The state that unattended maintenance keeps across restarts of its process or pod.
+/// The state that unattended maintenance keeps across restarts.
 ///
-/// The state must stay compatible with older Evenkeel releases, which wrote only the JSON keys `done`, `told`, `served`
-/// and `isAtWork`. So these four keys keep their meaning, and all other keys are optional.
+/// Older releases wrote only the JSON keys `done`, `told`, `served` and `isAtWork`. These must keep their meaning, and
+/// all other keys must be optional.
 package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     /// The progress so far in a maintenance window whose final outcome is not recorded yet.
     package struct CurrentWindowProgress: Hashable, Sendable, Codable {
@@ -88,7 +87,7 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         package var skippedNodes: Set<String> = []
         /// The reasons why runs could not maintain nodes.
         package var skipReasons: [String] = []
-        /// The problems that prevented the last plan from including some nodes, each with advice on how to solve it.
+        /// The problems that kept nodes out of the last plan, each with advice.
         package var obstacles: [String] = []
         /// The nodes that still need maintenance.
         package var nodesLeft: Set<String> = []
@@ -104,8 +103,7 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         package var hasMoreParts = true
         /// True if the playbook has a `needed` script, which checks whether a node needs maintenance.
         package var hasNeededScript = false
-        /// True if all nodes have had their maintenance. The only remaining work is a final check whether any node
-        /// still needs maintenance.
+        /// True if all nodes are maintained, and only a final check of the nodes remains.
         package var isWorkDone = false
         package var retry: RetryBackoff?
 
@@ -132,8 +130,7 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         package init(failures: Int, notBefore: Instant) { (self.failures, self.notBefore) = (failures, notBefore) }
     }
 
-    /// The progress of a run when the scheduler last checked the run. The scheduler adds each run's progress to the
-    /// totals of the maintenance window. It adds only what is newer than this value, so that nothing is counted twice.
+    /// A run's progress when the scheduler last checked it. Saved so that no progress is counted twice.
     package struct LastSeenProgress: Hashable, Sendable, Codable {
         package var id: String
         package var sessionCount: Int
@@ -173,43 +170,33 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         }
     }
 
-    /// The closing time of the last maintenance window whose outcome is recorded. The key is the name of a
-    /// `maintenance` entry in the settings.
+    /// For each maintenance name: the closing time of the last window that has a recorded outcome.
     package var done: [String: Instant] = [:]
-    /// The notifications that were sent since the last maintenance window opened. These notifications are not sent
-    /// again before the next maintenance window. Indexed by the name of the `maintenance` entry in the settings.
+    /// For each maintenance name: the notifications already sent. They are not repeated until the next window opens.
     package var sentNotifications: [String: Set<String>] = [:]
-    /// The nodes that a scheduled maintenance has already finished. Maintaining all nodes may take several maintenance
-    /// windows, so the list is kept while other nodes still need this maintenance. The key is the name of a
-    /// `maintenance` entry in the settings.
+    /// For each maintenance name: the nodes that are already finished. The list is kept because finishing all nodes may
+    /// take several windows.
     package var maintainedNodes: [String: [String]]?
-    /// True if the run was interrupted because the long-running Evenkeel process was stopped, and not because a user
-    /// paused the run. Only older Evenkeel releases set this field.
+    /// True if the run was interrupted by a shutdown of Evenkeel, not by a user's pause. Only older releases set this
+    /// field.
     package var wasRunning: Bool?
-    /// The maintenance windows, in the format of the settings file. Indexed by the name of the `maintenance` entry in
-    /// the settings.
+    /// For each maintenance name: its windows, in the format of the settings file.
     package var windows: [String: [String]]?
-    /// The scheduler has recorded every maintenance window that opened before this time. Each such window has an
-    /// outcome, or is still in progress (see the property `open`). The key is the name of a `maintenance` entry in the
-    /// settings.
+    /// For each maintenance name: the time up to which all of its windows are recorded.
     package var accountedUntil: [String: Instant]?
-    /// The progress in the maintenance window that is open now, or that has no final outcome yet. The key is the name
-    /// of a `maintenance` entry in the settings.
+    /// For each maintenance name: the progress in the window that has no outcome yet.
     package var open: [String: CurrentWindowProgress]?
     /// The outcomes of the latest maintenance windows, oldest first.
     package var outcomes: [MaintenanceWindowOutcome]?
-    /// The last time at which all selected nodes were up to date. Indexed by the name of the `maintenance` entry in the
-    /// settings.
+    /// For each maintenance name: the last time when all of its nodes were up to date.
     package var lastSuccess: [String: Instant]?
     package var notices: [PendingHookNotification]?
     package var pause: PendingPauseRequest?
-    /// The last run that Evenkeel's maintenance scheduler has discarded. The run had stopped to wait for a maintenance
-    /// window. The run state in the cluster may still show this run as unfinished. This field tells the scheduler to
-    /// ignore the run.
+    /// The last run that the scheduler has discarded. Saved so that the run is ignored, although the cluster may still
+    /// show it as unfinished.
     package var discardedRun: LastSeenProgress?
     package var lastRun: LastSeenProgress?
-    /// True if some nodes may currently be cordoned by a run. The scheduler sets this flag when it starts a process for
-    /// a run. It also sets the flag if the last run is still active, or has left nodes cordoned.
+    /// True if a run may have nodes cordoned now: it is starting, is active, or has left nodes cordoned.
     package var mayHaveNodesOut: Bool?
     /// The backoff after the scheduler has failed to finish or abort the last run.
     package var retry: RetryBackoff?

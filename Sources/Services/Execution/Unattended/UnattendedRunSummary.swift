@@ -1,22 +1,18 @@
 import ClusterModel
 package import Rollout
 
-/// A summary of a run. The scheduler uses the summary to decide whether it may resume the run without a user. The
-/// summary is computed only from the run's events. These events may come from the local journal, or from the run state
-/// in the cluster.
+/// A summary of a run's events. The scheduler uses it to decide whether it may resume the run unattended.
 package struct UnattendedRunSummary: Hashable, Sendable {
     /// The reason why no process is executing an unfinished run. `evenkeel status` prints the raw values.
     package enum StopCause: String, Hashable, Sendable, Codable {
-        /// The run is waiting for its next maintenance window. Or the run found no wave that was safe to start during
-        /// the current maintenance window.
+        /// The run waits for its next maintenance window, or found no safe wave in the current one.
         case window
         /// The long-running Evenkeel process that started the run, such as `evenkeel maintain`, was stopped.
         case service
         /// The run's process was killed, or lost its connection to the API.
         case crash
         case person
-        /// A node has failed, a gate (a configured health check) has failed, or the run has halted for another cause
-        /// that a user must check.
+        /// The run has halted for a cause that a user must check, such as a failed node or health check.
         case failure
     }
 
@@ -29,9 +25,8 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     package var state: State
     /// The reason why the run has stopped, for users.
     package var reason = ""
-    /// The settings from the start of the run, such as its maintenance windows. Nil for a run of an older Evenkeel
-    /// release.
-    package var conditions: RunStartSettings?
+    /// The settings from the start of the run, such as its maintenance windows. Nil for a run of an older release.
+    package var startSettings: RunStartSettings?
     /// The number of processes that have started or resumed the run.
     package var sessionCount = 0
     /// The nodes whose maintenance is complete, sorted.
@@ -55,9 +50,8 @@ package struct UnattendedRunSummary: Hashable, Sendable {
 }
 
 extension UnattendedRunSummary {
-    /// Two requests to stop a run count as one if they arrive within this time. A run can be a child process of a
-    /// long-running command, such as `evenkeel maintain`. When that command is stopped, its whole process group may get
-    /// a signal. The run then gets two requests: the signal, and a request from its parent.
+    /// Two stop requests within this time count as one. When `evenkeel maintain` is stopped, its child run may get both
+    /// the signal and a request from the parent.
     private static let sameStopTolerance: Duration = .seconds(5)
 
     /// Summarizes a run from its events.
@@ -72,20 +66,18 @@ extension UnattendedRunSummary {
         for entry in events {
             switch entry.event {
             case .sessionStarted(let session):
-                (sessionCount, conditions, next) = (sessionCount + 1, session.conditions, LastSessionEvents())
+                (sessionCount, startSettings, next) = (sessionCount + 1, session.conditions, LastSessionEvents())
             case .skipped(let node, let reason, let code):
                 skippedNodes[node] = code?.leavesNothingToDo == true ? nil : reason
             case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason
             default: break
             }
-            // A process may resume the run and then crash at once. Such a process has changed nothing, so ignore it. A
-            // process becomes `last` only when it records another event after the resume.
+            // Ignore a process that resumed the run but recorded nothing else. It crashed at once, and changed nothing.
             if entry.event.session == nil, let fresh = next { (last, next) = (fresh, nil) }
             last.add(entry)
         }
-        // The cluster stores only some of a run's events. So the resume can be the last stored event, although the
-        // resuming process did more work. If the run has not stopped, treat the resuming process as the run's last
-        // process.
+        // The cluster stores only some events, so a process may have done more than its resume shows. If the run has
+        // not stopped, count that process as the last one.
         if let next, stateMachine.conclusion == nil, stateMachine.stopReason == nil { last = next }
         let hasBrokenOff = stateMachine.conclusion == nil || last.halt?.code == .clusterUnreachable
         for (name, node) in stateMachine.nodes.sorted(by: { $0.key < $1.key }) {
@@ -99,13 +91,12 @@ extension UnattendedRunSummary {
         case .aborted: state = .aborted
         case nil where isRunning: break
         case .halted, nil:
-            let (stop, text) = Self.stop(of: last, stateMachine)
+            let (stop, text) = Self.stopCause(of: last, stateMachine)
             (state, reason) = (.stopped(stop), text)
         }
     }
 
-    /// Describes how the run's last Evenkeel process has ended. Has the stop requests that the process received, and
-    /// its reason for halting.
+    /// The stop requests that the run's last process received, and its reason for halting.
     private struct LastSessionEvents {
         var halt: (reason: String, code: HaltReasonCode?)?
         var requests: [(source: StopRequester, who: String?, at: Instant)] = []
@@ -120,8 +111,7 @@ extension UnattendedRunSummary {
             }
         }
 
-        /// The user who asked the run's process to stop. Nil if there was no request. Also nil if the only request came
-        /// from the parent process, such as `evenkeel maintain`.
+        /// The user who asked the process to stop. Nil if only the parent process asked, or if there was no request.
         var requestingUser: String? {
             let ofService = requests.filter { $0.source == .service }.map(\.at)
             let request = requests.first { request in
@@ -134,9 +124,9 @@ extension UnattendedRunSummary {
         }
     }
 
-    /// Determines why the run has stopped. If the run had a failure or a user's stop request, that is reported as the
-    /// cause. This is true even if the process crashed afterwards, before it could halt.
-    private static func stop(of process: LastSessionEvents, _ stateMachine: RunStateMachine) -> (StopCause, String) {
+    /// Determines why the run has stopped. A failure or a user's stop request takes precedence over a later crash.
+    private static func stopCause(of process: LastSessionEvents, _ stateMachine: RunStateMachine) -> (StopCause, String)
+    {
         if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, stateMachine) { return (.failure, failure) }
         if let who = process.requestingUser { return (.person, "it was paused by \(who)") }

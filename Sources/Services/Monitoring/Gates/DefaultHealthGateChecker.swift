@@ -15,12 +15,12 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
     private let budgets: (any BurnRateChecker)?
     private let authorities: String?
 
-    /// Creates a checker for gates (configured health checks).
+    /// Creates the checker.
     ///
     /// - Parameters:
-    ///   - nodes: runs a gate from a node. Used if the gate names a node in its `via` setting.
-    ///   - budgets: runs the gates that check the error budget of a service level objective.
-    ///   - authorities: a file of CA certificates to trust in addition to the system's.
+    ///   - nodes: runs the health checks whose `via` setting names a node.
+    ///   - budgets: checks the error budgets of SLOs.
+    ///   - authorities: a file of additional CA certificates to trust.
     package init(nodes: SSHHealthGateChecker? = nil, budgets: (any BurnRateChecker)? = nil, authorities: String? = nil)
     {
         self.nodes = nodes
@@ -30,14 +30,14 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
 
     package func shutdown() async throws { try await nodes?.shutdown() }
 
-    package func obstacle(
-        at gate: HealthGateSettings,
+    package func failureReason(
+        of gate: HealthGateSettings,
         variables: [String: String],
         in cluster: Cluster?
     ) async throws -> String? {
         if let via = gate.via {
             let node = via == HealthGateSettings.currentNodePlaceholder ? variables["NODE"] : via
-            return try await nodes?.obstacle(at: gate, from: node ?? "", variables: variables)
+            return try await nodes?.failureReason(of: gate, from: node ?? "", variables: variables)
                 ?? (nodes == nil ? "there is no way to \(via)" : nil)
         }
         do {
@@ -54,7 +54,7 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
                 return exists ? nil : "waits for a person: `touch \(file)` approves"
             case .objective(let name, let limit, let time):
                 guard let budgets else { return "nobody keeps a record of \(name)" }
-                return try await budgets.obstacle(objective: name, below: limit, over: time, in: cluster)
+                return try await budgets.failureReason(objective: name, below: limit, over: time, in: cluster)
             }
         } catch is CancellationError {
             throw CancellationError()
@@ -82,9 +82,9 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
 
     private func fetch(_ url: String, of server: String, logAs label: HTTPLogLabel) async throws -> HTTPResponse {
         do {
-            let client = HTTPClient(.forQueries(trusting: authorities))
+            let client = HTTPClient(.forQueries(extraCAFile: authorities))
             let request = HTTPRequest(.GET, url, timeout: .seconds(Self.timeoutSeconds), logLabel: label)
-            return try await client.exchange(request, upTo: 1 << 22)
+            return try await client.send(request, maxResponseBytes: 1 << 22)
         } catch {
             throw ConnectionErrorMessage(error, to: server).map { UserError("\($0)") } ?? error
         }
@@ -106,7 +106,7 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
         guard let values = PrometheusInstantQuery.values(in: Data(response.bytes)) else {
             return "\(displayURL) gives no instant vector for the query"
         }
-        return PrometheusInstantQuery.obstacle(in: values, below: below, above: above)
+        return PrometheusInstantQuery.failureReason(for: values, below: below, above: above)
     }
 
     private func checkWorkloads(_ cluster: Cluster?) -> String? {
@@ -138,13 +138,10 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
 
 /// Checks how fast the error budget of a service level objective is being used up.
 package protocol BurnRateChecker: Sendable {
-    /// Checks that the error budget of a service level objective is not being used up too fast.
+    /// Returns the reason if an SLO's error budget is being used up too fast, and otherwise nil.
     ///
-    /// - Parameters:
-    ///   - objective: the name of the service level objective in the settings.
-    ///   - limit: the maximum burn rate, as a multiple of the rate that the objective allows.
-    /// - Returns: the reason why the check fails, with the measured numbers; nil if the check passes.
-    func obstacle(
+    /// - Parameter limit: the maximum burn rate, as a multiple of the rate that the SLO allows.
+    func failureReason(
         objective: String,
         below limit: Double,
         over length: Duration,

@@ -3,10 +3,9 @@ package import Config
 package import NodeAccess
 
 extension SSHHealthGateChecker {
-    /// Prepares the gates (configured health checks) that run from a node over SSH. Such a gate names its node in the
-    /// setting `via`. Nil if there is no such gate.
+    /// Prepares the health checks that run over SSH, from the node in their `via` setting. Nil if there are none.
     ///
-    /// - Throws: `UserError` if the cluster has no node of that name.
+    /// - Throws: `UserError` for an unknown node.
     package static func open(
         _ settings: Settings,
         _ access: SSHAccessResolver,
@@ -23,6 +22,6 @@ extension SSHHealthGateChecker {
         if named.contains(HealthGateSettings.currentNodePlaceholder) {
             for node in cluster.nodes where nodes[node.name] == nil { nodes[node.name] = access.target(of: node) }
         }
-        return SSHHealthGateChecker(try await access.makeShell(), nodes: nodes, authorities: settings.ca)
+        return SSHHealthGateChecker(try await access.makeShell(), nodes: nodes, authorities: settings.caFile)
     }
 }

@@ -18,9 +18,12 @@ package struct SSHHealthGateChecker: Sendable {
 
     package func shutdown() async throws { try await tunnels.shutdown() }
 
-    /// Runs a gate (a configured health check) from the node. Returns the reason why the check fails, or nil if it
-    /// passes.
-    func obstacle(at gate: HealthGateSettings, from node: String, variables: [String: String]) async throws -> String? {
+    /// Runs a health check from the node. Returns nil if it passes.
+    func failureReason(
+        of gate: HealthGateSettings,
+        from node: String,
+        variables: [String: String]
+    ) async throws -> String? {
         guard let target = nodes[node] else { return "the cluster has no node \(node) to look from" }
         do {
             try await shell.connect(target)
@@ -50,7 +53,7 @@ package struct SSHHealthGateChecker: Sendable {
         on target: NodeSSHTarget
     ) async throws -> String? {
         let text = try RemoteScriptRenderer.render(script, environment: variables, timeout: Self.commandTimeout)
-        let (command, preamble) = RemoteScriptRenderer.invocation(.no)
+        let (command, preamble) = RemoteScriptRenderer.shellCommand(.no)
         let result = try await shell.runProbe(
             command,
             purpose: "gate",

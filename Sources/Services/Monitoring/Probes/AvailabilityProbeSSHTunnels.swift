@@ -6,10 +6,9 @@ package import NodeAccess
 import SSH
 import Support
 
-/// Runs availability probes through SSH tunnels. This is needed for addresses that can be reached only from a node.
+/// Runs availability probes through SSH tunnels, for addresses that only a node can reach.
 ///
-/// If the tunnel itself fails, the probe counts as missed (no result), not as failed. A broken tunnel says nothing
-/// about the workload.
+/// A broken tunnel says nothing about the workload, so the probe then counts as missed, not as failed.
 package actor AvailabilityProbeSSHTunnels {
     private let shell: SSHNodeShell
     private let nodes: [String: NodeSSHTarget]
@@ -29,8 +28,7 @@ package actor AvailabilityProbeSSHTunnels {
         self.nodes = nodes
     }
 
-    /// True if there is an SSH connection to the node, or if this call can open one. False also while another call is
-    /// still opening the connection.
+    /// Opens an SSH connection to the node if needed. False if that fails, or if another call is still connecting.
     func isOpen(to node: String) async throws -> Bool {
         guard let target = nodes[node] else { return false }
         if await shell.isConnected(to: target) { return true }
@@ -91,7 +89,7 @@ package actor AvailabilityProbeSSHTunnels {
         let port = url.port ?? (url.scheme == "https" ? 443 : 80)
         let forwarding = try await forwarding(to: host, port, target)
         let httpProbe = HTTPProbe(url: text, statuses: statuses, body: body)
-        var tunnelOptions = HTTPOptions.forProbes(trusting: authorities)
+        var tunnelOptions = HTTPOptions.forProbes(extraCAFile: authorities)
         tunnelOptions.connectTo = ("127.0.0.1", forwarding.port)
         let options = tunnelOptions
         do {

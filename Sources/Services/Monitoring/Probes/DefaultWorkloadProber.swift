@@ -34,7 +34,7 @@ package struct DefaultWorkloadProber: WorkloadProber {
     ) {
         self.api = api
         failureLogger = ProbeFailureLogger(note: note)
-        httpOptions = .forProbes(trusting: authorities)
+        httpOptions = .forProbes(extraCAFile: authorities)
         self.tunnels = tunnels
     }
 

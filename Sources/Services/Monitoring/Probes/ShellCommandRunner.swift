@@ -8,8 +8,8 @@ import SystemPackage
 package enum ShellCommandRunner {
     private static let maxOutputBytes = 1 << 20
 
-    /// A shell command that pipes the input text to the user's script. The script may exit without reading its input,
-    /// which breaks the pipe. With this wrapper, the shell writes to the pipe, so a broken pipe cannot affect Evenkeel.
+    /// Pipes the input to the user's script, which may exit without reading it. The broken pipe then hits this shell,
+    /// not Evenkeel.
     private static let pipeWrapper = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
 
     /// Starts the command in its own process group, so that a timeout also kills the command's child processes. As a

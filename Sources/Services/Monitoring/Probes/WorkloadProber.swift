@@ -11,6 +11,6 @@ package protocol WorkloadProber: Sendable {
 
 extension ProbeID {
     package init(_ probe: AvailabilityProbeSettings) {
-        self.init(workload: probe.workload, name: probe.name, source: probe.source, interval: probe.interval)
+        self.init(workload: probe.workload, name: probe.name, source: probe.kindName, interval: probe.interval)
     }
 }

@@ -45,12 +45,9 @@ enum PrometheusInstantQuery {
         }
     }
 
-    /// Compares the results of a Prometheus query with the lower limit `above` and the upper limit `below`. The query
-    /// is a gate: a health check that must pass before a run continues.
-    ///
-    /// Returns the reason why the check fails, or nil. An empty result or NaN also fails, because neither shows that
-    /// the system is healthy.
-    static func obstacle(in values: [Double], below: Double?, above: Double?) -> String? {
+    /// Returns why the query's values are not between the limits `above` and `below`, or nil. An empty result or NaN
+    /// also fails, because neither shows that the system is healthy.
+    static func failureReason(for values: [Double], below: Double?, above: Double?) -> String? {
         if values.isEmpty { return "the query has no value" }
         for value in values {
             if value.isNaN { return "the query's value is no number" }

@@ -29,7 +29,7 @@ package struct AvailabilityProbeMonitor: Sendable {
         path: String,
         note: @escaping @Sendable (String) -> Void
     ) async throws -> AvailabilityProbeMonitor {
-        let probes = settings.probes.filter(\.isActive)
+        let probes = settings.probes.filter(\.isSentByEvenkeel)
         let known = Set(cluster.workloads.keys.map { "\($0.namespace)/\($0.name)" })
         for workload in Set(probes.map(\.workload)).subtracting(known).sorted() {
             note("evenkeel: probes: the cluster has no workload \(workload) at present")
@@ -37,14 +37,13 @@ package struct AvailabilityProbeMonitor: Sendable {
         let names = Set(probes.compactMap(\.via))
         let prober = DefaultWorkloadProber(
             tunnels: names.isEmpty ? nil : try await openTunnels(through: names, settings, try access(), cluster),
-            authorities: settings.ca,
+            authorities: settings.caFile,
             api: { try await backend.isReady() },
             note: { note("evenkeel: \($0)") }
         )
         var controlPlaneProbe = AvailabilityProbeSettings.controlPlane
-        // The results of the control plane probe are normally recorded under a name with a Kubernetes namespace. If the
-        // data store is neither etcd nor dqlite, the cluster has no such namespace. Use the cluster's name in place of
-        // the namespace.
+        // Without etcd or dqlite, the cluster has no control plane namespace. Record the probe under the cluster's name
+        // instead.
         if ![Cluster.etcd, Cluster.dqlite].contains(cluster.datastore) {
             controlPlaneProbe.workload = "\(backend.clusterName)/control-plane"
         }
@@ -75,7 +74,7 @@ package struct AvailabilityProbeMonitor: Sendable {
     ) async throws -> AvailabilityProbeSSHTunnels {
         var access = access
         let targets = try access.targets(of: names, in: cluster, for: "probes")
-        return AvailabilityProbeSSHTunnels(try await access.makeShell(), nodes: targets, authorities: settings.ca)
+        return AvailabilityProbeSSHTunnels(try await access.makeShell(), nodes: targets, authorities: settings.caFile)
     }
 
     /// Runs the probes until the task is cancelled.

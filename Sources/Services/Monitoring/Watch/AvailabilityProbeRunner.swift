@@ -5,9 +5,8 @@ package import Support
 
 /// Runs each probe at its own interval, and records the results.
 ///
-/// Each attempt starts on time, even if the previous attempt has no response yet. So a slow response does not stretch
-/// the interval. If the process is killed, the results since the last flush are lost, and that time counts as not
-/// observed.
+/// A slow response does not delay the next attempt. If the process is killed, the time since the last flush counts as
+/// not observed.
 package actor AvailabilityProbeRunner {
     /// One probe, with its results that are not written yet.
     private struct ProbeState {
@@ -42,7 +41,7 @@ package actor AvailabilityProbeRunner {
         self.time = time
         self.flushInterval = flushInterval
         let now = time.now
-        states = probes.filter(\.isActive).map {
+        states = probes.filter(\.isSentByEvenkeel).map {
             ProbeState(
                 settings: $0,
                 fold: ProbeTimelineBuilder(every: $0.interval),
@@ -84,8 +83,8 @@ package actor AvailabilityProbeRunner {
         let probe = states[index].settings
         let begun = time.now
         var result = try await prober.runProbe(probe)
-        // A probe's failure may arrive long after the probe's timeout. Such a delay means that Evenkeel's own process
-        // was stalled, and says nothing about the workload. Record such a probe as missed (no result), not as failed.
+        // A failure that arrives long after the timeout means that Evenkeel itself was stalled. Record the probe as
+        // missed, not as failed.
         let limit = probe.timeout + max(probe.interval, .seconds(1))
         if result == .failed, time.now.since(begun) > limit { result = .missed }
         for entry in states[index].queue.end(number, result) {

@@ -14,8 +14,8 @@ package enum HealthWatcherEvent: Hashable, Sendable {
     case timeJumped(Duration)
     /// The local computer's clock was changed by this amount. The watcher uses the new time from now on.
     case clockChanged(by: Duration)
-    /// The health log already has records for this future time interval. The records were written while the computer's
-    /// clock was wrongly set ahead. The watcher does not overwrite them.
+    /// The log already has records for this future interval, because the clock was once set ahead. They are not
+    /// overwritten.
     case alreadyRecorded(TimeRange)
 }
 
@@ -35,28 +35,22 @@ package actor HealthWatcher {
 
     /// The delay before the API is tried again.
     private static let retryDelay = Duration.seconds(2)
-    /// The watcher ignores a change of the system clock that is smaller than this limit. To apply a change, the watcher
-    /// must end its recording period in the health log, and start a new period. A small change is not worth that
-    /// effort.
+    /// Smaller changes of the system clock are ignored. They are not worth starting a new recording period in the log.
     private static let maxIgnoredShift = Duration.seconds(60)
 
     private var time: any WallClock
-    /// The offset that the watcher has added to its own clock, `time`, to follow changes of the system clock. The
-    /// closure `clockShift` returns the total change of the system clock, which may differ from this offset.
+    /// The part of the system clock's change that the watcher has already applied to its own clock.
     private var appliedShift = Duration.zero
     private var state = HealthWatcherState()
     private var hasSnapshot = false
-    /// The watch has delivered all cluster changes that happened before this time. Liveness checks of the API confirm
-    /// the time, so it is nil if the closure `checkLiveness` is nil.
+    /// The watch has delivered all cluster changes up to this time. Nil without `checkLiveness`.
     private var confirmedUntil: Instant?
 
     /// Creates a watcher that records the health of a cluster in `log`.
     ///
     /// - Parameters:
-    ///   - checkLiveness: throws if the cluster does not answer. Nil if the watch always reports its own failure.
-    ///   - clockShift: returns the total change of the system clock since the clock `time` was created.
-    ///   - flushInterval: how often observations are written. If the process is killed, the observations since the last
-    ///     write are lost.
+    ///   - checkLiveness: throws if the cluster does not answer. Nil if the watch reports its own failures.
+    ///   - clockShift: returns how far the system clock was changed since `time` was created.
     ///   - retention: how long observations are kept; nil keeps all.
     package init(
         control: some ClusterMaintenanceAPI,
@@ -174,7 +168,7 @@ package actor HealthWatcher {
             state.reset(to: cluster, now: now)
             hasSnapshot = true
             try await flush()
-            try await log.note(labels: cluster.labelsOfWorkloads)
+            try await log.record(labels: cluster.labelsOfWorkloads)
             notify(.watching(workloads: state.workloads, nodes: state.nodes))
         case .change(let change): state.apply([change], now: time.now)
         case .relisted(let changes): state.apply(changes, now: time.now)
@@ -195,12 +189,14 @@ package actor HealthWatcher {
         guard state.mayWrite(at: now) else { return }
         if let jump = state.detectTimeJump(to: now, flushInterval: flushInterval) { notify(.timeJumped(jump)) }
         let (changed, until) = state.takePending(now: now)
-        if let span = state.span {
+        if let span = state.periodID {
             try await log.extendSpan(span, with: changed, until: until)
         } else {
-            state.span = try await log.beginSpan(changed, at: until)
+            state.periodID = try await log.beginSpan(changed, at: until)
         }
-        if let retention, state.isPruningDue(now) { try await log.forget(before: now + (.zero - retention)) }
+        if let retention, state.isPruningDue(now) {
+            try await log.deleteObservations(before: now + (.zero - retention))
+        }
     }
 
     private func close() async throws {

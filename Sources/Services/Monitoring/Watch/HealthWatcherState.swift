@@ -1,25 +1,23 @@
 import Availability
 import ClusterModel
 
-/// The state of a `HealthWatcher`: the current health, the observations already written, and the current span. A span
-/// is a period in which the cluster was watched without a gap.
+/// The state of a `HealthWatcher`: the current health, and what is already written to the log.
 struct HealthWatcherState {
-    /// The current health of the cluster's workloads, PDBs and nodes. Nil while the cluster cannot be watched.
-    private var counts: ClusterHealthTracker?
+    /// Nil while the cluster cannot be watched.
+    private var currentHealth: ClusterHealthTracker?
     /// The last recorded observation of each workload, PDB and node.
     private var written: [HealthObservation.ObservedObject: HealthObservation]
     private var pending: [HealthObservation] = []
-    /// The latest wall-clock time that the watcher has seen. A new observation never gets a timestamp before this time.
-    /// So even if the clock is set back, new observations cannot contradict the existing records.
-    private var latest = Instant(milliseconds: .min)
+    /// The latest time seen so far. No observation gets an earlier timestamp, so the log stays consistent if the clock
+    /// is set back.
+    private var latestSeenTime = Instant(milliseconds: .min)
     /// The future time intervals that already have records in the health log, earliest first. Such records were written
     /// while the clock was wrongly set ahead.
     private var coveredIntervals: [TimeRange]
     private var lastFlush: Instant?
     private var lastPruned: Instant?
-    /// The log's ID for the current span. A span is a period of watching the cluster without a gap. Nil until the
-    /// span's first entry is written.
-    var span: Int64?
+    /// The log's ID for the current period of uninterrupted watching. Nil until the period's first entry is written.
+    var periodID: Int64?
 
     private(set) var workloads = 0
     private(set) var nodes = 0
@@ -27,23 +25,23 @@ struct HealthWatcherState {
     init(known: [HealthObservation] = [], coveredIntervals: [TimeRange] = []) {
         written = Dictionary(known.map { ($0.subject, $0) }, uniquingKeysWith: { _, last in last })
         self.coveredIntervals = coveredIntervals
-        latest = known.map(\.at).filter { at in coveredIntervals.first.map { at < $0.start } ?? true }.max() ?? latest
+        latestSeenTime =
+            known.map(\.at).filter { at in coveredIntervals.first.map { at < $0.start } ?? true }.max()
+            ?? latestSeenTime
     }
 
-    var isWatching: Bool { counts != nil }
+    var isWatching: Bool { currentHealth != nil }
 
     mutating func reset(to cluster: Cluster, now: Instant) {
-        counts = ClusterHealthTracker(cluster, guarded: workloadsByBudget)
+        currentHealth = ClusterHealthTracker(cluster, guarded: workloadsByBudget)
         if lastFlush == nil { lastFlush = now }
         recordAll(now, includesUnchanged: !coveredIntervals.isEmpty)
     }
 
-    /// True if the current health may be written to the log. The clock may have been wrongly set ahead earlier. The log
-    /// can then already have records for the time `now`. Recording pauses until the clock has passed the end of those
-    /// records.
+    /// False while the log already has records for `now`. That happens if the clock was once set ahead.
     mutating func mayWrite(at now: Instant) -> Bool {
         while let next = coveredIntervals.first, next.start <= now {
-            span = nil
+            periodID = nil
             pending = []
             if now < next.end { return false }
             coveredIntervals.removeFirst()
@@ -53,22 +51,19 @@ struct HealthWatcherState {
     }
 
     mutating func apply(_ changes: [ClusterChange], now: Instant) {
-        for change in changes { counts?.apply(change) }
-        record(counts?.changes() ?? [], at: monotonicTime(now))
+        for change in changes { currentHealth?.apply(change) }
+        record(currentHealth?.changes() ?? [], at: monotonicTime(now))
     }
 
-    /// Detects a jump in time: more than three flush intervals have passed since the last flush to the log. Returns the
-    /// length of this gap, or nil if there is none.
-    ///
-    /// The gap is recorded as not observed. So the current recording period (span) ends at the last flush, and a new
-    /// period starts now.
+    /// Returns the time since the last flush if it exceeds three flush intervals, and otherwise nil. Such a gap is
+    /// recorded as not observed.
     mutating func detectTimeJump(to now: Instant, flushInterval: Duration) -> Duration? {
-        guard let lastFlush, now.since(lastFlush) > flushInterval * 3, span != nil else { return nil }
-        // Drop the unwritten changes that have a timestamp after the last flush, because that time now counts as a gap.
-        // No change is lost: `recordAll` below records the current state again.
+        guard let lastFlush, now.since(lastFlush) > flushInterval * 3, periodID != nil else { return nil }
+        // Drop the unwritten changes that fall into the gap. Nothing is lost, because `recordAll` records the current
+        // state again.
         for change in pending where change.at > lastFlush { written[change.subject] = nil }
         pending.removeAll { $0.at > lastFlush }
-        span = nil
+        periodID = nil
         recordAll(now)
         return now.since(lastFlush)
     }
@@ -82,14 +77,13 @@ struct HealthWatcherState {
     }
 
     mutating func markWatchLost() {
-        counts = nil
-        span = nil
+        currentHealth = nil
+        periodID = nil
         lastFlush = nil
     }
 
-    /// True if old observations should be deleted now, which happens once an hour. At startup, the clock may be wrongly
-    /// set far ahead. All history would then look old, and would be deleted. So the result is never true in the first
-    /// hour after startup.
+    /// True once an hour, when old observations should be deleted. Never true in the first hour, because a wrong clock
+    /// at startup could delete all history.
     mutating func isPruningDue(_ now: Instant) -> Bool {
         guard let last = lastPruned else {
             lastPruned = now
@@ -109,13 +103,13 @@ struct HealthWatcherState {
 
     /// Records the current health of all workloads, PDBs and nodes.
     ///
-    /// - Parameter includesUnchanged: if true, unchanged values are written too. This is needed if the clock was set
-    ///   ahead earlier, because the log may then already have other values for this time.
+    /// - Parameter includesUnchanged: needed if the clock was once set ahead, because the log may have other values for
+    ///   this time.
     private mutating func recordAll(_ now: Instant, includesUnchanged: Bool = false) {
-        guard var counts else { return }
-        _ = counts.changes()
-        self.counts = counts
-        let readings = counts.readings
+        guard var currentHealth else { return }
+        _ = currentHealth.changes()
+        self.currentHealth = currentHealth
+        let readings = currentHealth.currentHealth
         workloads = readings.count { if case .workload = $0.subject { true } else { false } }
         nodes = readings.count { if case .node = $0.subject { true } else { false } }
         let at = monotonicTime(now)
@@ -147,8 +141,8 @@ struct HealthWatcherState {
     }
 
     private mutating func monotonicTime(_ now: Instant) -> Instant {
-        latest = max(latest, now)
-        return latest
+        latestSeenTime = max(latestSeenTime, now)
+        return latestSeenTime
     }
 }
 

@@ -33,10 +33,8 @@ package enum EtcdGatewayClient {
         )
     }
 
-    /// Checks whether the etcd member `member` still answers. Connects from the node `target` to each client URL of the
-    /// member.
+    /// Returns the first client URL of `member` that answers from the node `target`, or nil.
     ///
-    /// - Returns: the first URL that answers. Nil if none answers.
     /// - Throws: `UserError` if the check could not run.
     static func answeringAddress(
         of member: EtcdStatusReport.Member,

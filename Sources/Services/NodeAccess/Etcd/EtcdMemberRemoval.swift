@@ -14,13 +14,10 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         var description: String
     }
 
-    /// Checks that the node's etcd member can be removed safely, and prepares the removal.
+    /// Checks that the node's etcd member can be removed safely. Nil if the node is not a member.
     ///
-    /// - Parameters:
-    ///   - reports: the status reports of the etcd members on the other control-plane nodes.
-    /// - Returns: nil if the node is not an etcd member.
-    /// - Throws: ``UnsafeRemovalError`` if the node's member cannot be identified for certain, or no healthy quorum
-    ///   would remain.
+    /// - Parameter reports: the status of the other members.
+    /// - Throws: ``UnsafeRemovalError`` if the member's identity is uncertain, or the quorum would be lost.
     init?(of node: Node, in cluster: Cluster, _ reports: [String: EtcdStatusReport]) throws(UnsafeRemovalError) {
         let withLeader = reports.filter { !$0.value.leader.isEmpty }.sorted { $0.key < $1.key }
         guard let (through, report) = withLeader.first(where: { !$0.value.members.isEmpty }) else {

@@ -6,8 +6,7 @@ import Synchronization
 /// Checks the health of etcd over SSH, before a node that runs an etcd member is taken out of service.
 package final class EtcdQuorumCheck: QuorumChecker {
     private static let queryTimeout: Duration = .seconds(20)
-    /// How long the result of an etcd health check is reused. The check is requested several times in a row: before a
-    /// node's drain, and before each playbook step on the node.
+    /// How long a result is reused, because the drain and each playbook step request the same check.
     private static let cacheLifetime: Duration = .seconds(5)
 
     private struct Cache: Sendable {
@@ -26,13 +25,8 @@ package final class EtcdQuorumCheck: QuorumChecker {
     /// Creates a health check for the etcd members on the given nodes.
     ///
     /// - Parameters:
-    ///   - members: the nodes that run, or may run, an etcd member.
-    ///   - possibleMembers: the uncertain nodes in `members`. Such a node counts as a member only if etcd is found on
-    ///     it.
-    ///   - isWaived: returns true if the user has accepted the risk to the quorum for a node. That node may go down
-    ///     even if other members are unhealthy.
-    ///   - note: called once for each member that could not be queried, and for each problem that the user has
-    ///     accepted.
+    ///   - possibleMembers: the nodes in `members` that count only if etcd is found on them.
+    ///   - isWaived: true for a node whose risk to the quorum the user has accepted.
     package init(
         _ members: [NodeSSHTarget],
         possibleMembers: Set<String>,
@@ -46,13 +40,13 @@ package final class EtcdQuorumCheck: QuorumChecker {
         (self.shell, self.isWaived, self.time, self.note) = (shell, isWaived, time, note)
     }
 
-    package func obstacle(toLeaving nodes: [String], in cluster: Cluster) async throws -> String? {
+    package func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
         let leaving = targets.filter { nodes.contains($0.key) }
         guard !leaving.isEmpty else { return nil }
         let others = try await answers(of: targets.filter { leaving[$0.key] == nil && cluster.node($0.key) != nil })
         var own: [String: EtcdQueryResult] = [:]
         if Self.isHealthUnknown(others) { own = try await answers(of: leaving) }
-        guard let obstacle = Self.obstacle(toLeaving: own, others) else {
+        guard let obstacle = Self.reasonToStayUp(leaving: own, staying: others) else {
             for (node, reason) in Self.failures(others) { noteOnce("etcd on \(node) could not be asked: \(reason)") }
             return nil
         }
@@ -113,15 +107,12 @@ extension EtcdQuorumCheck {
         return !hasReport && !failures(answers).isEmpty
     }
 
-    /// Checks whether the other etcd members are healthy enough for the given nodes to go down.
-    ///
-    /// - Parameters:
-    ///   - own: the query results from the nodes that are about to go down. Used only if no other member could be
-    ///     queried.
-    ///   - answers: the query results from the nodes that stay up.
-    /// - Returns: the reason why the nodes must stay up. Nil if all members that answered are healthy, or if etcd does
-    ///   not run on the nodes.
-    static func obstacle(toLeaving own: [String: EtcdQueryResult], _ answers: [String: EtcdQueryResult]) -> String? {
+    /// Returns why the leaving nodes must stay up, or nil if the other etcd members are healthy. The leaving nodes' own
+    /// results matter only if no other member could be queried.
+    static func reasonToStayUp(
+        leaving own: [String: EtcdQueryResult],
+        staying answers: [String: EtcdQueryResult]
+    ) -> String? {
         let sorted = answers.sorted { $0.key < $1.key }
         for case (let node, .down(let reason)) in sorted { return "etcd does not answer on \(node): \(reason)" }
         if isHealthUnknown(answers) {

@@ -49,8 +49,7 @@ package struct SSHAccessResolver: Sendable {
         )
         var file = settings.ssh.explicitKeys.contains("config") ? settings.ssh.config : nil
         if let named = file, named != "none", !FileManager.default.fileExists(atPath: named) {
-            // The settings name an SSH configuration file that does not exist. This is an error, except for the default
-            // `~/.ssh/config`, because many users do not have that file.
+            // A missing SSH configuration file is an error, except for `~/.ssh/config`, which many users do not have.
             guard named == "\(HomeFolder.path)/.ssh/config" else {
                 throw UserError("\(named): there is no such ssh configuration: correct ssh.config")
             }
@@ -62,14 +61,13 @@ package struct SSHAccessResolver: Sendable {
             throw UserError("\(key): there is no such private key: correct --identity")
         }
         if let invalid = flags.jumps.first(where: { SSHJumpHost($0) == nil }) {
-            throw UserError("--jump \(invalid): is no server: write it as [USER@]HOST[:PORT]", isUsage: true)
+            throw UserError("--jump \(invalid): is no server: write it as [USER@]HOST[:PORT]", isUsageError: true)
         }
     }
 
     /// Resolves a node's SSH host, port and user.
     ///
-    /// - Parameter address: the node's address in the cluster. It is used if the SSH configuration has no `HostName`
-    ///   for the node. `Host` blocks for this address then apply too.
+    /// - Parameter address: the node's address in the cluster, used if the SSH configuration has no `HostName`.
     package mutating func target(_ node: String, labels: Labels = [:], address: String? = nil) -> NodeSSHTarget {
         let sshOptions = settings.sshSettings(to: node, labels: labels)
         if let known = hosts[node], known.nodeSettings == sshOptions, known.address == address {
@@ -102,14 +100,14 @@ package struct SSHAccessResolver: Sendable {
         return options
     }
 
-    /// Resolves the SSH address of a gateway node. Evenkeel connects through such a node to reach other servers.
+    /// Resolves a node through which Evenkeel connects to other servers.
     ///
     /// - Parameters:
-    ///   - text: `[USER@]NODE[:PORT]`. A missing user or port is resolved as usual for this node.
+    ///   - text: `[USER@]NODE[:PORT]`.
     ///   - key: the name of the setting, for error messages.
     package mutating func gateway(_ text: String, of key: String = "kubernetes.via") throws -> NodeSSHTarget {
         guard let named = SSHJumpHost(text) else {
-            throw UserError("\(key) \(text): is no node: write it as [USER@]NODE[:PORT]", isUsage: true)
+            throw UserError("\(key) \(text): is no node: write it as [USER@]NODE[:PORT]", isUsageError: true)
         }
         var target = target(named.host)
         if let port = named.port { target.ssh.port = port }
@@ -160,15 +158,15 @@ package struct SSHAccessResolver: Sendable {
         )
         sshOptions.hostKeyAlias = resolved.hostKeyAlias
         sshOptions.bindAddress = resolved.bindAddress
-        if route.jumps.isEmpty { sshOptions.proxyCommand = route.command }
-        for notice in resolved.unsupportedOptions + route.jumps.flatMap(\.unsupportedOptions)
+        if route.jumpHosts.isEmpty { sshOptions.proxyCommand = route.proxyCommand }
+        for notice in resolved.unsupportedOptionWarnings + route.jumpHosts.flatMap(\.unsupportedOptionWarnings)
         where SSHConfigWarningDeduplicator.isNew(notice) {
             note("note: \(notice)")
         }
-        for (index, jump) in route.jumps.enumerated() {
+        for (index, jump) in route.jumpHosts.enumerated() {
             var endpoint = SSHEndpoint(host: jump.host, port: jump.port, user: jump.user)
             endpoint.hostKeyAlias = jump.hostKeyAlias
-            if index == 0 { (endpoint.proxyCommand, endpoint.bindAddress) = (route.command, jump.bindAddress) }
+            if index == 0 { (endpoint.proxyCommand, endpoint.bindAddress) = (route.proxyCommand, jump.bindAddress) }
             let jumpAuth = SSHNodeShell.Options.AuthOptions(
                 credentials: try await credentials(jump, identity, &keys),
                 hostKeys: try policies.policy(for: jump)

@@ -21,7 +21,7 @@ struct SSHCredentialLoader {
     ///   - agentSocket: the socket of the user's SSH agent. Nil if there is none.
     ///   - ask: prompts for a passphrase. Nil if no prompt is possible.
     init(_ settings: SSHSettings, agentSocket: String?, ask: PassphrasePrompt?) {
-        usesAgent = settings.agent
+        usesAgent = settings.usesAgent
         self.agentSocket = agentSocket
         self.ask = ask
     }
@@ -37,7 +37,7 @@ struct SSHCredentialLoader {
         let keys = await keys(of: socket)
         let isRestricted = identity != nil || host.identitiesOnly
         if let socket, !keys.isEmpty {
-            let wanted = paths.compactMap { SSHPrivateKey.publicKey(of: $0) }.filter(keys.map(\.subject).contains)
+            let wanted = paths.compactMap { SSHPrivateKey.publicKey(of: $0) }.filter(keys.map(\.plainKey).contains)
             if !isRestricted || !wanted.isEmpty {
                 credentials.append(.agent(socket: socket, only: isRestricted ? wanted : nil))
             }
@@ -46,7 +46,11 @@ struct SSHCredentialLoader {
         let existing = paths.filter { FileManager.default.fileExists(atPath: $0) }
         let usesDefaultKeys = identity == nil && host.usesDefaultIdentities
         for path in existing {
-            if let credential = try await file(path, keys, isNeeded: !usesDefaultKeys || existing.count == 1) {
+            if let credential = try await cachedKey(
+                at: path,
+                keys,
+                mayAskForPassphrase: !usesDefaultKeys || existing.count == 1
+            ) {
                 credentials.append(credential)
             }
         }
@@ -59,9 +63,8 @@ struct SSHCredentialLoader {
         return files.filter { FileManager.default.fileExists(atPath: $0) }.map { .certificateFile(path: $0) }
     }
 
-    /// Handles the case that no SSH key was found. If the user has named a key file, returns the missing file anyway,
-    /// and the login later reports the error. If no file was named, throws now, because the login would fail on every
-    /// node.
+    /// Returns the key file that the user named, although it is missing; the login reports that later. Without a named
+    /// file, throws now, because every login would fail.
     private static func credentialForMissingKey(_ paths: [String], isNamed: Bool) throws -> SSHCredential {
         if isNamed, let first = paths.first { return .privateKeyFile(path: first, passphrase: nil) }
         let folder = paths.first.map { URL(filePath: $0).deletingLastPathComponent().path } ?? "~/.ssh"
@@ -87,24 +90,30 @@ struct SSHCredentialLoader {
         return keys
     }
 
-    /// Loads a key file.
-    ///
-    /// - Returns: nil if the SSH agent already holds the key. An invalid file causes an error only later, at the login.
-    private mutating func file(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {
+    /// Returns the credential for a key file, from the cache if possible. Nil if the SSH agent already has the key.
+    private mutating func cachedKey(
+        at path: String,
+        _ keysInAgent: [SSHPublicKey],
+        mayAskForPassphrase: Bool
+    ) async throws -> SSHCredential? {
         if let known = files[path] { return known }
-        files[path] = try await read(path, held, isNeeded: isNeeded)
+        files[path] = try await read(path, keysInAgent, mayAskForPassphrase: mayAskForPassphrase)
         return files[path] ?? nil
     }
 
-    /// Reads a private key file. Nil if the SSH agent already has the key; `held` lists the agent's keys.
-    ///
-    /// - Parameter isNeeded: true if the user should be asked for this key's passphrase.
-    private func read(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {
+    /// Reads a private key file. Nil if the SSH agent already has the key.
+    private func read(
+        _ path: String,
+        _ keysInAgent: [SSHPublicKey],
+        mayAskForPassphrase: Bool
+    ) async throws -> SSHCredential? {
         guard let keyInfo = tryOrLog({ try SSHPrivateKey.publicInfo(path) }) else {
             return .privateKeyFile(path: path, passphrase: nil)
         }
-        if let publicKey = keyInfo.publicKey, held.contains(publicKey) { return nil }
-        guard keyInfo.isEncrypted, isNeeded, let ask else { return .privateKeyFile(path: path, passphrase: nil) }
+        if let publicKey = keyInfo.publicKey, keysInAgent.contains(publicKey) { return nil }
+        guard keyInfo.isEncrypted, mayAskForPassphrase, let ask else {
+            return .privateKeyFile(path: path, passphrase: nil)
+        }
         do { return .privateKey(try await SSHPrivateKey.load(path) { try ask("passphrase of \($0)") }) } catch {
             throw (error as? SSHError).map { UserError("\($0)") } ?? error
         }

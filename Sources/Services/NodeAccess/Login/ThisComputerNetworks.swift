@@ -1,7 +1,7 @@
 import Foundation
 import Support
 
-/// Finds out which IP networks the local computer belongs to. The local computer is the one that runs Evenkeel.
+/// Finds the IP networks of the computer that runs Evenkeel.
 enum ThisComputerNetworks {
     /// True if the computer that runs Evenkeel has an address in this network.
     ///

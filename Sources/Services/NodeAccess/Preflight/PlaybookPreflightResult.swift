@@ -10,8 +10,7 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
         }
 
         package var kind: Kind
-        /// The identifier of the finding, without spaces. A user can accept the finding and continue anyway, by naming
-        /// this identifier in a waiver.
+        /// The finding's identifier, without spaces. A user names it to accept the finding and continue anyway.
         package var code: String
         package var text: String
         package var fix: String

@@ -14,11 +14,9 @@ package struct NodePreflightChecks: Sendable {
     /// The playbook's preparation steps and maintenance steps. The preflight checks that the files and interpreters for
     /// these steps exist.
     package var steps: [PlaybookStep]
-    /// The environment variables for the scripts. An upgrade can go through several versions (hops), and each version
-    /// has its own set of variables.
-    package var variablesPerHop: [[String: String]]
-    /// True to keep the uploaded files on the node after the checks. A run keeps them, because its playbook steps need
-    /// the same files next. `evenkeel plan` removes them.
+    /// The scripts' environment variables: one set for each version that an upgrade goes through.
+    package var variablesPerVersion: [[String: String]]
+    /// True to leave the uploaded files on the node, because a run needs them next. False for `evenkeel plan`.
     package var keepsUploads: Bool
 
     package init(
@@ -27,11 +25,11 @@ package struct NodePreflightChecks: Sendable {
         needed: String?,
         checks: [PlaybookStep],
         steps: [PlaybookStep],
-        variablesPerHop: [[String: String]],
+        variablesPerVersion: [[String: String]],
         keepsUploads: Bool
     ) {
         (self.target, self.requires, self.needed, self.checks) = (target, requires, needed, checks)
-        (self.steps, self.variablesPerHop, self.keepsUploads) = (steps, variablesPerHop, keepsUploads)
+        (self.steps, self.variablesPerVersion, self.keepsUploads) = (steps, variablesPerVersion, keepsUploads)
     }
 }
 
@@ -87,10 +85,10 @@ extension SSHNodeShell {
 
     private func checkNeeded(_ job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
         guard let script = job.needed else { return }
-        let answer = try await ask(
-            needed: script,
+        let answer = try await runNeededScript(
+            script,
             on: job.target,
-            variables: job.variablesPerHop.first ?? [:],
+            variables: job.variablesPerVersion.first ?? [:],
             takesLock: false
         )
         result.needsNoMaintenance = answer.outcome == .alreadyDone
@@ -98,9 +96,8 @@ extension SSHNodeShell {
     }
 
     private func runChecks(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
-        // Uploading the playbook's files here has two purposes: preflight scripts can read them, and a missing file is
-        // detected. A run (`keepsUploads`) detects a missing file anyway, because it uploads the files next. So in a
-        // run without preflight scripts, skip the upload.
+        // Skip the upload if no preflight script needs the files and a run follows. The run uploads them next, and
+        // detects missing files itself.
         if job.checks.isEmpty, job.keepsUploads { return }
         let links: PreflightFilesFolder?
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
@@ -109,7 +106,7 @@ extension SSHNodeShell {
                 .init(.problem, code: "upload", text, fix: "correct the file or its input, then plan again")
             )
         }
-        for round in job.variablesPerHop {
+        for round in job.variablesPerVersion {
             var variables = round.merging(PlaybookShellLibrary.preflightVariables) { $1 }
             variables["EVENKEEL_UPLOADS"] = links?.folder ?? ""
             for check in job.checks { try await run(check, on: job.target, variables, &result) }
@@ -164,8 +161,7 @@ extension SSHNodeShell {
 }
 
 extension PlaybookPreflightResult.Finding {
-    /// The finding for a failure of the playbook's `needed` script. The script's job is to check whether the node needs
-    /// maintenance.
+    /// The finding for a failure of the playbook's `needed` script.
     package static func neededFailed(_ reason: String) -> Self {
         let text = "it is not known whether the node needs maintenance: \(reason)"
         return Self(.unknown, code: "needed", text, fix: PlaybookPreflightResult.defaultFix)

@@ -2,9 +2,8 @@ import Config
 import Execution
 import SSH
 
-/// A temporary folder on a node. In this folder, preflight scripts can inspect the files that the playbook steps will
-/// install later. Each file appears as a symbolic link under its future path: for example, `/etc/app.conf` appears as
-/// `FOLDER/etc/app.conf`.
+/// A temporary folder on a node, in which preflight scripts can inspect the files to be installed. For example,
+/// `/etc/app.conf` is linked as `FOLDER/etc/app.conf`.
 struct PreflightFilesFolder {
     var folder: String
     /// The files that were newly uploaded to the node for the checks. Paths are relative to the login user's home
@@ -13,8 +12,7 @@ struct PreflightFilesFolder {
 }
 
 extension SSHNodeShell {
-    /// The maximum number of lines in one generated script. A script is limited to 96 KiB. With this number of lines, a
-    /// script stays below that size, even with long paths.
+    /// Keeps a generated script below the size limit of 96 KiB, even with long paths.
     private static let maxLinesPerScript = 100
 
     /// Uploads the files of the playbook steps to a staging folder on the node. Then creates a folder with symbolic
@@ -26,7 +24,7 @@ extension SSHNodeShell {
         var links: [String: String] = [:]
         var sent: [String] = []
         do {
-            for (variables, step) in job.variablesPerHop.flatMap({ round in job.steps.map { (round, $0) } }) {
+            for (variables, step) in job.variablesPerVersion.flatMap({ round in job.steps.map { (round, $0) } }) {
                 var work = PlaybookStepExecution(
                     step: step,
                     node: job.target,
@@ -49,15 +47,13 @@ extension SSHNodeShell {
             throw UploadError("\(error)")
         }
         return links.isEmpty
-            ? nil : PreflightFilesFolder(folder: try await link(links, on: job.target), uploadedPaths: sent)
+            ? nil : PreflightFilesFolder(folder: try await makeLinkFolder(links, on: job.target), uploadedPaths: sent)
     }
 
-    /// Creates a temporary folder on the node, with a symbolic link for each file.
+    /// Creates a temporary folder of symbolic links on the node, and returns its path.
     ///
-    /// - Parameter links: for each target path, the path of the uploaded copy in the staging folder. A file that is
-    ///   already at its target has no such copy, so its link points to the target.
-    /// - Returns: the new folder.
-    private func link(_ links: [String: String], on node: NodeSSHTarget) async throws -> String {
+    /// - Parameter links: maps each file's target path to where the file is now.
+    private func makeLinkFolder(_ links: [String: String], on node: NodeSSHTarget) async throws -> String {
         let make = #"mkdir -p .evenkeel; mktemp -d "$PWD/.evenkeel/preflight.XXXXXX""#
         let printed = try await output(of: PlaybookStep(name: "make a folder", run: make, become: false), on: node)
         let folder = String(printed.split(whereSeparator: \.isNewline).last ?? "")

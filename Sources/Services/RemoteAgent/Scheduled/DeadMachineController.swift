@@ -4,9 +4,9 @@ import Execution
 import Foundation
 package import Support
 
-/// Removes the pods from powered-off nodes, so that the pods start on other nodes. The code calls this "releasing" the
-/// pods. Only a limited number of nodes is handled in 24 hours. If a workload needs a quorum, the controller never
-/// removes the majority of its pods.
+/// Removes the pods from powered-off nodes, so that they start on other nodes.
+///
+/// Handles a limited number of nodes in 24 hours, and never removes the majority of a quorum's pods.
 package struct DeadMachineController: Sendable {
     /// The controller's state that survives a restart of the process or its pod. Older Evenkeel versions wrote only the
     /// JSON keys `freed` and `told`.
@@ -54,10 +54,9 @@ package struct DeadMachineController: Sendable {
             ?? 0
     }
 
-    /// Removes the pods from dead nodes, one node after another. Handles only a limited number of nodes in 24 hours. If
-    /// a workload needs a quorum, never removes the majority of its pods.
+    /// Removes the pods from dead nodes, one node after another, within the safety limits.
     ///
-    /// - Parameter lockHolder: the holder of Evenkeel's lock on the cluster. Nil if the lock is free.
+    /// - Parameter lockHolder: the holder of Evenkeel's lock on the cluster, if any.
     package mutating func reconcile(at cluster: Cluster, lockHolder: String? = nil) async throws {
         try await load()
         let now = time.now
@@ -72,14 +71,16 @@ package struct DeadMachineController: Sendable {
                 at: now,
                 votingMembers: Self.votingMembers(among: pods, of: cluster)
             )
-            if let reason = Self.otherClaim(on: node, lockHolder, at: now) ?? exceededLimit(by: released, in: cluster) {
+            if let reason = Self.reasonToKeepPods(on: node, lockHolder, at: now)
+                ?? exceededLimit(by: released, in: cluster)
+            {
                 notify(
                     "\(node.name) does not answer, and its pods are not freed, as \(reason). If its machine is off: "
                         + "evenkeel drain \(node.name) --powered-off \(node.name)",
                     of: node
                 )
             } else {
-                try await releasePods(released, node)
+                try await removePods(released, node)
             }
         }
         // Save the state before and after delivering the notifications. After a crash, a notification may be sent
@@ -89,14 +90,15 @@ package struct DeadMachineController: Sendable {
         try await save()
     }
 
-    /// Records a dead node in the saved state, and then removes the node's pods. The controller limits the number of
-    /// nodes per day, and the number of removed quorum members. Because the state is saved first, the node counts
-    /// toward both limits even if this process dies.
-    private mutating func releasePods(_ released: PersistedState.EvacuatedNode, _ node: Node) async throws {
+    /// Records a dead node, and then removes its pods. Recording comes first, so that the node counts toward the safety
+    /// limits even after a crash.
+    private mutating func removePods(_ released: PersistedState.EvacuatedNode, _ node: Node) async throws {
         let before = record.released
         record.released = before.filter { $0.node != node.name } + [released]
         try await save()
-        do { notify(try await actions.releasePods(node: node.name, offCheck: settings.offCheck), of: node) } catch let
+        do {
+            notify(try await actions.removePods(node: node.name, offCheck: settings.powerOffCheck), of: node)
+        } catch let
             error
             as UserError
         {
@@ -105,14 +107,13 @@ package struct DeadMachineController: Sendable {
         }
     }
 
-    /// True if the node is not Ready, and has been silent for at least the duration `settings.after`. The silence
-    /// starts at the last heartbeat or at the change to NotReady, whichever is later. A kubelet writes the heartbeat to
-    /// the Node only every five minutes, so the heartbeat alone would be too inexact.
+    /// True if the node has been NotReady and without a heartbeat for `settings.after`. The heartbeat alone is too
+    /// inexact, because a kubelet writes it only every five minutes.
     private func isUnresponsive(_ node: Node, at now: Instant) -> Bool {
         guard !node.ready, let since = [node.notReadySince, node.heartbeat].compactMap(\.self).max() else {
             return false
         }
-        return now.since(since) >= settings.after
+        return now.since(since) >= settings.silenceBeforeCheck
     }
 
     private static func votingMembers(among pods: [Pod], of cluster: Cluster) -> [String: Int] {
@@ -120,8 +121,8 @@ package struct DeadMachineController: Sendable {
         return Dictionary(voting.map { ("\($0)", 1) }, uniquingKeysWith: +)
     }
 
-    /// True if an earlier removal of pods from a dead node still weakens a workload's quorum. The removed pods count as
-    /// lost members while the node is not Ready. They also count as lost while their workload has too few members.
+    /// True if a quorum still lacks the pods that were removed from this dead node. That is so while the node is
+    /// NotReady, or the workload has too few members.
     private static func stillAffectsQuorum(_ released: PersistedState.EvacuatedNode, in cluster: Cluster) -> Bool {
         if released.votingMembers.isEmpty { return false }
         if cluster.node(released.node)?.ready == false { return true }
@@ -129,8 +130,7 @@ package struct DeadMachineController: Sendable {
             guard released.votingMembers["\(workload)"] != nil, let all = cluster.quorumMemberCount(of: workload) else {
                 return false
             }
-            // Count the quorum members that the workload has now: its Ready pods, and its pods on NotReady nodes. This
-            // controller has not removed the pods on those nodes yet, so it does not treat them as missing.
+            // Count pods on NotReady nodes as members too, because this controller has not removed them yet.
             let placed = cluster.pods.count { pod in
                 pod.workload == workload && (pod.ready || pod.node.flatMap(cluster.node)?.ready == false)
             }
@@ -138,22 +138,21 @@ package struct DeadMachineController: Sendable {
         }
     }
 
-    /// Describes why the node's pods must not be removed. Either the node has a hold annotation (`evenkeel.io/hold`),
-    /// or another process has Evenkeel's lock on the cluster. Nil if neither applies.
-    private static func otherClaim(on node: Node, _ lockHolder: String?, at now: Instant) -> String? {
+    /// Returns why the node's pods must stay: the annotation `evenkeel.io/hold`, or another process's lock on the
+    /// cluster. Nil otherwise.
+    private static func reasonToKeepPods(on node: Node, _ lockHolder: String?, at now: Instant) -> String? {
         if let hold = node.externalMaintenance, hold.state == .holding, !hold.isOver(at: now) {
             return "it has the annotation \(MaintenanceHoldAnnotation.annotation)"
         }
         return lockHolder.map { "\($0) has the cluster's lock" }
     }
 
-    /// Checks whether removing the pods from this dead node would exceed a limit, and describes that limit. The first
-    /// limit is the number of nodes in 24 hours. The second limit is that a workload with a quorum must not lose the
-    /// majority of its pods. Nil if no limit is exceeded.
+    /// Describes the limit that removing this node's pods would exceed: too many nodes in 24 hours, or a lost quorum.
+    /// Nil if there is none.
     private func exceededLimit(by next: PersistedState.EvacuatedNode, in cluster: Cluster) -> String? {
         let others = record.released.filter { $0.node != next.node }
-        if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.perDay {
-            return "`deadMachines.perDay` allows \(settings.perDay.counted("node")) in 24 hours"
+        if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.maxNodesPerDay {
+            return "`deadMachines.perDay` allows \(settings.maxNodesPerDay.counted("node")) in 24 hours"
         }
         for workload in cluster.workloads.keys.sorted() {
             guard let lost = next.votingMembers["\(workload)"], let all = cluster.quorumMemberCount(of: workload) else {

@@ -37,7 +37,7 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
         await context.deliver(notice, to: hook)
     }
     package func log(_ text: String) { context.log(text) }
-    package var clockShift: Duration { MonotonicWallClock.shift }
+    package var clockShift: Duration { MonotonicWallClock.systemTimeAdjustment }
     package var pauseRequest: String? { files.pauseRequest }
     package func clearPauseRequest() throws { try files.clearPauseRequest() }
 
@@ -47,11 +47,12 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
 
     // MARK: The record
 
-    /// Loads the scheduler's state. If the file is damaged, returns an empty state, because the important facts are
-    /// available elsewhere. The run's own data says who stopped the run. The playbook's `needed` script finds the nodes
-    /// that still need maintenance.
+    /// Loads the scheduler's state. A damaged file gives an empty state, because the important facts can be recovered
+    /// from the run and the nodes.
     package func loadRecord() async throws -> UnattendedMaintenanceState {
-        guard let text = try await context.record(named: Self.recordName) else { return UnattendedMaintenanceState() }
+        guard let text = try await context.readStateFile(named: Self.recordName) else {
+            return UnattendedMaintenanceState()
+        }
         do { return try JSONDecoder().decode(UnattendedMaintenanceState.self, from: Data(text.utf8)) } catch {
             DebugLog.dropped(error)
             log("\(files.record) is damaged, so the outcomes of earlier windows are lost")
@@ -62,7 +63,10 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
     package func save(_ record: UnattendedMaintenanceState) async throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
-        try await context.store(String(decoding: try encoder.encode(record), as: UTF8.self), named: Self.recordName)
+        try await context.writeStateFile(
+            String(decoding: try encoder.encode(record), as: UTF8.self),
+            named: Self.recordName
+        )
     }
 
     // MARK: The last run
@@ -71,25 +75,24 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
         guard let run = try await context.lastRun() else { return nil }
         var summary = run.summary
         summary.isOnlyInCluster = !run.isLocal
-        if summary.conditions == nil, !summary.isOver, let entry = try await entry(ofOlderRun: run) {
-            summary.conditions = RunStartSettings(maintenance: entry.name)
+        if summary.startSettings == nil, !summary.isOver, let entry = try await entry(ofOlderRun: run) {
+            summary.startSettings = RunStartSettings(maintenance: entry.name)
         }
         return summary
     }
 
-    /// Finds out which scheduled maintenance has started a run. Older Evenkeel versions did not record this fact. So
-    /// this method compares the run's plan with the saved plan file of each maintenance. If Evenkeel runs in a newly
-    /// started pod, there are no plan files, and the playbooks are compared instead.
+    /// Finds the scheduled maintenance that started a run, which older versions did not record. Compares the saved plan
+    /// files, or the playbooks if a new pod has no plan files.
     private func entry(ofOlderRun run: LastRunWithInputs) async throws -> ScheduledMaintenance? {
         try await entries().first { entry in
             guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
-            return FileManager.default.contents(atPath: planFile(of: entry)) == Data(run.plan.utf8)
+            return FileManager.default.contents(atPath: planFile(of: entry)) == Data(run.planText.utf8)
         }
     }
 
     package func isCurrent(_ summary: UnattendedRunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
         guard let run = try await context.lastRun(), run.summary.id == summary.id else { return false }
-        let selector = try PlanWithFileText(text: run.plan, named: summary.id).plan.request.selector
+        let selector = try PlanWithFileText(text: run.planText, named: summary.id).plan.request.selector
         return try usesPlaybook(run, playbookOf: entry)
             && selector == entry.entry.selector.flatMap { LabelSelector(text: $0) } ?? LabelSelector()
     }
@@ -111,11 +114,11 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
         startsWaves: Bool
     ) async throws {
         var arguments = ["resume", "--quiet"] + (startsWaves ? [] : ["--start-no-wave"])
-        arguments += entry.map(Self.maintenanceArguments) ?? ["--maintenance=\(summary.conditions?.maintenance ?? "")"]
+        arguments +=
+            entry.map(Self.maintenanceArguments) ?? ["--maintenance=\(summary.startSettings?.maintenance ?? "")"]
         if let run = try await context.lastRun(), !run.isLocal {
-            // This run is resumed from its copy in the cluster. Any user with write access to the cluster could have
-            // changed the playbook in that copy. So resume only if the playbook equals the one in the maintenance
-            // settings.
+            // Resume only if the stored playbook equals the one in the settings. Any user with write access to the
+            // cluster could have changed the stored copy.
             guard let entry, let playbook = run.playbook, playbook.text == (try self.playbook(of: entry)).text,
                 try usesPlaybook(run, playbookOf: entry)
             else {
@@ -129,11 +132,11 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
         try await runCommand(arguments)
     }
 
-    /// Aborts a stopped run that has no node out of service. Does nothing if the run's latest state is stored only in
-    /// the cluster, and not on this computer. Such a run does not block a new run, so it needs no abort.
+    /// Aborts a stopped run that has no node out of service. A run that is stored only in the cluster is left alone,
+    /// because it blocks nothing.
     package func discard(_ summary: UnattendedRunSummary) async throws {
         guard try await context.lastRun()?.isLocal == true else { return }
-        try await runCommand(["abort", "--quiet", "--maintenance=\(summary.conditions?.maintenance ?? "")"])
+        try await runCommand(["abort", "--quiet", "--maintenance=\(summary.startSettings?.maintenance ?? "")"])
     }
 
     package func run(_ entry: ScheduledMaintenance) async throws {
@@ -141,7 +144,7 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
     }
 
     private static func maintenanceArguments(of entry: ScheduledMaintenance) -> [String] {
-        ["--maintenance=\(entry.name)"] + (entry.order.map { ["--order", "\($0)"] } ?? [])
+        ["--maintenance=\(entry.name)"] + (entry.orderSerial.map { ["--order", "\($0)"] } ?? [])
             + entry.entry.windows.flatMap { ["--window", $0.text] }
     }
 
@@ -199,11 +202,11 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
             let node = obstacle.node.flatMap { obstacle.message.contains($0) ? nil : "\($0): " } ?? ""
             return "\(node)\(obstacle.message). Fix: \(obstacle.fix)"
         }
-        var planned = MaintenancePlanSummary(nodes: plan.nodes, obstacles: texts)
+        var planned = MaintenancePlanSummary(nodes: plan.nodes, blockingFindings: texts)
         planned.blockedNodes = Set(plan.obstacles.compactMap(\.node)).sorted()
         planned.upToDate = try JSONDecoder().decode(UpToDateNodeList.self, from: data).upToDate ?? []
         planned.isUnknown = plan.nodes.isEmpty && !unknown.isEmpty
-        if planned.isUnknown { planned.obstacles = Array(texts.prefix(1)) }
+        if planned.isUnknown { planned.blockingFindings = Array(texts.prefix(1)) }
         return planned
     }
 }

@@ -4,13 +4,11 @@ import Support
 
 /// Makes a plan while a maintenance window is open, and starts the run.
 ///
-/// Maintaining all nodes once may take several runs and several maintenance windows. So the scheduler's saved state
-/// lists the nodes that are already done. No node is maintained twice in one window, even if the playbook's `needed`
-/// script says that the node still needs maintenance.
+/// Finishing all nodes may take several windows, so the finished nodes are saved. No node is maintained twice in one
+/// window.
 extension MaintenanceScheduler {
-    /// If findings block a plan, at most this many of them are sent as notifications. `evenkeel plan` shows all of
-    /// them.
-    static let maxObstacles = 20
+    /// The maximum number of blocking findings to send as notifications. `evenkeel plan` shows all of them.
+    static let maxReportedBlockers = 20
 
     /// True if the scheduled maintenance may start now. It must be due, the settings must be readable, and the retry
     /// delay after its last failure must have passed.
@@ -18,27 +16,26 @@ extension MaintenanceScheduler {
         isDue(entry) && !areEntriesStale && record.open?[entry.name]?.retry.allowsRetry(at: time.now) == true
     }
 
-    /// Makes a plan for the scheduled maintenance, and runs the plan if it has any nodes.
+    /// Plans the scheduled maintenance, and runs the plan if it has any nodes.
     ///
-    /// - Parameter waiting: an earlier, stopped run without any node out of service. The earlier run is aborted only if
-    ///   the new plan has work to do.
+    /// - Parameter waiting: an earlier, stopped run. It is aborted only if the new plan has work to do.
     mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: UnattendedRunSummary?) async throws {
         guard let window = record.open?[entry.name] else { return }
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }
         let finishedNodes = Set(record.maintainedNodes?[entry.name] ?? [])
         let plan = try await actions.plan(entry, excluding: finishedNodes.union(window.skippedNodes).sorted())
-        // Maintaining all nodes once (a round) can take several maintenance windows. The nodes that were done in an
-        // earlier window may need maintenance again by now. Decide whether a new round must follow the current round.
-        let startsNewRound =
+        // Decide whether to start over with all nodes, because those finished in an earlier window may need maintenance
+        // again.
+        let startsOver =
             !finishedNodes.isSubset(of: window.nodesDone) && (plan.usesNeededScript || window.nodesDone.isEmpty)
-        if plan.nodes.isEmpty, startsNewRound {
+        if plan.nodes.isEmpty, startsOver {
             return record.maintainedNodes.set(window.nodesDone.sorted(), for: entry.name)
         }
-        if plan.isUnknown, window.nodesDone.isEmpty { throw UserError(plan.obstacles.joined(separator: "; ")) }
+        if plan.isUnknown, window.nodesDone.isEmpty { throw UserError(plan.blockingFindings.joined(separator: "; ")) }
         recordPlan(plan, of: entry.name)
-        if !plan.obstacles.isEmpty, entry.entry.onObstacle == .halt { return endWindow(ofFinished: entry.name) }
+        if !plan.blockingFindings.isEmpty, entry.entry.onObstacle == .halt { return endWindow(ofFinished: entry.name) }
         if plan.nodes.isEmpty {
-            if !finishedNodes.isEmpty || !window.skippedNodes.isEmpty || !plan.obstacles.isEmpty
+            if !finishedNodes.isEmpty || !window.skippedNodes.isEmpty || !plan.blockingFindings.isEmpty
                 || !plan.upToDate.isEmpty
             {
                 return finishWork(of: entry.name)
@@ -53,12 +50,12 @@ extension MaintenanceScheduler {
             record.open?[entry.name]?.closing == window.closing, record.pause == nil
         else { return }
         if let waiting { try await discard(waiting, as: "\(entry.name) is due") }
-        record.open?[entry.name]?.hasMoreParts = plan.hasMoreParts || startsNewRound && plan.usesNeededScript
+        record.open?[entry.name]?.hasMoreParts = plan.hasMoreParts || startsOver && plan.usesNeededScript
         try await superviseRun(entry) { [actions] in try await actions.run(entry) }
     }
 
     private mutating func recordPlan(_ plan: MaintenancePlanSummary, of name: String) {
-        let obstacles = plan.obstacles.prefix(Self.maxObstacles)
+        let obstacles = plan.blockingFindings.prefix(Self.maxReportedBlockers)
         for obstacle in obstacles { notifyBlocked(obstacle, of: name) }
         record.open?[name]?.problem = nil
         record.open?[name]?.hasNeededScript = plan.usesNeededScript
@@ -75,9 +72,7 @@ extension MaintenanceScheduler {
         if !window.hasNeededScript || window.nodesDone.isEmpty { endWindow(ofFinished: name) }
     }
 
-    /// Checks again the nodes that were maintained in this maintenance window. The playbook's `needed` script may say
-    /// that such a node still needs maintenance. In that case, sends a notification, but does not maintain the node
-    /// again in this window.
+    /// Checks whether the nodes maintained in this window still need maintenance. If so, only sends a notification.
     private mutating func checkDoneNodes(
         of entry: ScheduledMaintenance,
         _ window: UnattendedMaintenanceState.CurrentWindowProgress
@@ -90,7 +85,7 @@ extension MaintenanceScheduler {
 
     mutating func recordSkippedNodes(_ nodes: [(node: String, reason: String)], of name: String) {
         let texts = nodes.map { "\($0.node) was not done: \($0.reason)".truncatedForRecord }.sorted().prefix(
-            Self.maxObstacles
+            Self.maxReportedBlockers
         )
         for text in texts { notifyBlocked(text, of: name) }
         record.open?[name]?.skipReasons += texts

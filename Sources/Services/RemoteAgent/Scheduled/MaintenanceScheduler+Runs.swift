@@ -5,21 +5,16 @@ import Support
 /// Decides what the maintenance scheduler does with an unfinished run, such as resuming or aborting the run.
 extension MaintenanceScheduler {
     enum UnfinishedRunDecision {
-        /// The scheduler has tried to resume or abort the unfinished run. More maintenance may be due now, so the
-        /// scheduler must read the settings and the last run again.
+        /// The scheduler has tried to resume or abort the run, and must check again what is due.
         case acted
         /// The unfinished run stays as it is, and no other run may start.
         case blocksNewRuns
-        /// The unfinished run has no node out of service, and is waiting to be resumed. Another scheduled maintenance
-        /// may become due in the meantime. The scheduler may then abort this run, and start a run for the other
-        /// maintenance.
+        /// The run is waiting, with no node out of service. It may be aborted if another maintenance becomes due.
         case mayBeReplaced
     }
 
-    /// Moves a user's pause request into the scheduler's saved state. `evenkeel pause` writes the request to a file.
-    /// That file is lost when Evenkeel's pod is replaced, but the saved state survives.
-    ///
-    /// - Parameter run: the last run, if it has not ended.
+    /// Copies a user's pause request from its file into the saved state, because the file is lost when Evenkeel's pod
+    /// is replaced.
     mutating func recordPauseRequest(of run: UnattendedRunSummary?) async throws {
         if let pause = record.pause, run?.id != pause.run || run?.sessionCount != pause.sessionCount {
             record.pause = nil
@@ -32,9 +27,7 @@ extension MaintenanceScheduler {
                 who: who
             )
         } else {
-            // The user has requested a pause, but there is no run to pause. The request came before a run started, or
-            // just as a run ended. So skip the maintenance in the current maintenance window. In the next window, the
-            // maintenance starts as usual.
+            // There is no run to pause, so skip the maintenance until its next window.
             for entry in entries where isDue(entry) && record.open?[entry.name]?.isWorkDone == false {
                 endWindow(of: entry.name, .skipped, "it was paused by \(who)")
             }
@@ -48,7 +41,7 @@ extension MaintenanceScheduler {
             return blockDueEntries(because: "another run is at work: \(run.id)")
         }
         if stop == .person, record.wasRunning == true { stop = .service }
-        guard let name = run.conditions?.maintenance, record.pause == nil else { return waitForPerson(run, stop) }
+        guard let name = run.startSettings?.maintenance, record.pause == nil else { return waitForPerson(run, stop) }
         if run.isAborting, run.cordonedNodes.isEmpty {
             return try await tryDiscard(run, as: "its abort has broken off")
         }
@@ -58,7 +51,8 @@ extension MaintenanceScheduler {
         }
 
         let entry =
-            areEntriesStale ? nil : entries.first { $0.name == name && $0.order == run.conditions?.order ?? $0.order }
+            areEntriesStale
+            ? nil : entries.first { $0.name == name && $0.orderSerial == run.startSettings?.order ?? $0.orderSerial }
         let isCurrent = await isCurrent(run, for: entry)
         if let entry, isCurrent == true, mayStart(entry) {
             do {
@@ -67,7 +61,7 @@ extension MaintenanceScheduler {
             } catch { try recordFailure(error, of: entry) }
             return .acted
         }
-        if !run.cordonedNodes.isEmpty { return try await finishOutNodes(of: run, stop, name, entry) }
+        if !run.cordonedNodes.isEmpty { return try await finishNodesOutOfService(of: run, stop, name, entry) }
         guard isCurrent == false else { return .mayBeReplaced }
         record.maintainedNodes?[name] = nil
         return try await tryDiscard(run, as: "its entry has changed or is gone")
@@ -80,10 +74,9 @@ extension MaintenanceScheduler {
         return await tryOrLog { try await actions.isCurrent(run, for: entry) }
     }
 
-    /// Resumes the run, but only to finish the nodes that are out of service. This is allowed even outside a
-    /// maintenance window. However, the run may have stopped because its maintenance window ended. Such a run waits for
-    /// the next window.
-    private mutating func finishOutNodes(
+    /// Resumes the run only to finish the nodes that are out of service, even outside a maintenance window. Exception:
+    /// a run that stopped at the end of its window waits for the next one.
+    private mutating func finishNodesOutOfService(
         of run: UnattendedRunSummary,
         _ stop: UnattendedRunSummary.StopCause,
         _ name: String,
@@ -98,7 +91,7 @@ extension MaintenanceScheduler {
         }
         do {
             try await superviseRun(nil) { [actions] in try await actions.resume(run, of: entry, startsWaves: false) }
-            if record.mayHaveNodesOut == true { record.retry.postpone(from: time.now, isFirstFree: true) }
+            if record.mayHaveNodesOut == true { record.retry.postpone(from: time.now, retriesFirstFailureAtOnce: true) }
         } catch { try recordFailure(error, of: run) }
         return .acted
     }
@@ -117,11 +110,10 @@ extension MaintenanceScheduler {
     /// Aborts a run that has no node out of service. Only the run's plan is lost: the scheduler later makes a new plan
     /// for the remaining nodes.
     mutating func discard(_ run: UnattendedRunSummary, as reason: String) async throws {
-        let name = run.conditions?.maintenance ?? Self.generalNoticeName
+        let name = run.startSettings?.maintenance ?? Self.generalNoticeName
         actions.log("\(name): \(run.id) is given up, as \(reason)")
-        // When a window's run is aborted, the scheduler assumes that a user did it, and skips that maintenance window.
-        // Here the scheduler itself aborts the run, so the window must not be skipped. Remove the run from the window's
-        // state, and save the state before the abort.
+        // Remove the run from the window's saved state first. Otherwise the abort would look like a user's, and the
+        // window would be skipped.
         if !run.isAborting { record.open?[name]?.run = nil }
         try await actions.save(record)
         try await actions.discard(run)
@@ -142,7 +134,7 @@ extension MaintenanceScheduler {
             + "continue it with `evenkeel resume\(option)`, or give it up with `evenkeel abort\(option)`"
         let isPause = stop != .failure && (stop == .person || record.pause != nil)
         var names = Set(entries.filter(isDue).map(\.name))
-        if let name = run.conditions?.maintenance, !run.cordonedNodes.isEmpty || !isPause { names.insert(name) }
+        if let name = run.startSettings?.maintenance, !run.cordonedNodes.isEmpty || !isPause { names.insert(name) }
         for name in names.sorted() { notifyBlocked(text, of: name, once: "person \(run.id) \(run.sessionCount)") }
         return blockDueEntries(because: text, isPause: isPause)
     }
@@ -168,7 +160,7 @@ extension MaintenanceScheduler {
         guard let run, record.lastRun != known else { return }
         if run.isOver || known.map({ $0.sessionCount != run.sessionCount }) == true { record.wasRunning = nil }
         if record.mayHaveNodesOut == nil { record.retry = nil }
-        guard let name = run.conditions?.maintenance else { return }
+        guard let name = run.startSettings?.maintenance else { return }
         let done = Set(run.doneNodes).subtracting(known?.doneNodes ?? [])
         record.maintainedNodes.set(done.union(record.maintainedNodes?[name] ?? []).sorted(), for: name)
         guard let window = record.open?[name] else { return }

@@ -12,11 +12,10 @@ extension MaintenanceScheduler {
     /// more, the scheduler stops the run.
     private static let maxClockShift: Duration = .seconds(60)
 
-    /// Calls `work`, which executes a run in a child process. Stops the run if its scheduled maintenance is paused,
-    /// changed or removed in the settings.
+    /// Executes a run through `work`, and stops it if its maintenance is paused, changed or removed.
     ///
-    /// - Parameter entry: the scheduled maintenance. Nil if the run only finishes the nodes that are out of service.
-    /// - Throws: the reason why the child process did not start or resume the run.
+    /// - Parameter entry: nil if the run only finishes the nodes that are out of service.
+    /// - Throws: the reason why the run did not start.
     mutating func superviseRun(
         _ entry: ScheduledMaintenance?,
         _ work: @escaping @Sendable () async throws -> Void
@@ -40,7 +39,7 @@ extension MaintenanceScheduler {
         if !run.isOver { record.open?[name]?.run = run.id }
         let now = time.now
         switch run.state {
-        case .stopped(.crash): record.open?[name]?.retry.postpone(from: now, isFirstFree: true)
+        case .stopped(.crash): record.open?[name]?.retry.postpone(from: now, retriesFirstFailureAtOnce: true)
         // The run has stopped because no more work fits into the maintenance window. Record the window's result.
         case .stopped(.window):
             endWindow(of: name, .failed, "\(run.id): \(run.reason)", notifies: window.nodesDone.isEmpty)
@@ -81,14 +80,13 @@ extension MaintenanceScheduler {
         _ shift: Duration,
         _ nextOpening: Instant?
     ) async -> String? {
-        // Stop the run if the system clock was set forward or back. The run reads the system clock only at its start,
-        // and then adds the elapsed time. So the run itself would not notice the change.
+        // Stop the run if the system clock was changed. The run would not notice, because it reads that clock only at
+        // its start.
         if max(actions.clockShift - shift, shift - actions.clockShift) > Self.maxClockShift {
             return "the clock was set"
         }
-        // A run may still be active when the next maintenance window opens, for example because a step hangs. The
-        // `skip` setting may forbid maintenance on the date of the new window. The run does not know that setting, so
-        // stop the run.
+        // Stop a run that is still active when the next window opens. The `skip` setting may forbid that date, and the
+        // run does not know the setting.
         if let nextOpening, time.now >= nextOpening { return "the next window has opened" }
         let entries: [ScheduledMaintenance]
         do { entries = try await entriesRetryingOnce() } catch { return Task.isCancelled ? nil : "\(error)" }
@@ -97,9 +95,8 @@ extension MaintenanceScheduler {
         return current.isSame(as: entry) ? nil : "its entry has changed"
     }
 
-    /// Reads the scheduled maintenances from the settings file. Retries once after a failure, because a text editor may
-    /// be saving the file. If the file stays unreadable, the user may have tried to pause the maintenance and made a
-    /// mistake. So the caller then stops the run.
+    /// Reads the scheduled maintenances, and retries once because an editor may be saving the file. A second failure
+    /// stops the run, because the user may have mistyped a pause.
     private func entriesRetryingOnce() async throws -> [ScheduledMaintenance] {
         do { return try await actions.entries() } catch  where !(error is WorkOrderRejectedError) {
             DebugLog.dropped(error)

@@ -14,9 +14,8 @@ extension MaintenanceScheduler {
         openEntries.contains(entry.name) && record.open?[entry.name] != nil && !entry.entry.isPaused
     }
 
-    /// Rebuilds the scheduled maintenances from the scheduler's saved state, with only their names and maintenance
-    /// windows. Used if this process has never been able to read the settings.
-    func entriesOfRecord() -> [ScheduledMaintenance] {
+    /// Rebuilds the names and windows of the scheduled maintenances. Used if the settings have never been readable.
+    func maintenancesFromSavedState() -> [ScheduledMaintenance] {
         (record.windows ?? [:]).sorted { $0.key < $1.key }.compactMap { name, windows in
             var entry = ScheduledMaintenanceSettings(name: name, playbook: "")
             entry.windows = windows.compactMap { MaintenanceWindowSettings($0) }
@@ -36,11 +35,10 @@ extension MaintenanceScheduler {
         }
         (openEntries, nextOpening) = ([], nil)
         for entry in entries {
-            let closing = entry.schedule.closing(after: now)
+            let closing = entry.schedule.closingTime(after: now)
             applyWindowChanges(of: entry, closing: closing, at: now)
-            // End the current maintenance window if its closing time has passed or has changed. The closing time
-            // changes for a window that is always open (24/7): it moves forward once a day. So the scheduler records
-            // one result per day for such a window.
+            // End the window if its closing time has passed or moved. For a 24/7 window it moves once a day, which
+            // gives one result per day.
             if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
                 closeWindow(of: entry.name)
             }
@@ -54,9 +52,8 @@ extension MaintenanceScheduler {
         }
     }
 
-    /// Handles a change of the maintenance windows in the settings. The change does not affect past windows. A window
-    /// may be open now under both the old and the new settings. Such a window stays open, and gets the new closing
-    /// time.
+    /// Applies changed maintenance windows from the settings. A window that is open before and after the change only
+    /// gets the new closing time.
     private mutating func applyWindowChanges(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
         let windows = entry.entry.windows.map(\.text)
         guard record.windows?[entry.name] != windows else { return }
@@ -87,9 +84,8 @@ extension MaintenanceScheduler {
     ///
     /// - Returns: when the next window of `entry` opens.
     private mutating func endMissedWindows(of entry: ScheduledMaintenance, at now: Instant) -> Instant? {
-        // `cursor` is the start of the search for missed maintenance windows. The clock may have been set back, so do
-        // not start in the future. The clock may also have jumped forward from 1970, so go back by at most the duration
-        // `lookback`.
+        // Start the search no later than now, because the clock may have been set back. Go back at most `lookback`,
+        // because it may have jumped forward from 1970.
         var cursor = max(
             min(record.accountedUntil?[entry.name] ?? now, now),
             now + (.zero - ScheduledMaintenance.lookback)
@@ -97,7 +93,8 @@ extension MaintenanceScheduler {
         var missed: [(opening: Instant, closing: Instant)] = []
         var next = entry.schedule.nextOpening(after: cursor)
         while let opening = next, opening <= now {
-            if let closing = entry.schedule.closing(after: opening), closing <= now, closing != record.done[entry.name]
+            if let closing = entry.schedule.closingTime(after: opening), closing <= now,
+                closing != record.done[entry.name]
             {
                 missed.append((opening, closing))
             }
@@ -138,13 +135,10 @@ extension MaintenanceScheduler {
         endWindow(of: name, .done, done)
     }
 
-    /// Ends the open maintenance window of a scheduled maintenance, and records the window's result.
+    /// Ends the open maintenance window, and records its result. If any node was finished, `skipped` and `failed`
+    /// become `partlyDone`, unless `isFinal` is true.
     ///
-    /// - Parameters:
-    ///   - result: the result to record. `skipped` and `failed` become `partlyDone` if any node was finished.
-    ///   - notifies: if true, `text` is also sent to the hooks for the `blocked` event. Pass false if the hooks were
-    ///     already notified of the cause.
-    ///   - isFinal: true to keep `result` even if nodes were finished.
+    /// - Parameter notifies: true to also send `text` as a `blocked` notification.
     mutating func endWindow(
         of name: String,
         _ result: MaintenanceWindowOutcome.Result,
@@ -180,8 +174,7 @@ extension MaintenanceScheduler {
 }
 
 extension Optional {
-    /// Sets a value in an optional dictionary, and creates the dictionary if it is nil. The dictionaries in the
-    /// scheduler's saved state are optional, because older Evenkeel versions did not write them.
+    /// Sets a value, and creates the dictionary if it is nil. State saved by older versions lacks some dictionaries.
     mutating func set<Value>(_ value: Value, for name: String) where Wrapped == [String: Value] {
         if self == nil { self = [:] }
         self?[name] = value

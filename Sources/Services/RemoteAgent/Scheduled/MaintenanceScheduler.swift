@@ -4,13 +4,10 @@ import Execution
 import Rollout
 package import Support
 
-/// Runs scheduled maintenance unattended, in one maintenance window after another.
+/// Runs scheduled maintenance unattended, and records one result for each maintenance window.
 ///
-/// Each run stores its own parameters and the reason why it stopped. A run does not sleep until the next window: the
-/// run stops, and the scheduler resumes it. Before anything starts, the scheduler reads the clock, the settings and any
-/// signed orders (instructions for the agent) again. Every window ends with one recorded result.
-///
-/// The process may be killed at any time, because the scheduler and the run save all their state.
+/// Between windows, a run stops, and the scheduler resumes it later. All state is saved, so the process may be killed
+/// at any time.
 package struct MaintenanceScheduler: Sendable {
     /// The maximum time between two polls. In each poll, the scheduler checks whether maintenance is due.
     package static let pollInterval: Duration = .seconds(60)
@@ -22,8 +19,8 @@ package struct MaintenanceScheduler: Sendable {
     let time: any WallClock
     var record = UnattendedMaintenanceState()
     private var isLoaded = false
-    /// The scheduled maintenances from the last successful read of the settings. If the settings become unreadable, the
-    /// scheduler keeps this list, so it can still record a result for each maintenance window.
+    /// The scheduled maintenances from the last successful read of the settings. Kept if a later read fails, so that
+    /// each window still gets a result.
     private(set) var entries: [ScheduledMaintenance] = []
     /// True if the last attempt to read the scheduled maintenances failed. No new run starts while this is true.
     private(set) var areEntriesStale = false
@@ -41,19 +38,17 @@ package struct MaintenanceScheduler: Sendable {
         (self.actions, self.time) = (actions, time)
     }
 
-    /// Does all maintenance that is due now, in sequence. A failure is not thrown: it is sent as a notification and
-    /// recorded in the result of the maintenance window.
+    /// Does all maintenance that is due now. Failures are notified and recorded; only `CancellationError` is thrown.
     ///
-    /// - Returns: when the next work is due. Call again after ``pollInterval`` at the latest, because settings, clock
-    ///   and runs may change.
-    /// - Throws: `CancellationError`.
+    /// - Returns: when the next work is due. Call again within ``pollInterval`` anyway, because settings, clock and
+    ///   runs may change.
     package mutating func reconcile() async throws -> Instant {
         failure = nil
         while true {
             let start = time.now
             actions.recordPoll(at: start)
             var hasActed = false
-            do { hasActed = try await step() } catch {
+            do { hasActed = try await takeNextAction() } catch {
                 try Task.checkCancellation()
                 recordFailure("\(error)")
             }
@@ -65,10 +60,10 @@ package struct MaintenanceScheduler: Sendable {
         }
     }
 
-    /// Takes the scheduler's next action: handles an unfinished run, or starts a scheduled maintenance that is due.
+    /// Handles an unfinished run, or starts a maintenance that is due.
     ///
     /// - Returns: true if an action was taken. More maintenance may then be due.
-    private mutating func step() async throws -> Bool {
+    private mutating func takeNextAction() async throws -> Bool {
         let run = try await refreshState()
         if let run {
             switch try await handle(run) {
@@ -104,20 +99,18 @@ package struct MaintenanceScheduler: Sendable {
             }
             throw error
         }
-        // Record the run's progress first, and end the closed maintenance windows afterwards. The run's window may have
-        // closed by now, but the progress must still be added to that window.
+        // Record the progress before ending closed windows, because it may belong to one of them.
         recordProgress(for: last)
         updateWindows()
         if let readError { recordFailure(readError) } else { record.sentNotifications[Self.generalNoticeName] = nil }
         let run = last?.isOver == false && record.lastRun != record.discardedRun ? last : nil
-        if let run, let name = run.conditions?.maintenance { record.open?[name]?.run = run.id }
+        if let run, let name = run.startSettings?.maintenance { record.open?[name]?.run = run.id }
         try await recordPauseRequest(of: run)
         return run
     }
 
-    /// Loads the scheduler's saved state, unless it is already loaded. The saved state may already contain the result
-    /// of a maintenance window. So the scheduler records no results until loading succeeds. A window that closes before
-    /// then gets its result later.
+    /// Loads the saved state once. No window results are recorded before that, because the state may already contain
+    /// them.
     private mutating func loadRecord() async throws {
         if isLoaded { return }
         do {
@@ -150,7 +143,7 @@ package struct MaintenanceScheduler: Sendable {
                 of: Self.generalNoticeName,
                 once: "entries"
             )
-            if entries.isEmpty { entries = entriesOfRecord() }
+            if entries.isEmpty { entries = maintenancesFromSavedState() }
             areEntriesStale = true
             return "\(error)"
         }
@@ -185,7 +178,7 @@ package struct MaintenanceScheduler: Sendable {
         let text = "\(run.id) cannot be brought to an end: \(error)\(run.outOfServiceSuffix)"
         notifyBlocked(
             text,
-            of: run.conditions?.maintenance ?? Self.generalNoticeName,
+            of: run.startSettings?.maintenance ?? Self.generalNoticeName,
             once: "end \(run.id) \(run.sessionCount)"
         )
         record.retry.postpone(from: time.now)
@@ -196,10 +189,9 @@ package struct MaintenanceScheduler: Sendable {
         record.open?[name]?.problem = text
     }
 
-    /// Sends a `blocked` notification to the hooks (webhooks or commands), to say that maintenance cannot proceed. The
-    /// same notification is not sent again until the next maintenance window opens.
+    /// Sends a `blocked` notification to the hooks, at most once for each maintenance window.
     ///
-    /// - Parameter key: identifies duplicates if the text varies, for example because it contains a port number.
+    /// - Parameter key: identifies duplicates whose text varies, for example by a port number.
     mutating func notifyBlocked(_ text: String, of name: String, once key: String? = nil) {
         guard record.sentNotifications[name, default: []].insert(key ?? text.truncatedForRecord).inserted else {
             return
@@ -243,22 +235,20 @@ extension UnattendedMaintenanceState.RetryBackoff? {
     /// The retry delay doubles after each failure, up to this limit.
     private static var maxRetryDelay: Duration { .seconds(600) }
 
-    /// True if the retry delay has passed. Also true if the retry time is more than `maxRetryDelay` in the future. Such
-    /// a retry time is only possible if the clock was set back.
+    /// True if the retry delay has passed. Also true if the retry is more than `maxRetryDelay` away, which means that
+    /// the clock was set back.
     func allowsRetry(at now: Instant) -> Bool {
         map { $0.notBefore <= now || $0.notBefore > now + Self.maxRetryDelay } ?? true
     }
 
     /// Counts one more failure, and computes the time of the next retry.
-    ///
-    /// - Parameter isFirstFree: if true, the first failure is retried without a delay.
-    mutating func postpone(from now: Instant, isFirstFree: Bool = false) {
+    mutating func postpone(from now: Instant, retriesFirstFailureAtOnce: Bool = false) {
         let failures = (self?.failures ?? 0) + 1
         let pause = Swift.min(
             MaintenanceScheduler.pollInterval * (1 << Swift.min(failures - 1, 10)),
             Self.maxRetryDelay
         )
-        let delay = failures == 1 && isFirstFree ? .zero : pause
+        let delay = failures == 1 && retriesFirstFailureAtOnce ? .zero : pause
         DebugLog.retry("maintenance", attempt: failures, delay: delay, reason: "the plan or the run failed")
         self = UnattendedMaintenanceState.RetryBackoff(failures: failures, notBefore: now + delay)
     }

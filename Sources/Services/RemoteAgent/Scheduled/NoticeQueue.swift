@@ -17,9 +17,10 @@ extension [PendingHookNotification] {
         if !notice.waitingHooks.isEmpty { self = Array((self + [notice]).suffix(Self.maxCount)) }
     }
 
-    /// Delivers the queued notifications to the hooks (webhooks or commands). If a delivery to a hook fails, the later
-    /// notifications for that hook stay queued too, to keep their order. A hook may have been removed or changed in the
-    /// settings. Its notifications then go to the hooks that are configured now.
+    /// Delivers the queued notifications to the hooks (webhooks or commands).
+    ///
+    /// After a failure, the hook's later notifications wait too, to keep their order. Notifications for a removed or
+    /// changed hook go to the current hooks.
     package mutating func deliver(through channel: some HookNotificationSender) async {
         var failed: Set<String> = []
         for index in indices {

@@ -4,8 +4,7 @@ import Foundation
 package import Planning
 import Support
 
-/// The content of a standing order, which is a signed instruction for the agent. The order tells the agent to run
-/// maintenance in each maintenance window. It stays in effect until another order revokes it.
+/// A signed instruction that tells the agent to run maintenance in every maintenance window, until it is revoked.
 package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     /// The text of a settings file that contains only the `maintenance` section.
     package let settings: String
@@ -76,17 +75,16 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
         Set(try entries(named: "its settings").flatMap { try Self.uploads(of: playbook(of: $0), $0) }).sorted()
     }
 
-    /// Rejects node selectors that were copied from an anonymized snapshot. Such a snapshot has made-up labels, and the
-    /// real nodes do not have these labels. So the selector would match no node. With the operator `!=`, it would match
-    /// all nodes.
+    /// Throws if a node selector was copied from an anonymized snapshot.
     ///
-    /// - Parameter isReplacement: returns true if a word is a made-up name in a snapshot of the cluster.
-    /// - Throws: `UserError` for such a selector.
+    /// The real nodes do not have the snapshot's made-up labels. So the selector would match no node, or all nodes with
+    /// `!=`.
+    ///
+    /// - Parameter isReplacement: tells whether a word is one of the made-up names.
     package func rejectAnonymousLabels(_ isReplacement: (String) throws -> Bool) throws {
         for entry in try entries(named: "its settings") {
-            // Find the words of the selector that look like made-up names from an anonymized snapshot. Such a name
-            // consists of letters and at least three digits. A made-up name never equals a word that the real cluster
-            // uses.
+            // Find words that look like the made-up names of an anonymized snapshot: letters, then at least three
+            // digits. A made-up name never equals a real word of the cluster.
             let words = Self.words(in: entry.selector ?? "").filter { $0.wholeMatch(of: /[a-z]+[0-9]{3,}/) != nil }
             guard let word = try words.first(where: isReplacement) else { continue }
             throw UserError(
@@ -118,17 +116,14 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
         return entries
     }
 
-    /// Returns the playbook and the inputs of each scheduled maintenance. People review them before they sign this
-    /// instruction for the agent.
+    /// Returns the playbook and inputs of each scheduled maintenance, for people to review before they sign.
     package func playbooks(named file: String) throws -> [EmbeddedPlaybook] {
         try entries(named: file).map { entry in
             EmbeddedPlaybook(file: entry.playbook, text: playbooks[entry.playbook] ?? "", inputs: entry.inputs)
         }
     }
 
-    /// Writes the playbooks to files, and returns the scheduled maintenances with the paths of these files.
-    ///
-    /// - Parameter folder: the folder for the playbooks.
+    /// Writes the playbooks into `folder`, and returns the scheduled maintenances with the new paths.
     func writePlaybooks(to folder: String) throws -> [ScheduledMaintenanceSettings] {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         return try entries(named: "its settings").map { entry in

@@ -9,13 +9,13 @@ package struct LastRunWithInputs: Sendable {
     package var summary: UnattendedRunSummary
     package var playbook: EmbeddedPlaybook?
     /// The text of the run's plan file.
-    package var plan: String
-    /// True if the journal on this computer has the run's latest state. Otherwise the run must be resumed from the copy
-    /// of its state that is stored in the cluster.
+    package var planText: String
+    /// True if this computer's journal has the run's latest state. Otherwise the run is resumed from the copy in the
+    /// cluster.
     package var isLocal: Bool
 
-    package init(summary: UnattendedRunSummary, playbook: EmbeddedPlaybook?, plan: String, isLocal: Bool) {
-        (self.summary, self.playbook, self.plan, self.isLocal) = (summary, playbook, plan, isLocal)
+    package init(summary: UnattendedRunSummary, playbook: EmbeddedPlaybook?, planText: String, isLocal: Bool) {
+        (self.summary, self.playbook, self.planText, self.isLocal) = (summary, playbook, planText, isLocal)
     }
 }
 
@@ -27,23 +27,19 @@ package protocol ScheduledMaintenanceContext: HookNotificationSender {
     /// Returns the digest that identifies the playbook. See ``Planning/EmbeddedPlaybook/digest``.
     func digest(of playbook: EmbeddedPlaybook) -> String
     func lastRun() async throws -> LastRunWithInputs?
-    /// Reads a state file of the scheduler from the state folder. If Evenkeel runs in a newly started pod, reads the
-    /// copy in the cluster instead.
-    ///
-    /// - Parameter name: the name of the file in ``Execution/MaintenanceStateFiles/folder``.
-    func record(named name: String) async throws -> String?
+    /// Reads a file from ``Execution/MaintenanceStateFiles/folder``. In a newly started pod, reads the copy in the
+    /// cluster instead.
+    func readStateFile(named name: String) async throws -> String?
     /// Writes a state file of the scheduler to the state folder. If Evenkeel runs in a pod, also stores a copy in the
     /// cluster.
-    func store(_ text: String, named name: String) async throws
+    func writeStateFile(_ text: String, named name: String) async throws
 }
 
 extension Settings {
-    /// Computes the schedule of each maintenance entry. An entry without its own maintenance windows uses the top-level
-    /// `windows` setting.
+    /// Computes the schedule of each maintenance entry. An entry without its own windows uses the top-level `windows`
+    /// setting.
     ///
-    /// - Parameters:
-    ///   - source: where the entries come from, for error messages.
-    ///   - now: the current time. Time zone offsets are computed for a period before and after this time.
+    /// - Parameter source: where the entries come from, for error messages.
     /// - Throws: `UserError` for an entry without any window.
     package func schedule(
         _ entries: [ScheduledMaintenanceSettings],
@@ -55,9 +51,9 @@ extension Settings {
             var entry = entry
             if entry.windows.isEmpty { entry.windows = windows }
             if entry.windows.isEmpty {
-                throw UserError("\(source): maintenance \(entry.name): name a window", isUsage: true)
+                throw UserError("\(source): maintenance \(entry.name): name a window", isUsageError: true)
             }
-            return try ScheduledMaintenance(entry, order: order, at: now)
+            return try ScheduledMaintenance(entry, orderSerial: order, at: now)
         }
     }
 }

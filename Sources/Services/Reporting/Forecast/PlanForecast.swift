@@ -2,11 +2,10 @@ import Availability
 package import ClusterModel
 package import Planning
 
-/// Predicts how long each workload is down, or has fewer pods than desired, while a plan is executed.
+/// Predicts how long each workload is down, or short of pods, while a plan runs.
 ///
-/// A wave evicts the pods of a workload in rounds. Each round evicts as many pods as the PDBs allow, and waits until
-/// the replacement pods are Ready. If one round evicts all pods, the workload is down during that round. If a pod fits
-/// on no other node, it stays Pending until its own node is back.
+/// Pods are evicted in batches, as large as the PDBs allow. Each batch waits until its replacements are Ready. If one
+/// batch has all pods of a workload, the workload is down meanwhile.
 package struct PlanForecast: Hashable, Sendable {
     /// The expected impact of a plan on one workload. Each duration is estimated as a range from a low to a high value.
     package struct WorkloadImpact: Hashable, Sendable {
@@ -77,8 +76,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     /// The sum of the expected downtimes of the objective's workloads.
     package var secondsDown: EstimatedDurationRange
     package var secondsBelowDesired: EstimatedDurationRange
-    /// The error budget in seconds. This is the allowed downtime in the rolling period of the objective (SLO), summed
-    /// over all its workloads.
+    /// The error budget in seconds: the downtime that the SLO allows in its rolling period, summed over its workloads.
     package var secondsAllowed: Double
     /// The expected downtime as a fraction of the error budget (`secondsAllowed`). 0 if the objective (SLO) ignores
     /// downtime from planned maintenance.
@@ -111,8 +109,8 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     /// Formats the error budget forecasts as a table for the terminal. The table is empty if there are no availability
     /// objectives.
     package static func table(_ budgets: [ErrorBudgetForecast]) -> TextTable {
-        // Omit the column that names the affected workloads if each objective has only one workload. The objective's
-        // name then already shows the workload.
+        // Show a column of workload names only if some SLO has several workloads. Otherwise the SLO's name already
+        // shows the workload.
         let names = budgets.contains { $0.workloads.count > 1 } ? [TextTable.Column.left("DOWN WHILE MOVED")] : []
         var table = TextTable(
             [

@@ -1,12 +1,12 @@
 import Availability
 import ClusterModel
 
-/// A chart of the remaining error budget of an availability objective (SLO) over time. For comparison, a second line
-/// shows the whole budget being spent at a constant rate.
+/// A chart of an SLO's remaining error budget over time. A second line shows spending at a constant rate, for
+/// comparison.
 struct ErrorBudgetChart {
     let objective: AvailabilityReport.SLOResult
-    /// The JSON path of the availability objective within the report's JSON data.
-    let path: String
+    /// The location of the SLO in the report's JSON data.
+    let jsonPath: String
     let page: HTMLPageFormatter
 
     private static let (left, right, top, bottom) = (56.0, 990.0, 12.0, 150.0)
@@ -31,11 +31,11 @@ struct ErrorBudgetChart {
             "\(page.duration(objective.counted.secondsLeft))"
         )
         return """
-            <figure class="card"><h3>\(page.untranslated(objective.workload)) · \(page.percent(objective.target, at: path + ".target"))</h3>\
+            <figure class="card"><h3>\(page.untranslated(objective.workload)) · \(page.percent(objective.target, at: jsonPath + ".target"))</h3>\
             \(page.drawing(name, height: 172, """
                 \(axis.grid(top: Self.top, bottom: Self.bottom))\(scale(lowest))\
                 <line class="ideal" x1="\(Self.left)" y1="\(y(1, lowest))" x2="\(Self.right)" y2="\(y(0, lowest))"/>\
-                <path class="left" d="\(path(axis, allowed, lowest))"/>
+                <path class="left" d="\(jsonPath(axis, allowed, lowest))"/>
                 """))</figure>
 
             """
@@ -54,7 +54,7 @@ struct ErrorBudgetChart {
         }.joined
     }
 
-    private func path(_ axis: TimeAxis, _ allowed: Double, _ lowest: Double) -> String {
+    private func jsonPath(_ axis: TimeAxis, _ allowed: Double, _ lowest: Double) -> String {
         var left = 1.0
         var last = axis.interval.start
         var path: HTMLMarkup = "M\(Self.left) \(y(1, lowest))"

@@ -137,11 +137,11 @@ extension HTMLReportPage {
         let moved = report.nodes.enumerated()
             .filter { $0.element.secondsOutOfService > 0 || $0.element.figures.outages > 0 }
         if moved.isEmpty { return "" }
-        let (listed, omits) = page.limitEntries(moved) {
+        let (listed, isTruncated) = page.limitEntries(moved) {
             max($0.element.secondsOutOfService, $0.element.figures.secondsDown)
         }
         return
-            "<h3>\(page.localize("Nodes"))</h3>\(page.table("Nodes", ReportColumns.nodes, listed, of: "nodes"))\(page.truncatedTableNote(omits))"
+            "<h3>\(page.localize("Nodes"))</h3>\(page.table("Nodes", ReportColumns.nodes, listed, of: "nodes"))\(page.truncatedTableNote(isTruncated))"
     }
 
     /// A table that compares two measurements of availability: by external probes, and by the readiness of the pods.
@@ -158,19 +158,20 @@ extension HTMLReportPage {
 }
 
 extension HTMLPageFormatter {
-    /// Limits the number of rows in a table. Up to 60 entries are all returned. If there are more, only the 20 entries
-    /// with the longest duration (`length`) are returned.
+    /// Keeps a table short: with more than 60 entries, returns only the 20 with the longest duration.
     func limitEntries<Entry>(_ entries: [Entry], by length: (Entry) -> Double) -> (entries: [Entry], omits: Bool) {
         let (most, longest) = (60, 20)
         guard entries.count > most else { return (entries, false) }
         return (Array(entries.sorted { length($0) > length($1) }.prefix(longest)), true)
     }
 
-    /// If `omits` is true, renders a note that the table lists only the entries with the longest duration.
-    func truncatedTableNote(_ omits: Bool) -> HTMLMarkup {
-        omits ? note("These are the longest. The rest is in this file as JSON.") : ""
+    /// Renders a note that the table lists only the longest entries, if `isTruncated` is true.
+    func truncatedTableNote(_ isTruncated: Bool) -> HTMLMarkup {
+        isTruncated ? note("These are the longest. The rest is in this file as JSON.") : ""
     }
 
-    /// Renders a note that the chart is incomplete, if `omits` is true.
-    func truncatedChartNote(_ omits: Bool) -> HTMLMarkup { omits ? note("The rest is in this file as JSON.") : "" }
+    /// Renders a note that the chart is incomplete, if `isTruncated` is true.
+    func truncatedChartNote(_ isTruncated: Bool) -> HTMLMarkup {
+        isTruncated ? note("The rest is in this file as JSON.") : ""
+    }
 }

@@ -7,9 +7,8 @@ package struct HTMLReportPage {
     let report: AvailabilityReport
     let page: HTMLPageFormatter
 
-    /// Limits for the number of readiness charts on the page. Up to `maxCharts` affected workloads each get their own
-    /// chart. With more affected workloads, the page shows one overview chart and only `maxChartsWithOverview`
-    /// readiness charts.
+    /// Each affected workload gets its own chart, up to `maxCharts`. Above that, the page shows an overview and only
+    /// `maxChartsWithOverview` charts.
     private static let (maxCharts, maxChartsWithOverview) = (12, 6)
 
     package static func render(_ report: AvailabilityReport, language: ReportLanguage) -> String {
@@ -138,13 +137,13 @@ package struct HTMLReportPage {
             affected.count > Self.maxCharts
             ? OutageOverviewChart(workloads: affected.map(\.element), page: page).markup : ""
         let readiness = affected.prefix(overview.text.isEmpty ? Self.maxCharts : Self.maxChartsWithOverview).map {
-            ReadinessChart(workload: $1, path: "workloads.\($0).figures", page: page).markup
+            ReadinessChart(workload: $1, jsonPath: "workloads.\($0).figures", page: page).markup
         }.joined
         let budgets = report.objectives.enumerated().map {
-            ErrorBudgetChart(objective: $1, path: "objectives.\($0)", page: page).markup
+            ErrorBudgetChart(objective: $1, jsonPath: "objectives.\($0)", page: page).markup
         }.joined
         return [
-            page.section("Nodes over time", report.runs.enumerated().map(schedule).joined),
+            page.section("Nodes over time", report.runs.enumerated().map(ganttSection).joined),
             page.section(
                 "Readiness of the affected workloads",
                 readiness.text.isEmpty ? "" : "\(overview)\(readiness)\(ReadinessChart.legend(page))"
@@ -158,7 +157,7 @@ package struct HTMLReportPage {
     }
 
     /// Renders a run's Gantt chart, and a table of the maintenance phases of each node.
-    private func schedule(_ index: Int, _ run: AvailabilityReport.Run) -> HTMLMarkup {
+    private func ganttSection(_ index: Int, _ run: AvailabilityReport.Run) -> HTMLMarkup {
         let moved = run.maintenances.enumerated().filter { $0.element.outOfService > 0 }
         if moved.isEmpty { return "" }
         let (listed, omits) = page.limitEntries(moved) { $0.element.outOfService }

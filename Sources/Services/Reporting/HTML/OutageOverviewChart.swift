@@ -68,8 +68,7 @@ struct OutageOverviewChart {
 }
 
 extension HTMLPageFormatter {
-    /// Renders a note that explains the pale parts of the chart, if there are any. A part is pale if the workload's
-    /// health changed so often that the single changes cannot be drawn.
+    /// Renders a note that explains the chart's pale parts, where the health changed too often to draw each change.
     func mergedIntervalsNote(_ workloads: some Sequence<AvailabilityReport.Workload>) -> HTMLMarkup {
         let isCoarse = workloads.contains {
             $0.readinessSegments(until: window.end).contains { $0.isIntermittent && $0.isDegraded }

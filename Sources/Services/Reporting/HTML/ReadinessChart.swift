@@ -5,7 +5,7 @@ import ClusterModel
 struct ReadinessChart {
     let workload: AvailabilityReport.Workload
     /// The path of the workload's figures in the report's JSON.
-    let path: String
+    let jsonPath: String
     let page: HTMLPageFormatter
 
     private static let (left, right, top, bottom) = (46.0, 990.0, 10.0, 130.0)
@@ -40,15 +40,14 @@ struct ReadinessChart {
     private var summary: HTMLMarkup {
         let figures = workload.figures
         let text: HTMLMarkup = """
-            \(page.localize("Down")) \(page.duration(figures.secondsDown, at: path + ".secondsDown")) · \
-            \(page.localize("Below budget")) \(page.duration(figures.secondsBelowBudget, at: path + ".secondsBelowBudget"))
+            \(page.localize("Down")) \(page.duration(figures.secondsDown, at: jsonPath + ".secondsDown")) · \
+            \(page.localize("Below budget")) \(page.duration(figures.secondsBelowBudget, at: jsonPath + ".secondsBelowBudget"))
             """
         if workload.budgets.isEmpty { return text }
         return "\(text) · \(page.localize("Budget")): \(page.untranslated(workload.budgets.joined(separator: ", ")))"
     }
 
-    /// Returns the time range that the chart shows. The range begins shortly before the workload was first degraded,
-    /// and ends shortly after it was last degraded.
+    /// Returns the time range to draw: from the workload's first to its last degraded moment, plus a margin.
     private func degradedInterval(_ pieces: [WorkloadReadinessPeriod]) -> TimeRange? {
         let bad = pieces.filter(\.isDegraded)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
@@ -72,8 +71,8 @@ struct ReadinessChart {
         }.joined
     }
 
-    /// Draws one time segment of the chart as a block. The block is grey if the workload was not observed, and red if
-    /// it was down. Otherwise its height shows the number of healthy pods.
+    /// Draws one period as a block whose height is the number of healthy pods. Grey means unobserved, and red means
+    /// down.
     private func block(_ piece: WorkloadReadinessPeriod, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
         let width = max(piece.isDegraded ? 3 : 1, axis.x(piece.interval.end) - x)

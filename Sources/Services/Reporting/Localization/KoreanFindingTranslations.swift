@@ -280,8 +280,7 @@ enum KoreanFindingTranslations {
         "Elasticsearch is green": "Elasticsearch가 green 상태임",
     ]
 
-    /// The Korean texts of scheduling problems, such as why a pod fits on no other node. Other texts say why a pod
-    /// cannot stay Pending until its own node is back. In a message, each text comes after a name.
+    /// The Korean texts that say why a pod fits on no other node, or cannot stay Pending. Each text follows a name.
     private static let scheduling: [String: String] = [
         "can run on no other node: …": "다른 노드에서 실행할 수 없습니다. $1",
         "can run on no other node: …; and it cannot wait for ……": "다른 노드에서 실행할 수 없습니다. $1. $2 노드의 복귀를 기다릴 수도 없습니다$3",
@@ -522,8 +521,7 @@ enum KoreanFindingTranslations {
         "… …, and no patch of it is named for the playbook": "$2: 플레이북에 쓸 패치 버전이 지정되지 않았습니다",
     ]
 
-    /// The Korean texts of findings about a plan's inputs, such as snapshots and waivers (findings that the user has
-    /// accepted).
+    /// The Korean texts of findings about a plan's inputs, such as snapshots and the user's list of accepted findings.
     private static let sources: [String: String] = [
         "the snapshot …: …": "스냅샷이 완전하지 않습니다. $1. $2", "has only the pods of …": "다음 네임스페이스의 파드만 있습니다: $1",
         "holds no …": "없는 항목: $1",

@@ -7,9 +7,8 @@ package enum KoreanProgressTranslations {
         KoreanHTMLTranslations.translations[text] ?? phrase(of: text)
     }
 
-    /// Translates a phrase or a duration into Korean, including the values of the phrase's placeholders. A value may be
-    /// a name, such as a node name, and names must not be translated. So the translations of single words are not used
-    /// here.
+    /// Translates a phrase or a duration, including the values in its placeholders. Single words stay unchanged,
+    /// because they may be names, such as node names.
     private static func phrase(of text: String) -> String? {
         if let length = KoreanHTMLTranslations.duration(text) { return length }
         for phrase in phrases {
@@ -33,8 +32,8 @@ package enum KoreanProgressTranslations {
             self.korean = korean
         }
 
-        /// Matches `text` against the phrase, and returns the values of the `…` placeholders. Each value is as short as
-        /// possible, and the last value takes the rest of the text.
+        /// Returns the parts of `text` that fill the `…` placeholders, or nil if it does not match. Each part is as
+        /// short as possible.
         func parts(of text: String) -> [String]? {
             guard let first = pieces.first, let last = pieces.last, text.hasPrefix(first), text.hasSuffix(last) else {
                 return nil

@@ -19,7 +19,7 @@ package struct RecentBurnRate: Hashable, Sendable {
     package var rate: Double { spent / allowed }
 
     /// Returns a message that the error budget is being spent too fast. Nil if the burn rate is below `limit`.
-    package func excess(over limit: Double) -> String? {
+    package func warningIfAtLeast(_ limit: Double) -> String? {
         if rate < limit { return nil }
         let down = workloads.prefix(3).map { "\($0.namespace)/\($0.name)" }.joined(separator: ", ")
         let times =
@@ -32,13 +32,11 @@ package struct RecentBurnRate: Hashable, Sendable {
 }
 
 extension AvailabilityHistory {
-    /// Computes the burn rate of the error budget over the most recent period of `length`.
+    /// Computes the error budget's burn rate over the last `length` of time. Nil if no workload of the SLO was
+    /// observed.
     ///
-    /// Unobserved time counts as uptime. The reason is that little time has been observed at the start of a run.
-    /// Compared with only that time, even a short outage would give a very high rate.
-    ///
-    /// - Returns: nil if no workload of the objective was observed.
-    package func burn(of named: WorkloadSLO, over length: Duration) -> RecentBurnRate? {
+    /// Unobserved time counts as uptime. Otherwise a short outage at the start of a run would give a very high rate.
+    package func recentBurnRate(of named: WorkloadSLO, over length: Duration) -> RecentBurnRate? {
         let window = TimeRange(from: now + (.zero - length), to: now)
         let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }
         if matching.isEmpty { return nil }

@@ -2,13 +2,11 @@ import Availability
 import ClusterModel
 
 extension AvailabilityHistory {
-    /// The lengths of the recent periods for which a report shows burn rates: one hour, one day and three days. The
-    /// report also shows the rate for the objective's own rolling period.
+    /// The recent periods for which a report shows burn rates: one hour, one day and three days.
     private static let burnWindows: [Duration] = [.seconds(3600), .seconds(86_400), .seconds(259_200)]
 
-    /// Evaluates an availability objective (SLO). The evaluated time range ends when the report's `period` ends. Its
-    /// length is the objective's rolling period or the report's period, whichever is longer. Nil if the objective is
-    /// about workloads that the report does not cover.
+    /// Evaluates an SLO over its rolling period or the report's `period`, whichever is longer. Nil if the report does
+    /// not cover the SLO's workloads.
     func objective(
         _ named: WorkloadSLO,
         about focus: ReportScope,
@@ -52,8 +50,8 @@ extension AvailabilityHistory {
         )
     }
 
-    /// True if the availability objective (SLO) was met. False if the error budget is overspent, even if little time
-    /// was observed. Otherwise nil if too little time was observed to decide.
+    /// True if the SLO was met, and false if its error budget is overspent. Nil if too little time was observed to
+    /// decide.
     private static func isMet(
         _ budget: ErrorBudget,
         _ objective: AvailabilitySLO,
@@ -62,9 +60,8 @@ extension AvailabilityHistory {
         let availability = objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned
         guard let availability else { return nil }
         if !budget.isMet { return false }
-        // The error budget is not overspent, but that alone does not prove that the objective was met. Enough of the
-        // time must have been observed, and the observed availability must reach the target. Otherwise the result
-        // depends on the unobserved time, and is unknown.
+        // Unobserved time may hide outages. So also require enough observed time, and an observed availability that
+        // reaches the target.
         return MonitoringCoverageThreshold.isEnough(tally.coverage) && availability >= objective.availability
             ? true : nil
     }
@@ -75,12 +72,12 @@ extension AvailabilityHistory {
         in window: TimeRange
     ) -> [AvailabilityReport.ErrorBudgetSpentByOutage] {
         let outages = workloads.flatMap { id in
-            let planned = objective.countsPlanned ? [] : maintenance(of: id)
+            let planned = objective.countsPlanned ? [] : plannedOutageIntervals(of: id)
             return self.workloads[id]?.unplannedOutages(in: window, maintenance: planned) ?? []
         }.sorted { ($0.end, $0.start) < ($1.end, $1.start) }
         var spent = Duration.zero
         return outages.map { outage in
-            spent += outage.down
+            spent += outage.downtime
             return AvailabilityReport.ErrorBudgetSpentByOutage(
                 from: outage.start.description,
                 to: outage.end.description,
@@ -110,10 +107,9 @@ extension AvailabilityHistory {
         var (tally, time) = (AvailabilityTotals(), Duration.zero)
         for id in workloads {
             tally = tally + self.tally(of: id, in: window)
-            // Add the time in which the workload existed. The allowed downtime is computed from this sum. A workload
-            // without a replica count never counts as down, so it must add no time. `presence` is nil for such a
-            // workload.
-            time += presence(of: id, in: window)?.duration ?? .zero
+            // Add the time in which the workload existed, which determines the allowed downtime. A workload without a
+            // replica count adds nothing, because it never counts as down.
+            time += existenceInterval(of: id, in: window)?.duration ?? .zero
         }
         return (tally, time)
     }

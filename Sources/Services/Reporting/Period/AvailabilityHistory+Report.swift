@@ -113,8 +113,8 @@ extension AvailabilityHistory {
         }.map(\.element)
     }
 
-    /// Returns the nodes whose maintenances are counted in the report's totals. Usually these are the nodes that the
-    /// report lists (`listed`). A report on selected workloads lists no nodes, so all known nodes are counted instead.
+    /// Returns the nodes whose maintenances count in the report's totals: the `listed` nodes, or all nodes in a report
+    /// on selected workloads.
     private func maintainedNodes(
         _ listed: [AvailabilityReport.Node],
         in window: TimeRange,

@@ -66,8 +66,8 @@ package struct AvailabilityHistory: Sendable {
     private(set) var budgets: [BudgetID: HealthTimeline] = [:]
     private(set) var budgetsByWorkload: [WorkloadID: [BudgetID]] = [:]
     private(set) var nodes: [String: HealthTimeline] = [:]
-    /// When each node ceased to be Ready, the earliest first.
-    private let nodeLosses: [(at: Instant, node: String)]
+    /// When each node became NotReady, the earliest first.
+    private let notReadyTransitions: [(at: Instant, node: String)]
     let zones: [String: String]
     /// The measurements of the external probes, sorted by workload and probe name.
     let probes: [ProbeMeasurements]
@@ -95,14 +95,14 @@ package struct AvailabilityHistory: Sendable {
         controlPlaneMaintenance =
             accounts.flatMap(\.controlPlaneMaintenance).map { $0.extended(by: VoluntaryDisruptions.clockTolerance) }
             .union
-        observedIntervals = (watch.spans + accounts.flatMap(\.observedIntervals)).union
+        observedIntervals = (watch.observedPeriods + accounts.flatMap(\.observedIntervals)).union
         nodes = watch.nodes
         let watchedLosses: [(at: Instant, node: String)] = watch.nodes.flatMap { node, seen in
-            zip(seen.steps, seen.steps.dropFirst()).filter { $0.observed && !$0.isDown && $1.isDown }.map {
+            zip(seen.dataPoints, seen.dataPoints.dropFirst()).filter { $0.observed && !$0.isDown && $1.isDown }.map {
                 ($1.at, node)
             }
         }
-        nodeLosses = (watchedLosses + accounts.flatMap(\.nodeLosses)).sorted { $0.at < $1.at }
+        notReadyTransitions = (watchedLosses + accounts.flatMap(\.notReadyTransitions)).sorted { $0.at < $1.at }
         let (workloads, budgets, selections) = Self.merged(watch, accounts)
         self.workloads = workloads
         self.budgets = budgets
@@ -112,8 +112,7 @@ package struct AvailabilityHistory: Sendable {
         }
     }
 
-    /// Returns the runs, the earliest first. At most one run is active. If the system clock was set back, the active
-    /// run may not be the last in the list.
+    /// Returns the runs, the earliest first. The active run may not be the last one, if the system clock was set back.
     private static func analyzedRuns(of runs: [JournaledRun], now: Instant) -> [AnalyzedRun] {
         let ordered = runs.sorted { ($0.run.startedAt, $0.run.id) < ($1.run.startedAt, $1.run.id) }
         let activeIndex = ordered.lastIndex(where: \.isActive)
@@ -133,27 +132,30 @@ package struct AvailabilityHistory: Sendable {
     private static func merged(_ watch: RecordedClusterHealth, _ runs: [AnalyzedRun]) -> MergedTimelines {
         var workloads = watch.workloads.mapValues { [$0] }
         var budgets = watch.budgets.mapValues { [$0] }
-        var selections = watch.selections.mapValues { Set($0) }
+        var selections = watch.workloadsByPDB.mapValues { Set($0) }
         for run in runs {
             for (id, timeline) in run.workloads { workloads[id, default: []].append(timeline) }
             for (id, timeline) in run.budgets { budgets[id, default: []].append(timeline) }
             for (id, selected) in run.selections { selections[id, default: []].formUnion(selected) }
         }
-        return (workloads.mapValues(HealthTimeline.counted), budgets.mapValues(HealthTimeline.counted), selections)
+        return (
+            workloads.mapValues(HealthTimeline.mergedWithoutFalseRecoveries),
+            budgets.mapValues(HealthTimeline.mergedWithoutFalseRecoveries), selections
+        )
     }
 
-    /// Returns the intervals in which an outage of the workload counts as planned. Usually, each interval begins with
-    /// the eviction of one of the workload's pods. DaemonSet pods are never evicted. So for a DaemonSet, returns the
-    /// intervals in which any node was out of service.
-    func maintenance(of workload: WorkloadID) -> [TimeRange] {
+    /// Returns the intervals in which an outage of the workload counts as planned. Each begins with the eviction of one
+    /// of its pods.
+    ///
+    /// DaemonSet pods are never evicted. For a DaemonSet, any time with a node out of service counts.
+    func plannedOutageIntervals(of workload: WorkloadID) -> [TimeRange] {
         workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
     }
 
     /// Returns how far back records must be loaded for a report that begins at `start`.
     ///
-    /// An outage at `start` may have been caused by a run that began earlier. To decide this, the report needs the
-    /// outage's beginning and the workload's health before the run. In that case, the result is shortly before the
-    /// run's beginning. Otherwise the result is `start`.
+    /// If a run was affecting workloads at `start`, the result is the beginning of that run. The earlier records show
+    /// whether the run caused an outage.
     package static func earliestRelevantInstant(
         of runs: [JournaledRun],
         reachingTo start: Instant,
@@ -163,15 +165,15 @@ package struct AvailabilityHistory: Sendable {
         return reach.first { $0.containsInstant(start) }?.start ?? start
     }
 
-    /// Returns the workloads that may have been down at the start or the end of the time range `window`. To know how
-    /// long these outages lasted, records from outside the range are needed.
+    /// Returns the workloads that may have been down at the start or end of `window`. Measuring these outages needs
+    /// records from outside `window`.
     package func crossingOutages(of window: TimeRange) -> (start: Set<WorkloadID>, end: Set<WorkloadID>) {
         var (start, end): (Set<WorkloadID>, Set<WorkloadID>) = ([], [])
         for (id, timeline) in workloads {
             let outages = timeline.outages(in: window)
             guard let first = outages.first, let last = outages.last else { continue }
-            let isSeenFirst = timeline.observed(in: window).first?.start == first.start
-            if isSeenFirst, first.repairTime != nil, presence(of: id, in: window)?.start == window.start {
+            let isSeenFirst = timeline.observedPeriods(in: window).first?.start == first.start
+            if isSeenFirst, first.repairTime != nil, existenceInterval(of: id, in: window)?.start == window.start {
                 start.insert(id)
             }
             if !last.isOver, window.end < now { end.insert(id) }
@@ -202,25 +204,25 @@ package struct AvailabilityHistory: Sendable {
         AvailabilityTotals(
             own: workloads[id],
             budgets: budgetsByWorkload[id, default: []].compactMap { budgets[$0] },
-            window: presence(of: id, in: window) ?? window,
-            maintenance: maintenance(of: id),
+            window: existenceInterval(of: id, in: window) ?? window,
+            maintenance: plannedOutageIntervals(of: id),
             observedPeriods: observedIntervals
         )
     }
 
     /// Returns the part of the time range `window` in which the workload may have existed. Nil if the workload's kind
     /// has no replica count.
-    func presence(of id: WorkloadID, in window: TimeRange) -> TimeRange? {
-        workloads[id]?.presence(in: window, observed: observedIntervals)
+    func existenceInterval(of id: WorkloadID, in window: TimeRange) -> TimeRange? {
+        workloads[id]?.possibleLifetime(in: window, observed: observedIntervals)
     }
 
-    /// True if health data of the workload was recorded before the end of the time range `window`. Exception: false if
-    /// the workload was scaled to zero during the whole range.
+    /// True if the workload's health was recorded before `window` ends. False if it was scaled to zero throughout
+    /// `window`.
     func hasRecords(_ id: WorkloadID, in window: TimeRange) -> Bool {
         if let own = workloads[id], !own.isWanted(in: window) { return false }
         let timelines =
             budgetsByWorkload[id, default: []].compactMap { budgets[$0] } + (workloads[id].map { [$0] } ?? [])
-        return timelines.contains { $0.steps.first.map { $0.at < window.end } ?? false }
+        return timelines.contains { $0.dataPoints.first.map { $0.at < window.end } ?? false }
     }
 
     /// All workloads that appear in the records.
@@ -231,10 +233,10 @@ package struct AvailabilityHistory: Sendable {
         Set(nodes.keys).union(outOfServiceByNode.keys).union(runs.flatMap { $0.nodeTimelines.map(\.name) }).sorted()
     }
 
-    /// Returns the nodes that became NotReady within one minute before or after `moment`. Nil if there are none. The
-    /// margin is needed because the pods of a failed node can count as healthy for another minute.
-    func nodesLost(around moment: Instant) -> [String]? {
-        let lost = nodeLosses.drop { $0.at < moment + .seconds(-60) }.prefix { $0.at <= moment + .seconds(60) }
+    /// Returns the nodes that became NotReady within a minute of `moment`, or nil. The margin is needed because a
+    /// failed node's pods can look healthy for another minute.
+    func nodesTurnedNotReady(around moment: Instant) -> [String]? {
+        let lost = notReadyTransitions.drop { $0.at < moment + .seconds(-60) }.prefix { $0.at <= moment + .seconds(60) }
         return lost.isEmpty ? nil : Set(lost.map(\.node)).sorted()
     }
 
@@ -300,7 +302,7 @@ struct AnalyzedRun: Sendable {
 
     private mutating func addSamples(_ samples: [RunHealthSample], of subject: RunHealthSample.WorkloadOrPDB) {
         let timeline = window.timeline(samples)
-        observedIntervals += timeline.observed(in: window.interval)
+        observedIntervals += timeline.observedPeriods(in: window.interval)
         switch subject {
         case .workload(let id): workloads[id] = timeline
         case .budget(let id):

@@ -3,9 +3,7 @@ import ClusterModel
 
 /// Decides whether enough of a period was observed for a figure to represent the whole period.
 package enum MonitoringCoverageThreshold {
-    /// True if at least 90 % of the time was observed.
-    ///
-    /// - Parameter share: the observed fraction of the time, from 0 to 1. Nil if there was nothing to observe.
+    /// True if at least 90 % of the time was observed. `share` is a fraction from 0 to 1.
     package static func isEnough(_ share: Double?) -> Bool { share ?? 0 >= 0.9 }
 }
 
@@ -37,9 +35,9 @@ extension AvailabilityReport {
             secondsObserved = tally.observed.seconds
             coverage = tally.coverage
             secondsUnobserved = tally.unobserved.seconds
-            secondsDown = tally.down.seconds
-            secondsDownPlanned = tally.plannedDown.seconds
-            secondsDownUnplanned = tally.unplannedDown.seconds
+            secondsDown = tally.downtime.seconds
+            secondsDownPlanned = tally.plannedDowntime.seconds
+            secondsDownUnplanned = tally.unplannedDowntime.seconds
             secondsBelowBudget = tally.belowBudget.seconds
             secondsBelowBudgetPlanned = tally.plannedBelowBudget.seconds
             outages = tally.outages
@@ -68,8 +66,8 @@ extension AvailabilityReport {
         package var target: Double
         /// The length of the rolling period over which the objective applies, in seconds.
         package var windowSeconds: Double
-        /// The start of the time range over which the objective is evaluated. The range ends with the report's period.
-        /// Its length is the objective's rolling period or the report's period, whichever is longer.
+        /// The start of the time range over which the SLO is evaluated. It is earlier than the report's period if the
+        /// SLO's rolling period is longer.
         package var from: String
         package var to: String
         package var plannedCounts: Bool
@@ -105,8 +103,7 @@ extension AvailabilityReport {
         package var spentShare: Double?
     }
 
-    /// One outage that used a part of the error budget. Also contains the running total of the used budget at the end
-    /// of this outage.
+    /// One outage, with the total error budget that was used by the time it ended.
     package struct ErrorBudgetSpentByOutage: Hashable, Sendable, Codable {
         package var from: String
         package var to: String

@@ -29,13 +29,12 @@ extension AvailabilityReport {
 }
 
 extension AvailabilityHistory {
-    /// Returns the report's entry for the node. Nil if, during the time range `window`, the node did not exist and was
-    /// not out of service.
+    /// Returns the report's entry for the node. Nil if `window` has no record of the node's existence or of a cordon.
     func node(_ name: String, in window: TimeRange) -> AvailabilityReport.Node? {
         let absences = outOfServiceIntervals(of: name)
         let out = absences.map(\.interval).union
         let begun = absences.filter { $0.isMaintenance && window.containsInstant($0.interval.start) }
-        guard nodes[name].map({ $0.steps.first.map { $0.at < window.end } ?? false }) ?? !out.isEmpty else {
+        guard nodes[name].map({ $0.dataPoints.first.map { $0.at < window.end } ?? false }) ?? !out.isEmpty else {
             return nil
         }
         let away = out.compactMap { $0.intersection(window) }
@@ -57,7 +56,7 @@ extension AvailabilityHistory {
     func tally(ofNode name: String, in window: TimeRange) -> AvailabilityTotals {
         AvailabilityTotals(
             own: nodes[name],
-            window: nodes[name]?.presence(in: window, observed: observedIntervals) ?? window,
+            window: nodes[name]?.possibleLifetime(in: window, observed: observedIntervals) ?? window,
             maintenance: maintenance(ofNode: name),
             observedPeriods: observedIntervals
         )

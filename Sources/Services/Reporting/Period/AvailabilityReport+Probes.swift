@@ -15,8 +15,8 @@ extension AvailabilityReport {
         package var secondsInterval: Double
         /// Availability figures in which an outage lasts from the first failed attempt to the next successful one.
         package var figures: AvailabilityStatistics
-        /// The upper bound of the downtime, in seconds. Each outage is measured from the last successful probe attempt
-        /// before the outage to the first successful attempt after it.
+        /// The upper bound of the downtime, in seconds. Each outage is counted from the last successful probe before it
+        /// to the first one after it.
         package var secondsDownAtMost: Double
         /// For comparison with the probe: the workload's downtime in seconds according to the readiness of its pods.
         /// Nil if the readiness was not recorded.
@@ -55,12 +55,11 @@ extension AvailabilityReport {
 }
 
 extension AvailabilityReport.ProbeStatistics {
-    /// Computes the report's figures for one probe in the time range `window`.
-    ///
-    /// - Parameter ready: for comparison, the availability of the same workload according to the readiness of its pods.
+    /// Computes the report's figures for one probe. `ready` is the workload's availability according to pod readiness,
+    /// for comparison.
     init(_ record: ProbeMeasurements, in window: TimeRange, maintenance: [TimeRange], ready: AvailabilityTotals?) {
-        // Extend each maintenance interval by one probe interval. The probe notices the end of an outage only with its
-        // next attempt, and that delay must not count as unplanned downtime.
+        // Extend each maintenance by one probe interval, because the probe sees the end of an outage that much later.
+        // This delay must not count as unplanned downtime.
         let maintenance = maintenance.map { $0.extended(by: record.id.interval) }
         self.init(
             workload: record.id.workload,
@@ -71,7 +70,7 @@ extension AvailabilityReport.ProbeStatistics {
                 AvailabilityTotals(own: record.timeline, window: window, maintenance: maintenance)
             ),
             secondsDownAtMost: record.maxPossibleDowntime(record.timeline.outages(in: window)).seconds,
-            secondsDownByReadiness: ready?.down.seconds,
+            secondsDownByReadiness: ready?.downtime.seconds,
             outages: AvailabilityReport.outages(of: record.timeline, in: window, maintenance),
             attempts: record.counts.map(AvailabilityReport.ProbeAttemptCounts.init)
         )
@@ -111,7 +110,7 @@ extension AvailabilityReport {
             Outage(
                 from: outage.start.description,
                 to: outage.end.description,
-                seconds: outage.down.seconds,
+                seconds: outage.downtime.seconds,
                 planned: outage.isPlanned(in: planned),
                 over: outage.isOver
             )
@@ -123,22 +122,21 @@ extension AvailabilityHistory {
     func probes(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.ProbeStatistics] {
         probes.compactMap { record in
             let id = knownWorkloads.first { "\($0.namespace)/\($0.name)" == record.id.workload && workloads[$0] != nil }
-            guard record.timeline.steps.contains(where: { $0.at < window.end }), focus.includes(record.id.workload)
+            guard record.timeline.dataPoints.contains(where: { $0.at < window.end }), focus.includes(record.id.workload)
             else {
                 return nil
             }
             let ready = id.map { tally(of: $0, in: window) }
-            let planned = record.id.isControlPlane ? controlPlaneMaintenance : id.map { maintenance(of: $0) } ?? []
+            let planned =
+                record.id.isControlPlane ? controlPlaneMaintenance : id.map { plannedOutageIntervals(of: $0) } ?? []
             return AvailabilityReport.ProbeStatistics(record, in: window, maintenance: planned, ready: ready)
         }
     }
 }
 
 extension ReportScope {
-    /// True if the report covers the workload.
-    ///
-    /// - Parameter workload: the workload as `NAMESPACE/NAME`. A probe does not record the workload's kind, such as
-    ///   Deployment.
+    /// True if the report covers the workload. It is given as `NAMESPACE/NAME`, because a probe does not record the
+    /// kind.
     fileprivate func includes(_ workload: String) -> Bool {
         switch self {
         case .everything: return true

@@ -8,9 +8,8 @@ extension AvailabilityReport {
     package struct Run: Hashable, Sendable, Codable {
         package var id: String
         package var purpose: String
-        /// The display name of a special run. Set only for a control-plane upgrade that can still be rolled back, and
-        /// for its rollback. The property `purpose` cannot identify these runs, because its value is "service" (general
-        /// maintenance) for both.
+        /// The display name of a rollback, or of a control-plane upgrade that can be rolled back. Needed because
+        /// `purpose` is just "service" for both.
         package var label: String?
         package var startedBy: String
         package var startedAt: String
@@ -34,8 +33,8 @@ extension AvailabilityReport {
         package var refusals: Int
         /// The total number of retries of playbook steps in the run.
         package var retries: Int
-        /// The seconds that the run waited between waves. Before each wave, the run validates the wave against the live
-        /// cluster. It also waits until the conditions that the user has configured are met.
+        /// The seconds that the run waited between waves, for its safety checks and for the user's configured
+        /// conditions.
         package var secondsWaiting: Double
         package var nodeMeanTimeOut: Double?
         /// The average number of times that each moved pod was evicted. Nil before the run has finished.
@@ -67,8 +66,7 @@ extension AvailabilityReport {
         package var outOfService: Double
         package var drain: Double
         package var service: Double
-        /// The seconds that the node's reboot took. The duration of the maintenance phase already includes this time,
-        /// and also the time in `verify`.
+        /// The seconds that the node's reboot took. They are also included in the duration of the maintenance phase.
         package var reboot: Double
         package var verify: Double
         package var `return`: Double
@@ -150,7 +148,7 @@ extension AnalyzedRun {
     }
 
     /// The times at which nodes became NotReady outside their maintenance.
-    var nodeLosses: [(at: Instant, node: String)] {
+    var notReadyTransitions: [(at: Instant, node: String)] {
         events.compactMap { entry in
             if case .nodeNotReady(let node, _, inMaintenance: false) = entry.event { (entry.at, node) } else { nil }
         }
@@ -189,8 +187,7 @@ extension AnalyzedRun {
             case .waveAdmitted:
                 if let begun = since { sum += entry.at.since(begun) }
                 since = nil
-            // The run was stopped or killed, and is now resumed. The time in which no process executed the run must not
-            // count as waiting between waves.
+            // The run is resumed. The time while it was stopped must not count as waiting between waves.
             case .resumed: since = since.map { _ in entry.at }
             default: break
             }

@@ -11,8 +11,7 @@ extension AvailabilityReport {
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
 
-    /// The number of workloads for which no health data was recorded. For a workload without a replica count, the
-    /// health data of its PDBs is used.
+    /// The number of workloads that have no recorded health data, from their replicas or from their PDBs.
     var workloadsWithoutData: Int {
         workloads.map(\.figures).count { figures in
             let isSeenByBudgets = figures.coverage == nil && figures.secondsUnobserved < period.seconds
@@ -44,8 +43,8 @@ extension AvailabilityReport.SLOResult {
 }
 
 extension AvailabilityReport.Outage {
-    /// The cause of the outage. Empty if the cause is unknown.
-    var reason: String {
+    /// Empty if the cause of the outage is unknown.
+    var causeText: String {
         if let cause { return "a pod moved from \(cause.node), by \(cause.run)" }
         return nodesNotReady.map { "\($0.joined(separator: ", ")) was not Ready" } ?? ""
     }
@@ -55,9 +54,7 @@ extension AvailabilityReport.Run {
     /// The run's title, such as `Upgrade to v1.36.2`.
     var title: String { label ?? purposeTitle }
 
-    /// The run's title for CSV output. A rollback, or an upgrade that can still be rolled back, is just called
-    /// "Maintenance" here, unlike in `title`. Do not change these texts, because users' scripts select CSV rows by
-    /// them.
+    /// The run's title in CSV output. Do not change these texts, because users' scripts select rows by them.
     var purposeTitle: String {
         purpose == "service" ? "Maintenance" : purpose.prefix(1).uppercased() + purpose.dropFirst()
     }

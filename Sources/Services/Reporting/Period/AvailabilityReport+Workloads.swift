@@ -12,8 +12,7 @@ extension AvailabilityReport {
         /// The workload's readiness over time. Set only if the workload was down, or had fewer healthy pods than a PDB
         /// requires.
         package var readiness: [ReadinessSample]?
-        /// True if the readiness changed too often to list every change. Consecutive short entries of `readiness` were
-        /// then merged into one entry with the worst state. Otherwise nil.
+        /// True if `readiness` changed so often that short entries were merged, keeping the worst state. Otherwise nil.
         package var readinessJoined: Bool?
     }
 
@@ -50,8 +49,8 @@ extension AvailabilityReport {
         package var minHealthy: Int?
         /// True while a PDB of the workload was violated, otherwise nil.
         package var belowBudget: Bool?
-        /// True if this entry merges several short entries, and shows the worst state among them. The workload then had
-        /// this state only part of the time. Otherwise nil.
+        /// True if the workload had this state only part of the time, because the entry merges several short ones.
+        /// Otherwise nil.
         package var isIntermittent: Bool?
 
         private enum CodingKeys: String, CodingKey {
@@ -76,7 +75,9 @@ extension AvailabilityHistory {
             budgets: budgetsByWorkload[id, default: []].map(\.description),
             figures: figures,
             outages: workloads[id].map { timeline in
-                AvailabilityReport.outages(of: timeline, in: window, maintenance(of: id)).map { withCause($0, of: id) }
+                AvailabilityReport.outages(of: timeline, in: window, plannedOutageIntervals(of: id)).map {
+                    withCause($0, of: id)
+                }
             } ?? [],
             readiness: figures.wasAffected ? Self.mergeShortSteps(steps, until: window.end) : nil,
             readinessJoined: steps.count > Self.readinessLimit ? true : nil
@@ -88,7 +89,7 @@ extension AvailabilityHistory {
         guard let start = Instant(text: outage.from) else { return outage }
         var outage = outage
         outage.cause = disruptions.cause(of: id, at: start)
-        if outage.cause == nil { outage.nodesNotReady = nodesLost(around: start) }
+        if outage.cause == nil { outage.nodesNotReady = nodesTurnedNotReady(around: start) }
         return outage
     }
 
@@ -97,11 +98,11 @@ extension AvailabilityHistory {
     private func readiness(of id: WorkloadID, in window: TimeRange) -> [ReadinessStep] {
         let own = workloads[id]
         let kept = budgetsByWorkload[id, default: []].compactMap { budgets[$0] }
-        let moments = Set(([own].compactMap(\.self) + kept).flatMap { $0.steps.map(\.at) })
+        let moments = Set(([own].compactMap(\.self) + kept).flatMap { $0.dataPoints.map(\.at) })
         let inside = moments.filter { $0 > window.start && $0 < window.end }.sorted()
         return ([window.start] + inside).map { at in
-            let step = own?.step(at: at)
-            let guarding = kept.compactMap { $0.step(at: at) }.filter(\.observed)
+            let step = own?.dataPoint(at: at)
+            let guarding = kept.compactMap { $0.dataPoint(at: at) }.filter(\.observed)
             let seen = step.flatMap { $0.observed ? $0 : nil }
             let state = AvailabilityReport.ReadinessSample(
                 at: at.description,
@@ -114,8 +115,7 @@ extension AvailabilityHistory {
         }
     }
 
-    /// Shortens a readiness timeline that has too many entries. Consecutive short entries are merged into one entry
-    /// with the worst state among them. Long entries stay unchanged.
+    /// Shortens a long readiness timeline. Consecutive short entries become one entry with their worst state.
     private static func mergeShortSteps(
         _ steps: [ReadinessStep],
         until end: Instant
@@ -139,8 +139,8 @@ extension AvailabilityHistory {
 }
 
 extension AvailabilityReport.ReadinessSample {
-    /// True if this readiness state is worse than `other`. Being down is worst, followed by a violated PDB, and then by
-    /// being unobserved. Among all other states, the one with fewer healthy pods is worse.
+    /// True if this state is worse than `other`. From worst to best: down, PDB violated, unobserved, fewer healthy
+    /// pods, more healthy pods.
     fileprivate func isWorse(than other: Self) -> Bool {
         (rank, healthy ?? 0) < (other.rank, other.healthy ?? 0)
     }

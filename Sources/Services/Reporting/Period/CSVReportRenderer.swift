@@ -107,7 +107,7 @@ package enum CSVReportRenderer {
                 "from": outage.from, "to": outage.to, "seconds_down": "\(outage.seconds)",
                 "downtime": durationText(outage.seconds),
                 "planned": outage.planned ? "planned" : "unplanned", "state": outage.over ? "over" : "still down",
-                "reason": outage.reason,
+                "reason": outage.causeText,
             ])
         }
 

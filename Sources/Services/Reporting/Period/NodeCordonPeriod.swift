@@ -5,8 +5,8 @@ import ClusterModel
 /// user or another tool.
 struct NodeCordonPeriod {
     var interval: TimeRange
-    /// The part of the cordon period in which a run or a person worked on the node. A run may end and leave the node
-    /// cordoned, so this part can be shorter than the whole period. Node downtime after this part counts as unplanned.
+    /// The part of the period in which a run or a person worked on the node. Node downtime after this part counts as
+    /// unplanned.
     private(set) var maintenanceInterval: TimeRange
     /// True if Evenkeel drained the node, in a run or in a manual drain.
     var isMaintenance: Bool
@@ -24,23 +24,22 @@ struct NodeCordonPeriod {
         var all: [String: [NodeCordonPeriod]] = [:]
         for run in runs {
             for timeline in run.nodeTimelines {
-                for absence in timeline.outOfServicePeriods {
+                for recordedCordon in timeline.outOfServicePeriods {
                     let last = all[timeline.name]?.popLast()
-                    var known = [last?.endingBefore(absence.interval.start)].compactMap(\.self)
-                    known.append(NodeCordonPeriod(absence, in: run, schedulable[timeline.name]))
+                    var known = [last?.endingBefore(recordedCordon.interval.start)].compactMap(\.self)
+                    known.append(NodeCordonPeriod(recordedCordon, in: run, schedulable[timeline.name]))
                     all[timeline.name, default: []] += known
                 }
             }
         }
-        for (node, seen) in schedulable {
+        for (node, cordonStates) in schedulable {
             let known = all[node, default: []].map(\.interval)
-            guard let first = seen.steps.first?.at else { continue }
-            let cordons = seen.outages(in: TimeRange(from: first, to: now)).map {
+            guard let first = cordonStates.dataPoints.first?.at else { continue }
+            let cordons = cordonStates.outages(in: TimeRange(from: first, to: now)).map {
                 TimeRange(from: $0.start, to: $0.end)
             }
-            // Add the cordons that `evenkeel watch` saw, but do not count a cordon twice. A run or a manual drain may
-            // have recorded the same cordon, possibly with another end time. So skip a cordon if it begins within such
-            // a recorded period.
+            // Add the cordons that `evenkeel watch` saw. Skip those that begin within a known period, so that no cordon
+            // is counted twice.
             all[node, default: []] += cordons.filter { cordon in !known.contains { $0.containsStart(of: cordon) } }.map
             {
                 NodeCordonPeriod(interval: $0, isMaintenance: false, failed: false)
@@ -55,31 +54,32 @@ struct NodeCordonPeriod {
         )
     }
 
-    /// Creates the period from a cordon that a run has recorded.
-    ///
-    /// - Parameter seen: the node's cordon state over time, as recorded by `evenkeel watch`. If no run has recorded the
-    ///   uncordon, the end of the period is taken from `seen`.
-    private init(_ absence: NodeTimeline.OutOfServicePeriod, in run: AnalyzedRun, _ seen: HealthTimeline?) {
-        self.init(interval: absence.interval, isMaintenance: !run.isCordonOnly, failed: absence.failed)
+    /// Creates the period from a run's cordon. If the run recorded no uncordon, the end comes from `cordonStates`,
+    /// which `evenkeel watch` recorded.
+    private init(
+        _ recordedCordon: NodeTimeline.OutOfServicePeriod,
+        in run: AnalyzedRun,
+        _ cordonStates: HealthTimeline?
+    ) {
+        self.init(interval: recordedCordon.interval, isMaintenance: !run.isCordonOnly, failed: recordedCordon.failed)
         let end = run.window.interval.end
         if !run.isManualDrain { maintenanceInterval.end = min(maintenanceInterval.end, end) }
-        if absence.isOver || interval.end <= end { return }
+        if recordedCordon.isOver || interval.end <= end { return }
         knownCordonedUntil = end
-        guard let seen else { return }
-        // `first` is the time where the search for the uncordon starts. Earlier observations may still show the node as
-        // schedulable from before the cordon, which would look like an uncordon.
+        guard let cordonStates else { return }
+        // Search for the uncordon only from this time on. An earlier observation may be from before the cordon, and
+        // would look like an uncordon.
         let first = max(end, interval.start + VoluntaryDisruptions.clockTolerance)
-        let steps = seen.steps[max(0, seen.indexOfStep(after: first) - 1)...]
+        let steps = cordonStates.dataPoints[max(0, cordonStates.indexOfDataPoint(after: first) - 1)...]
         if let open = steps.first(where: { $0.observed && !$0.isDown }) {
             interval.end = min(interval.end, max(end, open.at))
         }
     }
 
-    /// Shortens this period if its uncordon was not recorded, and another run cordoned the node again at the time
-    /// `next`. The node must have been uncordoned before `next`, but the exact time is unknown. So the period ends at
-    /// the last time when the node was known to be cordoned.
-    private func endingBefore(_ next: Instant) -> NodeCordonPeriod {
-        guard let knownCordonedUntil, interval.end > next else { return self }
+    /// Shortens a period whose uncordon was not recorded, because the node was cordoned again later. The period then
+    /// ends when the node was last known to be cordoned.
+    private func endingBefore(_ nextCordonAt: Instant) -> NodeCordonPeriod {
+        guard let knownCordonedUntil, interval.end > nextCordonAt else { return self }
         var ended = self
         ended.interval.end = knownCordonedUntil
         return ended

@@ -18,8 +18,8 @@ extension OpenMetricsReportRenderer {
         }
     }
 
-    /// Returns the metric labels of a probe. The labels include the probe's source and interval. So if these settings
-    /// changed during the report's period, the probe has two series.
+    /// Returns the metric labels of a probe. They include its source and interval, so changing either starts a new
+    /// series.
     private static func labels(
         _ probe: AvailabilityReport.ProbeStatistics,
         _ cluster: (String, String)

@@ -114,9 +114,7 @@ package enum OpenMetricsReportRenderer {
         }
     }
 
-    /// Returns the metric labels of an availability objective. A workload may have several objectives, so the labels
-    /// must distinguish them. They include the target, the length of the rolling period, and whether planned downtime
-    /// counts.
+    /// Returns the metric labels of an SLO. They include its settings, because one workload may have several SLOs.
     private static func labels(
         _ objective: AvailabilityReport.SLOResult,
         _ cluster: (String, String)

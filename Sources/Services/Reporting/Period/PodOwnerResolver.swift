@@ -22,16 +22,14 @@ struct PodOwnerResolver {
 
     /// Returns the pod's workload, or nil if two workloads match equally well.
     ///
-    /// Controllers add one or two parts to the workload's name: `web-5d8f7c9b4-x2vkq` for a Deployment, `db-0` for a
-    /// StatefulSet. If several workload names match, the form of this suffix decides which kind of workload owns the
-    /// pod.
+    /// The end of the pod's name shows the kind: `web-5d8f7c9b4-x2vkq` belongs to a Deployment, and `db-0` to a
+    /// StatefulSet.
     func owner(of pod: PodID) -> WorkloadID? {
         let isCut = pod.name.count == Self.maxPrefixLength + Self.randomSuffixLength
         let named = candidates(in: pod)
         let usual = named.filter { Self.isUsualSuffix($0.rest, of: $0.id.kind, isCut: isCut) }
         if let found = usual.first {
-            // Choose the workload with the longest matching name. The result is ambiguous only if another matching
-            // workload has exactly the same name.
+            // The longest matching name wins. Return nil if two matching workloads share that name.
             return usual.dropFirst().contains { $0.id.name == found.id.name } ? nil : found.id
         }
         let long =
@@ -57,7 +55,7 @@ struct PodOwnerResolver {
         switch kind {
         case "StatefulSet": rest.allSatisfy(\.isNumber)
         case "Deployment": isCut || rest.contains("-")
-        case _ where WorkloadID(kind: kind, namespace: "", name: "").rollsOut: isCut || rest.contains("-")
+        case _ where WorkloadID(kind: kind, namespace: "", name: "").usesReplicaSets: isCut || rest.contains("-")
         default: rest.count == randomSuffixLength && !rest.contains("-")
         }
     }

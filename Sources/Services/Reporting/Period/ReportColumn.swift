@@ -1,23 +1,23 @@
 /// Defines a column of a report table, for both the terminal and the HTML page.
 struct ReportColumn<Row> {
-    /// The column header in the terminal.
-    let title: TextTable.Column
+    /// The column's title and layout in the terminal.
+    let terminalColumn: TextTable.Column
     let cell: (Row) -> TextTable.Cell
-    /// The column heading on the HTML page, in English.
-    let heading: String
-    /// Renders this column's HTML cell for one row. `path` is the row's path in the report's JSON data. Nil if the HTML
-    /// page omits this column.
-    let markup: ((Row, HTMLPageFormatter, _ path: String) -> HTMLMarkup)?
+    /// The heading in English, before translation.
+    let htmlHeading: String
+    /// Renders the cell of one row. Nil if the HTML page omits this column. `path` locates the row in the report's
+    /// JSON.
+    let htmlCell: ((Row, HTMLPageFormatter, _ path: String) -> HTMLMarkup)?
 }
 
 extension ReportColumn {
     /// Creates the first column of a table, which shows the name of each row, such as a workload or node name.
     static func name(_ title: String, _ heading: String, _ name: @escaping (Row) -> String) -> ReportColumn {
         ReportColumn(
-            title: .left(title, mayShrink: true),
+            terminalColumn: .left(title, mayShrink: true),
             cell: { .init(name($0)) },
-            heading: heading,
-            markup: { row, _, _ in "<th scope=\"row\" class=\"l\" translate=\"no\">\(name(row))</th>" }
+            htmlHeading: heading,
+            htmlCell: { row, _, _ in "<th scope=\"row\" class=\"l\" translate=\"no\">\(name(row))</th>" }
         )
     }
 
@@ -29,10 +29,10 @@ extension ReportColumn {
         _ word: @escaping (Row) -> String
     ) -> ReportColumn {
         ReportColumn(
-            title: .left(title, isExtra: isExtra),
+            terminalColumn: .left(title, isExtra: isExtra),
             cell: { .init(word($0)) },
-            heading: heading,
-            markup: { row, page, _ in "<td class=\"l\">\(page.translate(word(row)))</td>" }
+            htmlHeading: heading,
+            htmlCell: { row, page, _ in "<td class=\"l\">\(page.translate(word(row)))</td>" }
         )
     }
 
@@ -51,13 +51,13 @@ extension ReportColumn {
         _ figure: @escaping (Row) -> ReportNumericValue
     ) -> ReportColumn {
         ReportColumn(
-            title: .right(title, isExtra: isExtra),
+            terminalColumn: .right(title, isExtra: isExtra),
             cell: { row in
                 let figure = figure(row)
                 return .init(figure.text ?? "—", figure.value ?? 0 > 0 ? alarm : .plain)
             },
-            heading: heading,
-            markup: key.map { key in { "<td>\($1.figure(figure($0), at: "\($2).\(key)"))</td>" } }
+            htmlHeading: heading,
+            htmlCell: key.map { key in { "<td>\($1.figure(figure($0), at: "\($2).\(key)"))</td>" } }
         )
     }
 }
@@ -98,18 +98,15 @@ enum ReportNumericValue {
 extension TextTable {
     /// Creates a terminal table from column definitions and rows.
     init<Row>(_ columns: [ReportColumn<Row>], _ rows: some Sequence<Row>) {
-        self.init(columns.map(\.title))
+        self.init(columns.map(\.terminalColumn))
         for row in rows { add(columns.map { $0.cell(row) }) }
     }
 }
 
 extension HTMLPageFormatter {
-    /// Renders the rows as an HTML table. Each figure in the table is marked with its path in the report's JSON.
+    /// Renders the rows as an HTML table, and marks each number with its path in the report's JSON.
     ///
-    /// - Parameters:
-    ///   - rows: each row with its index in the JSON array.
-    ///   - list: the JSON key of that array. If `isList` is false, the key names a single object, and the paths have no
-    ///     index.
+    /// - Parameter list: the JSON key of the array of rows, or of a single object if `isList` is false.
     func table<Row>(
         _ caption: String,
         _ columns: [ReportColumn<Row>],
@@ -117,11 +114,11 @@ extension HTMLPageFormatter {
         of list: String,
         isList: Bool = true
     ) -> HTMLMarkup {
-        let shown = columns.filter { $0.markup != nil }
+        let shown = columns.filter { $0.htmlCell != nil }
         let lines = rows.map { index, row in
-            shown.compactMap { $0.markup?(row, self, isList ? "\(list).\(index)" : list) }.joined
+            shown.compactMap { $0.htmlCell?(row, self, isList ? "\(list).\(index)" : list) }.joined
         }
-        let left = shown.prefix { $0.title.alignment == .left }.count
-        return table(caption, shown.map(\.heading), left: left, lines)
+        let left = shown.prefix { $0.terminalColumn.alignment == .left }.count
+        return table(caption, shown.map(\.htmlHeading), left: left, lines)
     }
 }

@@ -94,10 +94,10 @@ enum ReportColumns {
     /// The column with the probe's name. The HTML page also shows the probe's source and interval.
     private static var probe: ReportColumn<AvailabilityReport.ProbeStatistics> {
         ReportColumn(
-            title: .left("PROBE", mayShrink: true),
+            terminalColumn: .left("PROBE", mayShrink: true),
             cell: { .init($0.name, .dim) },
-            heading: "Probe",
-            markup: { probe, page, path in
+            htmlHeading: "Probe",
+            htmlCell: { probe, page, path in
                 """
                 <td class="l wrap">\(page.untranslated(probe.name))<span class="sub">\(page.untranslated(probe.source)), \
                 \(page.duration(probe.secondsInterval, at: path + ".secondsInterval"))</span></td>

@@ -89,10 +89,9 @@ package struct LocalTimeFormatter: Sendable {
     package func short(_ instant: Instant) -> String { String(text(instant).dropFirst(5).dropLast(3)) }
 
     /// Formats the instant as `09:30:15`.
-    package func clock(_ instant: Instant) -> String { String(text(instant).suffix(8)) }
+    package func timeOfDay(_ instant: Instant) -> String { String(text(instant).suffix(8)) }
 
-    /// Returns the instant shifted by the time zone's offset. When the result is formatted as UTC, the text shows the
-    /// local time.
+    /// Adds the time zone's offset, so that formatting the result as UTC shows the local time.
     private func shifted(_ instant: Instant) -> Instant {
         let date = Date(timeIntervalSince1970: Double(instant.milliseconds) / 1000)
         return Instant(milliseconds: instant.milliseconds + Int64(zone.secondsFromGMT(for: date)) * 1000)

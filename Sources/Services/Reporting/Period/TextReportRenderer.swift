@@ -4,12 +4,7 @@ import Rollout
 /// Renders a report for the terminal: a summary, the objectives, the outages with their causes, and the maintenance
 /// work.
 package enum TextReportRenderer {
-    /// Renders the report as text.
-    ///
-    /// - Parameters:
-    ///   - width: the terminal's width in columns.
-    ///   - height: the terminal's height in rows. Nil for output to a file, where no rows are omitted.
-    ///   - color: false for a file, a pipe or `NO_COLOR`.
+    /// Renders the report for a terminal of `width` columns and `height` rows. If `height` is nil, no rows are omitted.
     package static func render(_ report: AvailabilityReport, width: Int, height: Int? = nil, color: Bool) -> String {
         let head = TextWrapper.text(summaryLines(report), width: width, color: color)
         let workloads = TextTable(ReportColumns.workloads, report.workloads.filter(\.figures.wasAffected))
@@ -175,14 +170,13 @@ package enum TextReportRenderer {
             table.add([
                 .init(workload), .init(page.timeText(outage.from)), .init(length(outage.seconds)),
                 .init(outage.planned ? "planned" : "unplanned", outage.planned ? .plain : .warning),
-                .init(outage.reason),
+                .init(outage.causeText),
             ])
         }
         return table
     }
 
-    /// Returns the table of nodes. In a report on one run, the table shows the phases of each node, unfinished nodes
-    /// first. In a report on a period, it shows how long each node was out of service.
+    /// Returns the table of nodes: their maintenance phases for one run, or their time out of service for a period.
     private static func nodes(_ report: AvailabilityReport) -> TextTable {
         guard let run = report.run else {
             let moved = report.nodes.filter { $0.secondsOutOfService > 0 || $0.figures.outages > 0 }
@@ -211,8 +205,8 @@ package enum TextReportRenderer {
         return table
     }
 
-    /// Returns the report's footer, which counts the workloads and nodes that appear in no table. They are left out
-    /// because nothing happened to them, or because there is no data.
+    /// Returns the footer. It counts the workloads and nodes that the tables omit, because they were unaffected or have
+    /// no data.
     private static func footer(_ report: AvailabilityReport) -> String {
         let affected = report.workloads.count(where: \.figures.wasAffected)
         let unseen = report.workloadsWithoutData
@@ -234,8 +228,7 @@ package enum TextReportRenderer {
 }
 
 extension [TextTable] {
-    /// Removes rows until all tables together fit in `maxLines`. Rows are removed from the longest table first. Returns
-    /// each table with the number of its omitted rows.
+    /// Removes rows, from the longest table first, until all tables together fit in `maxLines`.
     fileprivate func fitted(into maxLines: Int?) -> [(table: TextTable, omitted: Int)] {
         guard let maxLines else { return map { ($0, 0) } }
         var counts = map(\.rows.count)

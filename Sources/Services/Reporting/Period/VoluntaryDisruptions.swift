@@ -2,42 +2,37 @@ package import Availability
 import ClusterModel
 import Rollout
 
-/// The intervals in which runs disrupted each workload by evicting its pods. Only an outage that begins in such an
-/// interval counts as planned. For example, if a workload had no pod on the drained node, its outage during the drain
-/// is unplanned.
+/// The intervals in which runs disrupted each workload by evicting its pods. An outage counts as planned only if it
+/// begins in such an interval.
 package struct VoluntaryDisruptions {
     private var times: [WorkloadID: [TimeRange]] = [:]
     private var causes: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
 
-    /// The tolerance for comparing the time of a health sample with the time of a run's event. Samples and events are
-    /// recorded independently. So a sample can show the effect of an eviction slightly before the eviction's own
-    /// timestamp.
+    /// The tolerance for comparing the times of health samples and run events. They are recorded independently, so a
+    /// sample can show an eviction slightly too early.
     static let clockTolerance: Duration = .seconds(5)
 
-    /// How long a workload may still be affected after a run has finished a node. By default, a run waits equally long
-    /// for workloads to become healthy again.
+    /// How long a workload may still be affected after a run has finished a node. Equals the default time that a run
+    /// waits for workloads to recover.
     static let recoveryTimeout: Duration = .seconds(900)
 
-    /// Computes the disrupted intervals of each workload from the evictions of the runs.
-    ///
-    /// - Parameter workloads: the recorded health of each workload.
+    /// Computes the intervals from the runs' evictions and the recorded health of each workload.
     init(_ runs: [AnalyzedRun], _ workloads: [WorkloadID: HealthTimeline]) {
-        // Ignore workloads that always had zero desired pods. An example is a Deployment that only provides the
-        // template for an Argo Rollout of the same name. Pods are matched to workloads by name, so the Rollout's pods
-        // would otherwise match the Deployment too.
-        let wanting = workloads.filter { $0.value.steps.contains { $0.wanted > 0 } }
-        let owners = PodOwnerResolver(wanting.keys.sorted())
-        for move in runs.flatMap({ $0.recordedEvictions + $0.evictionsWithLateResponses }) {
-            guard let id = owners.owner(of: move.pod), let seen = workloads[id] else { continue }
-            guard let time = Self.time(of: move, seen) else { continue }
+        // Ignore workloads that were always scaled to zero, because pods are matched by name. Example: an empty
+        // Deployment would match the pods of an Argo Rollout with the same name.
+        let workloadsWithReplicas = workloads.filter { $0.value.dataPoints.contains { $0.wanted > 0 } }
+        let owners = PodOwnerResolver(workloadsWithReplicas.keys.sorted())
+        for evictedPod in runs.flatMap({ $0.recordedEvictions + $0.evictionsWithLateResponses }) {
+            guard let id = owners.owner(of: evictedPod.pod), let seen = workloads[id] else { continue }
+            guard let time = Self.disruptionInterval(of: evictedPod, seen) else { continue }
             times[id, default: []].append(time)
-            causes[id, default: []].append((time, move.cause))
+            causes[id, default: []].append((time, evictedPod.cause))
         }
         times = times.mapValues(\.union)
     }
 
-    /// Returns the interval in which a run may affect workloads. This is the run's own interval, extended by the time
-    /// that workloads may need to recover, and by a margin for slow probes.
+    /// Returns the run's interval, extended by the time that workloads need to recover, and by a margin for slow
+    /// probes.
     package static func impactInterval(of run: TimeRange) -> TimeRange {
         TimeRange(from: run.start + (.zero - clockTolerance * 2), to: run.end + recoveryTimeout * 2)
     }
@@ -51,18 +46,24 @@ package struct VoluntaryDisruptions {
             .cause
     }
 
-    /// Returns the interval in which one eviction disrupted the workload. The interval ends when the workload has as
-    /// many healthy pods as before the eviction. At the latest, it ends `recoveryTimeout` after the run has finished
-    /// working on the node. Nil if the workload was already down.
-    private static func time(of move: RecordedEviction, _ seen: HealthTimeline) -> TimeRange? {
-        let start = move.at + (.zero - clockTolerance)
-        let before = seen.maxHealthy(from: start, through: move.at)
+    /// Returns the time from an eviction until the workload is as healthy as before. Nil if the workload was already
+    /// down.
+    ///
+    /// The interval ends at most `recoveryTimeout` after the run has finished the node.
+    private static func disruptionInterval(of evictedPod: RecordedEviction, _ seen: HealthTimeline) -> TimeRange? {
+        let start = evictedPod.at + (.zero - clockTolerance)
+        let before = seen.maxHealthy(from: start, through: evictedPod.at)
         if before == 0 { return nil }
-        let limit = move.workedUntil + recoveryTimeout
-        // Find when the eviction reduced the number of healthy pods. The number can drop late, because the replacement
-        // pod may be Ready long before the evicted pod ends. So search until the evicted pod is gone.
-        let loss = seen.loss(of: before, since: start, by: move.at, to: move.goneAt + clockTolerance)
-        let end = seen.next(healthy: before, from: loss ?? move.goneAt + clockTolerance) ?? limit
+        let limit = evictedPod.workedUntil + recoveryTimeout
+        // Search for the drop in healthy pods until the evicted pod is gone. The drop can come late if the replacement
+        // is Ready first.
+        let dropTime = seen.firstDrop(
+            below: before,
+            since: start,
+            evictedAt: evictedPod.at,
+            until: evictedPod.goneAt + clockTolerance
+        )
+        let end = seen.firstTime(withHealthy: before, from: dropTime ?? evictedPod.goneAt + clockTolerance) ?? limit
         return TimeRange(from: start, to: min(end, limit))
     }
 }
@@ -79,8 +80,8 @@ private struct RecordedEviction {
 }
 
 extension AnalyzedRun {
-    /// The run's evictions, the latest first. The journal is read backwards, because each eviction needs data from
-    /// later events, such as when the pod was gone.
+    /// The run's evictions, the latest first. The journal is read backwards, because later events show when each pod
+    /// was gone.
     fileprivate var recordedEvictions: [RecordedEviction] {
         var moves: [RecordedEviction] = []
         var gone: [String: Instant] = [:]
@@ -107,8 +108,7 @@ extension AnalyzedRun {
             // After a manual drain, the work on the node lasts until the node is uncordoned.
             case .finished where isManualDrain: end = outOfServiceIntervals().last?.end ?? entry.at
             case .halted, .finished, .aborted: (end, returns) = (entry.at, [:])
-            // This event shows that a new process has continued the run. So the previous process stopped working at the
-            // time of the preceding journal event.
+            // A new process has continued the run. So the old process stopped at the preceding event.
             case .sessionStarted, .resumed: (end, returns) = (events[max(index - 1, 0)].at, [:])
             default: break
             }
@@ -121,8 +121,8 @@ extension AnalyzedRun {
     /// The maximum time for which the client retries one eviction request, including the timeout of the last attempt.
     private static let maxRequestDuration: Duration = .seconds(200)
 
-    /// The evictions for which the journal recorded the API server's response late, or never. Such a pod may have been
-    /// evicted at any time after the request was sent.
+    /// The evictions whose response was recorded late or never. Such a pod may have been evicted at any time after the
+    /// request.
     fileprivate var evictionsWithLateResponses: [RecordedEviction] {
         var answers: [String: [(at: Instant, event: RunEvent)]] = [:]
         for entry in events {
@@ -160,32 +160,35 @@ extension HealthTimeline {
         observedSteps(from: start, through: end).map(\.healthy).max()
     }
 
-    /// Returns when an eviction made the number of healthy pods fall below `count`. Nil if the number did not fall. An
-    /// earlier drop is ignored if the workload had recovered from it before the eviction.
-    fileprivate func loss(of count: Int?, since start: Instant, by eviction: Instant, to end: Instant) -> Instant? {
+    /// Returns when the number of healthy pods fell below `count`, or nil. Ignores a drop that was over before the
+    /// eviction.
+    fileprivate func firstDrop(
+        below count: Int?,
+        since start: Instant,
+        evictedAt eviction: Instant,
+        until end: Instant
+    ) -> Instant? {
         let seen = observedSteps(from: start, through: end)
         let whole = seen.lastIndex { $0.at <= eviction && $0.hasHealthyPods(count) }
         return seen.dropFirst(whole.map { $0 + 1 } ?? 0).first { !$0.hasHealthyPods(count) }?.at
     }
 
-    /// Returns the first time, at or after `start`, when at least `count` pods were healthy. If `count` is nil or above
-    /// the desired number of pods, the desired number is used.
-    fileprivate func next(healthy count: Int?, from start: Instant) -> Instant? {
-        if let step = step(at: start), step.hasHealthyPods(count) { return start }
-        return steps[indexOfStep(after: start)...].first { $0.hasHealthyPods(count) }?.at
+    /// Returns the first time from `start` on when at least `count` pods were healthy, or all desired pods were.
+    fileprivate func firstTime(withHealthy count: Int?, from start: Instant) -> Instant? {
+        if let step = dataPoint(at: start), step.hasHealthyPods(count) { return start }
+        return dataPoints[indexOfDataPoint(after: start)...].first { $0.hasHealthyPods(count) }?.at
     }
 
-    /// Returns the observed timeline entries that are valid between `start` and `end`. This method is called for
-    /// thousands of pods, so it must not scan the whole timeline.
+    /// Returns the observed data points between `start` and `end`. Avoids a full scan, because it is called for
+    /// thousands of pods.
     private func observedSteps(from start: Instant, through end: Instant) -> [DataPoint] {
-        let next = indexOfStep(after: start)
-        let first = Array(steps[max(next - 1, 0)..<next])
-        return (first + steps[next...].prefix(while: { $0.at <= end })).filter(\.observed)
+        let next = indexOfDataPoint(after: start)
+        let first = Array(dataPoints[max(next - 1, 0)..<next])
+        return (first + dataPoints[next...].prefix(while: { $0.at <= end })).filter(\.observed)
     }
 }
 
 extension HealthTimeline.DataPoint {
-    /// True if at least `count` pods were observed to be healthy. If `count` is nil or above the desired number of
-    /// pods, the desired number is used.
+    /// True if at least `count` pods were seen healthy, or all desired pods were.
     fileprivate func hasHealthyPods(_ count: Int?) -> Bool { observed && healthy >= min(count ?? wanted, wanted) }
 }

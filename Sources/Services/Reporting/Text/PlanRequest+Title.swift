@@ -2,8 +2,8 @@ import ClusterModel
 package import Planning
 
 extension PlanRequest {
-    /// The kind of run, if the run is related to a rollback. The value is "trial" for a control-plane upgrade that can
-    /// still be rolled back. It is "rollback" for the run that reverts such an upgrade. Nil for every other run.
+    /// "trial" for a control-plane upgrade that can be rolled back, "rollback" for the run that reverts it, and
+    /// otherwise nil.
     package var trialOrRollback: String? {
         switch trialPhase?.kind {
         case .trial?: "trial"

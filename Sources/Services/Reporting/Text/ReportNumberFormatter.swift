@@ -9,8 +9,8 @@ package enum ReportNumberFormatter {
     /// Formats the observed fraction of a period as a whole percentage, rounded down: `61 %`. Nil gives `0 %`.
     static func coverage(_ share: Double?) -> String { "\(Int64(((share ?? 0) * 100 + 1e-6).rounded(.down))) %" }
 
-    /// Formats a fraction as `53.4 %`. Used for bad things, such as spent error budget or failures. Rounds up, so that
-    /// the value never looks smaller than it is.
+    /// Formats a fraction as `53.4 %`. Rounds up, so that failures or spent error budget never look smaller than they
+    /// are.
     static func fraction(_ share: Double) -> String {
         let tenths = Int64((share * 1000 - 1e-6).rounded(.up))
         return tenths % 10 == 0 ? "\(tenths / 10) %" : "\(tenths / 10).\(tenths % 10) %"

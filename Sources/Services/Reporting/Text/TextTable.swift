@@ -1,9 +1,7 @@
 /// Rows of text in aligned columns, for a terminal or a file.
 ///
-/// Each cell takes one line, and control characters become spaces. Widths are measured in terminal columns, so that
-/// wide characters, such as Korean ones, line up. If the table is too wide, columns with `mayShrink` are truncated, the
-/// widest first, down to a width of eight. If that is not enough, columns with `isExtra` are omitted, the last one
-/// first.
+/// If the table is too wide, columns with `mayShrink` are truncated first. Then columns with `isExtra` are omitted.
+/// Widths are in terminal columns, so that wide Korean characters line up.
 ///
 ///     var table = TextTable([.left("NODE", mayShrink: true), .right("WAVE")])
 ///     table.add([.init("worker-1"), .init("1")])
@@ -88,8 +86,7 @@ package struct TextTable: Hashable, Sendable {
         return columns.indices.map { column in lines.map { TerminalText.width($0[column].text) }.max() ?? 0 }
     }
 
-    /// The smallest possible width of the table. For this width, every column with `mayShrink` is truncated as far as
-    /// allowed.
+    /// The table's width if every column with `mayShrink` is fully truncated.
     private var minWidth: Int {
         zip(columns, naturalWidths).reduce(Self.gap.count * max(0, columns.count - 1)) { sum, column in
             sum + (column.0.mayShrink ? min(column.1, Self.minColumnWidth) : column.1)

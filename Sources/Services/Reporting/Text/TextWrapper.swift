@@ -1,12 +1,8 @@
 /// Wraps text to the width of a terminal.
 package enum TextWrapper {
-    /// Breaks the text at spaces. A word that is longer than a line gets its own line, unbroken, so that it can be
-    /// copied.
+    /// Breaks the text at spaces into lines of `width` columns. A longer word stays unbroken, so that it can be copied.
     ///
-    /// - Parameters:
-    ///   - width: the width of a whole line, in columns.
-    ///   - first: the prefix of the first line.
-    ///   - rest: the prefix of all other lines.
+    /// `first` is the prefix of the first line, and `rest` of all other lines.
     package static func lines(_ text: String, width: Int, first: String = "", rest: String = "") -> [String] {
         var lines = [first]
         var isEmpty = true
@@ -30,8 +26,7 @@ package enum TextWrapper {
         }.joined()
     }
 
-    /// Wraps a comma-separated list of names to at most `maxLines` lines. Names that do not fit are replaced by a text
-    /// such as "and 3 more". The closure `more` builds that text.
+    /// Wraps a comma-separated list of names to at most `maxLines` lines, ending with "and 3 more" if necessary.
     package static func list(
         _ names: [String],
         width: Int,

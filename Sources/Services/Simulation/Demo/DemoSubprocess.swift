@@ -25,11 +25,8 @@ package enum DemoSubprocess {
     /// The path of the running executable.
     package static var executablePath: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
 
-    /// Runs a program whose output goes to the terminal.
-    ///
-    /// - Parameter folder: the folder that the program uses for temporary files. The folder is empty again after the
-    ///   program has ended.
-    /// - Returns: true if the program exited with 0.
+    /// Runs a program with its output on the terminal, and returns true if it exits with 0. Its temporary files go to
+    /// `folder`, which is empty again afterwards.
     package static func runInTerminal(_ program: String, _ arguments: [String], in folder: String) async throws -> Bool
     {
         var options = PlatformOptions()
@@ -46,11 +43,9 @@ package enum DemoSubprocess {
         return result.terminationStatus.isSuccess
     }
 
-    /// Runs `evenkeel` itself, with `folder` as the working folder.
-    ///
-    /// - Parameter output: the file for its standard output. Nil prints to the terminal.
-    /// - Returns: true if the program exited with 0.
-    package static func evenkeel(_ arguments: [String], in folder: String, output: String?) async throws -> Bool {
+    /// Runs `evenkeel` in `folder`, and returns true if it exits with 0. Its output goes to the file `output`, or else
+    /// to the terminal.
+    package static func runEvenkeel(_ arguments: [String], in folder: String, output: String?) async throws -> Bool {
         let program = Executable.path(FilePath(executablePath))
         let environment = Environment.inherit.updating([
             "KUBECONFIG": "\(folder)/kubeconfig", "XDG_STATE_HOME": "\(folder)/state",

@@ -1,9 +1,9 @@
 import Foundation
 
-/// The IDs of a simulated node, as Linux has them in `/etc/machine-id` and `/proc/sys/kernel/random/boot_id`.
+/// The machine ID and boot ID of a simulated Linux node.
 ///
-/// The IDs are derived from the node's IP address. So the fake cluster and the demo's sshd report the same IDs for a
-/// node, although they never communicate.
+/// Both are derived from the node's IP address. So the fake cluster and the demo's sshd agree on them without
+/// communicating.
 package struct FakeMachineIdentity: Hashable, Sendable {
     package let machineID: String
     package let bootID: String
@@ -16,11 +16,9 @@ package struct FakeMachineIdentity: Hashable, Sendable {
         bootID = random.uuid()
     }
 
-    /// Writes the files that let a single sshd simulate several machines. The sshd then reports a different machine ID
-    /// and boot ID at each address.
+    /// Returns a `ForceCommand` that makes one sshd report a different machine ID and boot ID at each address.
     ///
-    /// - Parameter folder: must exist while the sshd runs, and must be readable by the login user.
-    /// - Returns: the command for the sshd's `ForceCommand`.
+    /// Writes its files to `folder`, which the login user must be able to read while the sshd runs.
     package static func forcedCommand(for addresses: [String], in folder: String) throws -> String {
         let files = FileManager.default
         for address in addresses {
@@ -36,9 +34,8 @@ package struct FakeMachineIdentity: Hashable, Sendable {
         return script
     }
 
-    /// Returns the script that runs the command of each SSH session. All simulated nodes share the local file system,
-    /// so they would read the same machine ID and boot ID. In each command, the script therefore replaces the paths of
-    /// these two ID files with paths of per-node files.
+    /// Returns the script that runs each SSH command. It redirects reads of the machine ID and boot ID to per-node
+    /// files, because all simulated nodes share one file system.
     private static func sessionScript(in folder: String) -> String {
         #"""
         #!/bin/sh

@@ -18,7 +18,7 @@ package struct LocalSwarmCluster: Sendable {
     ]
 
     /// Returns the reason why the local computer cannot run the swarm, in one line. Nil if it can.
-    package static func obstacle(user: UInt32, path: [String]) -> String? {
+    package static func reasonCannotRun(user: UInt32, path: [String]) -> String? {
         if user != 0 { return "Docker engines need root: run it with sudo" }
         let missing = requiredPrograms.filter { program in
             !path.contains { FileManager.default.isExecutableFile(atPath: "\($0)/\(program.0)") }

@@ -1,17 +1,16 @@
 import ClusterModel
 
 extension Cluster {
-    /// The cluster without the pods that cannot affect a simulation, such as most DaemonSet pods. A run never evicts
-    /// these pods, and they do not restrict where other pods run. Their requests are subtracted from their nodes'
-    /// allocatable resources.
+    /// The cluster without the pods that cannot affect a simulation, such as most DaemonSet pods. This makes the
+    /// simulation faster.
     ///
-    /// Removing these pods makes the simulation faster, because it then handles only the pods that can change.
-    var withoutInertPods: Cluster {
+    /// Their requests are subtracted from their nodes' allocatable resources.
+    var withoutIrrelevantPods: Cluster {
         let areCounted = mapByTemplate { pod in pod.isDaemon && budgets.contains { $0.selects(pod) } }
         var taken: [String: ResourceAmounts] = [:]
         var others: [Pod] = []
         for (pod, isCounted) in zip(pods, areCounted) {
-            guard let node = pod.node, pod.isInert, !isCounted else {
+            guard let node = pod.node, pod.isIrrelevantToSimulation, !isCounted else {
                 others.append(pod)
                 continue
             }
@@ -26,9 +25,8 @@ extension Cluster {
         return other
     }
 
-    /// The cluster as it will be after all terminating pods have ended. A terminating pod is removed if it needs no
-    /// replacement, or already has one. Otherwise it is kept and marked as Running and Ready, to represent its future
-    /// replacement.
+    /// The cluster as it will be after all terminating pods have ended. A pod that still needs a replacement is kept as
+    /// Ready, to represent that replacement.
     var withoutTerminatingPods: Cluster {
         var staying: [WorkloadID: Int] = [:]
         for pod in pods where !pod.terminating && !pod.isFinished {
@@ -51,9 +49,8 @@ extension Cluster {
 }
 
 extension Pod {
-    /// True for a DaemonSet pod or a finished pod that cannot affect a run. For example, such a pod has no pod affinity
-    /// rules, host ports or PVCs.
-    fileprivate var isInert: Bool {
+    /// True for a DaemonSet pod or a finished pod without constraints such as pod affinity, host ports or PVCs.
+    fileprivate var isIrrelevantToSimulation: Bool {
         (isDaemon || isFinished) && !isMirror && podAffinity.isEmpty && podAntiAffinity.isEmpty && hostPorts.isEmpty
             && claims.isEmpty && maintenanceHold == nil && !isPrimary
     }

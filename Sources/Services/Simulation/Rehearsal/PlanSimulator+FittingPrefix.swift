@@ -15,16 +15,12 @@ package struct WavesWithinMaintenanceWindow: Sendable, Hashable, Encodable {
 }
 
 extension PlanSimulator {
-    /// The fraction of simulated runs that may finish after the maintenance window has closed. If more runs are late,
-    /// the waves do not fit in the window.
+    /// The waves fit in the maintenance window if at most this fraction of the simulated runs finishes late.
     private static let maxLateFraction = 0.05
 
-    /// Finds how many of the plan's first waves finish within the maintenance window in almost all simulated runs. Nil
-    /// if not even one wave fits.
+    /// Finds how many of the plan's waves fit in a maintenance window of `window` seconds. Nil if not even one fits.
     ///
-    /// - Parameters:
-    ///   - window: the length of the maintenance window in seconds.
-    ///   - count: the number of runs to simulate for each number of waves that is tried.
+    /// Each candidate is simulated `count` times.
     package func fittingPrefix(within window: Double, runs count: Int) async -> WavesWithinMaintenanceWindow? {
         progress.begin("looking for the part that is done in time", of: 0)
         var (low, high) = (0, plan.waves.count)
@@ -48,8 +44,7 @@ extension PlanSimulator {
         return best
     }
 
-    /// True if the maintenance window is too short for the whole plan. This is the case if more than 5 % of the
-    /// simulated runs finish late.
+    /// True if more than 5 % of the simulated runs take longer than `window` seconds.
     package static func isWindowTooShort(_ window: Double, for results: [SimulatedRun]) -> Bool {
         Double(results.count { $0.duration ?? 0 > window }) > Double(results.count) * maxLateFraction
     }

@@ -4,24 +4,21 @@ package import Planning
 import Support
 
 extension PlanSimulator {
-    /// Checks that the plan was made for this cluster.
-    ///
-    /// - Throws: `UserError` if the plan was made for another cluster. A real run refuses such a plan too.
+    /// Throws if the plan was made for another cluster, as a real run does.
     package static func check(_ plan: Plan, on cluster: Cluster) throws {
         let missing = plan.nodes.filter { cluster.node($0) == nil }
-        guard let first = missing.first else { return try plan.requireOwnNodes(in: cluster) }
+        guard let first = missing.first else { return try plan.requireSameCluster(as: cluster) }
         let more = missing.count == 1 ? "" : " and \(missing.count - 1) more"
         throw UserError(
             "\(first)\(more): in the plan, but not in this cluster: rehearse it on the cluster that it was made for"
         )
     }
 
-    /// Simulates the runs and the additional scenarios, and builds the report.
+    /// Simulates the runs, and builds the report.
     ///
     /// - Parameters:
-    ///   - window: the length of the maintenance window in seconds. Nil for no time limit.
-    ///   - isQuick: whether to skip the additional scenarios: node failures, an update that breaks every node, and
-    ///     suggested changes to the plan.
+    ///   - window: the maintenance window in seconds, if any.
+    ///   - isQuick: skips the extra scenarios: node failures, a bad update, and suggested changes.
     package func simulateAndReport(
         runs count: Int,
         within window: Double?,

@@ -19,10 +19,8 @@ package struct PlanSimulator: Sendable {
     /// Prepares the simulation of a plan on a cluster.
     ///
     /// - Parameters:
-    ///   - drainAhead: how many additional nodes may be drained in advance, while other nodes are in maintenance. Nil
-    ///     for none.
-    ///   - opinion: wraps or replaces the validator that checks each wave against the cluster before the wave starts.
-    ///     By default, the validator of a real run is used.
+    ///   - drainAhead: how many extra nodes may be drained while others are in maintenance.
+    ///   - decorateValidator: wraps or replaces the safety check before each wave.
     package init(
         _ plan: Plan,
         on cluster: Cluster,
@@ -31,17 +29,17 @@ package struct PlanSimulator: Sendable {
         drainAhead: CountOrPercent? = nil,
         seed: UInt64,
         progress: SimulationProgress = SimulationProgress(),
-        judgedBy opinion: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
+        judgedBy decorateValidator: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
     ) {
         let plan = plan.withExtendedWaivers
-        // Simulate the cluster as the plan expects it. A plan may replace old nodes with new nodes. In that case, each
-        // new node gets the labels and taints of its old node before the first eviction.
+        // Use the cluster as the plan expects it. For example, a replacement node already has the labels and taints of
+        // the old node.
         let cluster = plan.request.expectedCluster(from: cluster)
         (self.plan, self.cluster, self.conditions, self.seed) = (plan, cluster, conditions, seed)
         (self.pace, self.drainAhead, self.progress) = (pace, drainAhead, progress)
-        input = SimulationInput(cluster.withoutTerminatingPods.withoutInertPods)
+        input = SimulationInput(cluster.withoutTerminatingPods.withoutIrrelevantPods)
         expected = ExpectedDurations(conditions.times)
-        proofs = WaveValidationCache(plan, on: cluster, by: opinion)
+        proofs = WaveValidationCache(plan, on: cluster, by: decorateValidator)
     }
 
     /// Simulates the runs from 1 to `count`, in parallel.
@@ -87,11 +85,9 @@ package struct PlanSimulator: Sendable {
 
 // MARK: Node failures
 
-/// The result of simulating that one node fails unexpectedly during the run. The simulation is repeated with different
-/// nodes and failure times.
+/// The results of simulated runs in which one node fails unexpectedly.
 package struct NodeFailureAnalysis: Sendable {
-    /// An outage of a workload that a simulated node failure caused. Without the failure, the plan would not cause this
-    /// outage.
+    /// A workload outage that happens only because of a simulated node failure.
     package struct WorkloadOutage: Hashable, Sendable, Encodable {
         package var workload: String
         /// The node that failed in the simulation.
@@ -112,9 +108,8 @@ package struct NodeFailureAnalysis: Sendable {
 }
 
 extension PlanSimulator {
-    /// Simulates runs in which exactly one node fails. Each case combines a failing node with a failure time. The
-    /// possible failure times are just after each cordon of the run. If there are more than `maxCases` combinations,
-    /// only an evenly spaced sample is simulated.
+    /// Simulates runs in which one node fails, just after one of the run's cordons. Tries at most `maxCases` evenly
+    /// spaced combinations of node and time.
     package func simulateNodeFailures(maxCases: Int) async -> NodeFailureAnalysis {
         let faultless = SimulatedRunRandomValues(
             input,
@@ -167,7 +162,7 @@ extension PlanSimulator {
     }
 
     private func hasSinglePod(_ workload: String) -> Bool {
-        input.names.firstIndex(of: workload).map { input.replicas[$0] == 1 } ?? false
+        input.workloadNames.firstIndex(of: workload).map { input.replicas[$0] == 1 } ?? false
     }
 }
 
@@ -181,8 +176,7 @@ package struct SimulatedPlanImprovement: Sendable {
 }
 
 extension PlanSimulator {
-    /// Simulates two changes that may improve the plan. The first adds a node to the cluster. The second allows one
-    /// more node to be out of service at the same time.
+    /// Simulates two possible improvements: adding a node, and allowing one more node to be out of service at once.
     package func simulateAlternatives(runs count: Int) async -> [SimulatedPlanImprovement] {
         progress.begin("trying what would help", of: 2 * count)
         var remedies: [SimulatedPlanImprovement] = []
@@ -238,9 +232,8 @@ extension PlanSimulator {
 }
 
 extension Plan {
-    /// A copy of the plan whose waivers (findings that the user has accepted) expire in the far future. The simulation
-    /// uses its own date, so valid waivers could otherwise count as expired. Waivers that had expired before the plan
-    /// was made are removed.
+    /// A copy of the plan in which the user's acceptance of findings lasts into the far future. Needed because the
+    /// simulation uses its own date. Acceptances that had already expired are removed.
     fileprivate var withExtendedWaivers: Plan {
         var plan = self
         plan.policy.waivers = policy.waivers.filter { createdAt < $0.expires }.map { waiver in

@@ -5,7 +5,7 @@ extension SimulatedCluster {
     package mutating func cordon(node name: String, owner: String) -> CordonOutcome {
         guard let node = input.node(name), !isDeleted(node) else { return .gone }
         if nodes.isCordoned[node] {
-            return nodes.owners[node] == owner ? .alreadyOurs : .cordonedByOther(owner: nodes.owners[node])
+            return nodes.cordonOwners[node] == owner ? .alreadyOurs : .cordonedByOther(owner: nodes.cordonOwners[node])
         }
         cordon(node, owner: owner)
         return .cordoned
@@ -14,9 +14,9 @@ extension SimulatedCluster {
     /// Uncordons a node, but only if `owner` has set the cordon.
     package mutating func uncordon(node name: String, owner: String) -> UncordonOutcome {
         guard let node = input.node(name) else { return .nothingToDo }
-        if nodes.isCordoned[node], nodes.owners[node] != owner {
+        if nodes.isCordoned[node], nodes.cordonOwners[node] != owner {
             recordNodeReturn()
-            return .cordonedByOther(owner: nodes.owners[node])
+            return .cordonedByOther(owner: nodes.cordonOwners[node])
         }
         uncordon(node)
         return .uncordoned
@@ -27,8 +27,7 @@ extension SimulatedCluster {
         return evict(number) ? .admitted : .blockedByBudget(message: "its budget is spent")
     }
 
-    /// Deletes a pod regardless of its PDB. A run does this only if the user has explicitly accepted the deletion (with
-    /// a waiver).
+    /// Deletes a pod regardless of its PDB. A run does this only with the user's explicit permission.
     package mutating func delete(uid: String) -> EvictionOutcome {
         guard let number = pod(uid) else { return .gone }
         _ = evict(number, isForced: true)

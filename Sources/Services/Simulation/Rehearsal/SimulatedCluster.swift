@@ -21,7 +21,7 @@ package struct SimulatedCluster: Sendable {
     private var budgets: [SimulatedDisruptionBudget]
     private var missing: Set<Int> = []
     /// The indices of the pods that keep running until their replacement pod is Ready on another node.
-    private var replacing: Set<Int> = []
+    private var podsAwaitingReplacement: Set<Int> = []
     private var pending: Set<Int> = []
     private var ended: Set<Int> = []
     private var podNumbers: [String: Int]
@@ -30,7 +30,7 @@ package struct SimulatedCluster: Sendable {
     /// The time at which the last node returned to service.
     package private(set) var end = Self.start
     /// The times at which nodes returned to service, in order.
-    package private(set) var returns: [Instant] = []
+    package private(set) var returnTimes: [Instant] = []
 
     /// If a replacement pod fits on no node, scheduling is tried again after this many seconds.
     private static let schedulingRetrySeconds = 10.0
@@ -68,32 +68,29 @@ package struct SimulatedCluster: Sendable {
         var snapshot = input.cluster.withPods(input.cluster.pods.filter { !moving.contains($0.uid) } + staying)
         for node in input.cluster.nodes.indices {
             snapshot.apply(isDeleted(node) ? .nodeGone(input.cluster.nodes[node].name) : .node(nodeObject(at: node)))
-            if let change = serverChange(on: node) { snapshot.apply(change) }
+            if let change = apiServerVersionChange(on: node) { snapshot.apply(change) }
         }
-        for budget in budgets where budget.pods > 0 { snapshot.apply(.budget(budget.apiObject)) }
+        for budget in budgets where budget.podCount > 0 { snapshot.apply(.budget(budget.apiObject)) }
         return snapshot
     }
 
     /// Records that the run has finished with a node.
     mutating func recordNodeReturn() {
         end = now
-        returns.append(now)
+        returnTimes.append(now)
     }
 
     // MARK: Evicted pods
 
-    /// Evicts a pod.
-    ///
-    /// - Parameter isForced: true if the pod is deleted regardless of its PDB.
-    /// - Returns: false if the eviction is refused, because the pod's PDB allows no disruption.
+    /// Evicts a pod, and returns false if its PDB refuses. With `isForced`, the PDB is ignored.
     package mutating func evict(_ pod: Int, isForced: Bool = false) -> Bool {
-        if currentPods[pod].terminating || replacing.contains(pod) { return true }
+        if currentPods[pod].terminating || podsAwaitingReplacement.contains(pod) { return true }
         if !isForced {
             if input.startsFirst(pod) {
                 replace(pod)
                 return true
             }
-            if !missing.contains(pod), let budget = input.budget[pod],
+            if !missing.contains(pod), let budget = input.budgetIndex[pod],
                 !budgets[budget].allowsEviction(from: placement.nodeOfPod[pod])
             {
                 return false
@@ -102,7 +99,7 @@ package struct SimulatedCluster: Sendable {
         markUnavailable(pod)
         evictions += 1
         markLeaving(pod)
-        schedule(.gone(pod: pod), after: times.grace(of: pod, visit: moveCounts[pod]))
+        schedule(.gone(pod: pod), after: times.terminationSeconds(of: pod, visit: moveCounts[pod]))
         moveCounts[pod] += 1
         currentPods[pod].terminating = true
         changes.append(.pod(currentPods[pod]))
@@ -113,10 +110,11 @@ package struct SimulatedCluster: Sendable {
     /// workload never has fewer Ready pods.
     private mutating func replace(_ pod: Int) {
         evictions += 1
-        replacing.insert(pod)
+        podsAwaitingReplacement.insert(pod)
         markLeaving(pod)
         let (start, end) = (
-            times.readiness(of: pod, visit: moveCounts[pod]), times.grace(of: pod, visit: moveCounts[pod])
+            times.secondsUntilReady(of: pod, visit: moveCounts[pod]),
+            times.terminationSeconds(of: pod, visit: moveCounts[pod])
         )
         schedule(.gone(pod: pod), after: start + end)
         moveCounts[pod] += 1
@@ -131,16 +129,15 @@ package struct SimulatedCluster: Sendable {
 
     /// Removes a pod whose node has failed permanently. A pod that is already terminating ends by itself.
     mutating func removeFromDeadNode(_ pod: Int) {
-        if currentPods[pod].terminating || replacing.contains(pod) { return }
+        if currentPods[pod].terminating || podsAwaitingReplacement.contains(pod) { return }
         markLeaving(pod)
         moveCounts[pod] += 1
         remove(pod)
     }
 
-    /// Removes a pod at the end of its termination. Some pods keep running until their replacement pod has started. If
-    /// such a replacement fits on no node, the old pod stays, and the removal is tried again later.
-    mutating func end(_ pod: Int) {
-        if replacing.contains(pod), !isDead(placement.nodeOfPod[pod]), bestNode(for: pod) == nil {
+    /// Removes a terminating pod. If it must wait for a replacement that fits on no node, tries again later.
+    mutating func finishTermination(_ pod: Int) {
+        if podsAwaitingReplacement.contains(pod), !isDead(placement.nodeOfPod[pod]), bestNode(for: pod) == nil {
             schedule(.gone(pod: pod), after: Self.schedulingRetrySeconds)
         } else {
             remove(pod)
@@ -166,7 +163,7 @@ package struct SimulatedCluster: Sendable {
         if !trySchedule(pod) {
             pending.insert(pod)
             changes.append(.pod(currentPods[pod]))
-        } else if input.neighbours.hasAny(pod) {
+        } else if input.neighbours.hasRelatedPods(pod) {
             schedulePendingPods()
         }
     }
@@ -178,7 +175,7 @@ package struct SimulatedCluster: Sendable {
         for pod in pending.sorted() where trySchedule(pod) { pending.remove(pod) }
         // Try to schedule the remaining Pending pods again. A pod that was just scheduled may satisfy the pod affinity
         // of another pod.
-        if pending.count < before, pending.contains(where: input.neighbours.hasAny) { schedulePendingPods() }
+        if pending.count < before, pending.contains(where: input.neighbours.hasRelatedPods) { schedulePendingPods() }
     }
 
     private mutating func trySchedule(_ pod: Int) -> Bool {
@@ -187,8 +184,8 @@ package struct SimulatedCluster: Sendable {
         currentPods[pod].node = input.cluster.nodes[node].name
         currentPods[pod].phase = .running
         changes.append(.pod(currentPods[pod]))
-        let isReady = replacing.remove(pod) != nil
-        let start = isReady ? 0 : times.readiness(of: pod, visit: moveCounts[pod] - 1)
+        let isReady = podsAwaitingReplacement.remove(pod) != nil
+        let start = isReady ? 0 : times.secondsUntilReady(of: pod, visit: moveCounts[pod] - 1)
         schedule(.ready(pod: pod, visit: moveCounts[pod]), after: start)
         return true
     }
@@ -199,7 +196,7 @@ package struct SimulatedCluster: Sendable {
         changes.append(.pod(currentPods[pod]))
         guard missing.remove(pod) != nil else { return }
         downtime.recover(input.workload[pod], at: now)
-        guard let budget = input.budget[pod] else { return }
+        guard let budget = input.budgetIndex[pod] else { return }
         budgets[budget].recover()
         changes.append(.budget(budgets[budget].apiObject))
     }
@@ -210,10 +207,11 @@ package struct SimulatedCluster: Sendable {
         guard missing.insert(pod).inserted else { return }
         let workload = input.workload[pod]
         downtime.markUnavailable(workload, of: input.replicas[workload], at: now)
-        guard let budget = input.budget[pod] else { return }
+        guard let budget = input.budgetIndex[pod] else { return }
         let node = placement.nodeOfPod[pod]
         let podsOnNode =
-            budgets[budget].isNodewise ? placement.podsOnNode[node].count { input.budget[$0] == budget } : 1
+            budgets[budget].drainsOneNodeAtATime
+            ? placement.podsOnNode[node].count { input.budgetIndex[$0] == budget } : 1
         budgets[budget].markUnavailable(on: node, of: podsOnNode)
         changes.append(.budget(budgets[budget].apiObject))
     }
@@ -222,7 +220,7 @@ package struct SimulatedCluster: Sendable {
     /// created for a workload that has none.
     package mutating func changeBudgetRule(_ workload: Int, to rule: DisruptionBudget.Rule) {
         let pods = input.pods.indices.filter { input.workload[$0] == workload }
-        for budget in Set(pods.compactMap { input.budget[$0] }).sorted() {
+        for budget in Set(pods.compactMap { input.budgetIndex[$0] }).sorted() {
             budgets[budget].changeRule(to: rule)
             changes.append(.budget(budgets[budget].apiObject))
         }

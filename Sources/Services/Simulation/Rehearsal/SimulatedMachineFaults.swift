@@ -4,8 +4,7 @@ import ClusterModel
 struct SimulatedMachineFaults: Sendable {
     /// The nodes whose machine is down, by node index. Each value is the time when the cluster removes the node's pods.
     fileprivate(set) var dead: [Int: Instant] = [:]
-    /// The indices of the nodes that were deleted from the cluster. The simulation also treats the machines of these
-    /// nodes as down.
+    /// The indices of the deleted nodes. Their machines also count as down.
     fileprivate var deleted: Set<Int> = []
     /// The nodes that are not Ready after their maintenance.
     fileprivate(set) var broken: Set<Int> = []
@@ -30,7 +29,7 @@ extension SimulatedCluster {
 
     package mutating func delete(_ node: Int) {
         if !isDead(node) { takeMachineDown(node) }
-        abandon(node)
+        removePodsOfFailedNode(node)
         faults.deleted.insert(node)
         changes.append(.nodeGone(input.cluster.nodes[node].name))
     }
@@ -57,8 +56,8 @@ extension SimulatedCluster {
         schedulePendingPods()
     }
 
-    /// Removes the pods of a failed node, after their `tolerationSeconds` for an unreachable node have passed.
-    mutating func abandon(_ node: Int) {
+    /// Called when the pods' `tolerationSeconds` for an unreachable node have passed.
+    mutating func removePodsOfFailedNode(_ node: Int) {
         for pod in placement.podsOnNode[node].sorted() { removeFromDeadNode(pod) }
     }
 }

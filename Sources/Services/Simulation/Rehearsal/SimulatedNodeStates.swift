@@ -3,29 +3,26 @@ import ClusterModel
 /// The cordon state and version of each node in a simulated cluster.
 struct SimulatedNodeStates: Sendable {
     fileprivate(set) var isCordoned: [Bool]
-    /// By node index: who has cordoned the node, for example a run. A node has no entry if that is unknown.
-    fileprivate(set) var owners: [Int: String] = [:]
+    /// Who has cordoned each node, if known. Keyed by node index.
+    fileprivate(set) var cordonOwners: [Int: String] = [:]
     fileprivate var versions: [Int: Version] = [:]
 
     init(_ nodes: [Node]) { isCordoned = nodes.map(\.unschedulable) }
 }
 
 extension SimulatedCluster {
-    /// Cordons the node.
-    ///
-    /// - Parameter owner: the run that sets the cordon. Nil for a cordon that does not record who set it, as with
-    ///   `kubectl cordon`.
+    /// Cordons the node. `owner` is the run that sets the cordon, or nil as with `kubectl cordon`.
     package mutating func cordon(_ node: Int, owner: String?) {
         nodes.isCordoned[node] = true
         placement.isSchedulable[node] = false
-        nodes.owners[node] = owner
+        nodes.cordonOwners[node] = owner
         publishNode(node)
     }
 
     package mutating func uncordon(_ node: Int) {
         nodes.isCordoned[node] = false
         placement.isSchedulable[node] = !isDead(node)
-        nodes.owners[node] = nil
+        nodes.cordonOwners[node] = nil
         recordNodeReturn()
         publishNode(node)
         schedulePendingPods()
@@ -34,13 +31,13 @@ extension SimulatedCluster {
     /// Makes the node report this version from now on.
     mutating func upgrade(_ node: Int, to version: Version) {
         nodes.versions[node] = version
-        changes += serverChange(on: node).map { [$0] } ?? []
+        changes += apiServerVersionChange(on: node).map { [$0] } ?? []
         publishNode(node)
     }
 
     /// Returns the version change of the node's API server, which is upgraded together with the kubelet. Nil if there
     /// is none.
-    func serverChange(on node: Int) -> ClusterChange? {
+    func apiServerVersionChange(on node: Int) -> ClusterChange? {
         let name = input.cluster.nodes[node].name
         guard let version = nodes.versions[node], input.cluster.effectiveServerVersions[name] != nil else { return nil }
         return .effectiveServerVersion(node: name, version)
@@ -52,7 +49,7 @@ extension SimulatedCluster {
 
     func nodeObject(at node: Int) -> Node {
         var object = input.cluster.nodes[node]
-        object.cordonOwner = nodes.owners[node]
+        object.cordonOwner = nodes.cordonOwners[node]
         object.unschedulable = nodes.isCordoned[node]
         object.ready = object.ready && !isDead(node) && !faults.broken.contains(node)
         if let version = nodes.versions[node] {

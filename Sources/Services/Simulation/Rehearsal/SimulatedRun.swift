@@ -43,11 +43,11 @@ package struct SimulatedRun: Sendable {
             case .aborted, nil: .stuck
             }
         brokenNodeCount = simulatedCluster.broken.count
-        returnTimes = simulatedCluster.returns.map { $0.since(SimulatedCluster.start) / .seconds(1) }
+        returnTimes = simulatedCluster.returnTimes.map { $0.since(SimulatedCluster.start) / .seconds(1) }
         outages = simulatedCluster.allOutages.map { workload, times in
             let lengths = times.map { $0.upperBound.since($0.lowerBound) / .seconds(1) }
             return WorkloadDowntime(
-                workload: simulatedCluster.input.names[workload],
+                workload: simulatedCluster.input.workloadNames[workload],
                 longest: lengths.max() ?? 0,
                 seconds: lengths.reduce(0, +)
             )

@@ -6,8 +6,7 @@ package import Planning
 package import Rollout
 import Synchronization
 
-/// Runs Evenkeel's real run executor on a simulated cluster. Simulates the cluster API, the shell on the nodes and the
-/// journal for one Evenkeel process.
+/// Simulates the cluster API, the nodes' shell and the journal, so that Evenkeel's real run executor can use them.
 package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJournal {
     /// The journal of a simulated run, from which its report is made.
     package struct JournalContents: Sendable {
@@ -52,28 +51,24 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         plan: ""
     )
 
-    /// Simulates one whole run.
+    /// Simulates one run, and returns the final cluster, the outcome and the journal. The outcome is nil if the run
+    /// would wait forever.
     ///
     /// - Parameters:
-    ///   - drainAhead: how many additional nodes may be drained in advance, while other nodes are in maintenance. Nil
-    ///     for none.
-    ///   - expected: the durations that the run expects for its nodes.
-    ///   - lastWave: the last wave to execute. Nil for the whole plan.
-    ///   - proofs: the cached results of wave validations, from other simulated runs of the same plan and cluster.
-    /// - Returns: the cluster after the run, the run's outcome (`end`), and the run's journal. `end` is nil if the run
-    ///   would wait forever.
+    ///   - drainAhead: how many extra nodes may be drained while others are in maintenance.
+    ///   - validationCache: shared with other simulated runs of the same plan and cluster.
     package static func simulate(
         _ plan: Plan,
         pace: NextWaveStartPolicy,
         drainAhead: CountOrPercent? = nil,
         expecting expected: ExpectedDurations = ExpectedDurations(),
         until lastWave: Int? = nil,
-        sharing proofs: WaveValidationCache? = nil,
+        sharing validationCache: WaveValidationCache? = nil,
         on simulatedCluster: SimulatedCluster
     ) -> (fleet: SimulatedCluster, end: RunConclusion?, record: JournalContents) {
         let stage = VirtualTimeExecutor(at: SimulatedCluster.start)
         func play(_ ports: SimulatedRunBackend, until end: Instant? = nil) -> RunConclusion? {
-            let run = ports.makeRunExecutor(plan, pace, drainAhead, expected, until: lastWave, proofs)
+            let run = ports.makeRunExecutor(plan, pace, drainAhead, expected, until: lastWave, validationCache)
             let result = stage.run(
                 { try await run.run() },
                 until: end,
@@ -104,7 +99,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         _ drainAhead: CountOrPercent?,
         _ expected: ExpectedDurations,
         until lastWave: Int?,
-        _ proofs: WaveValidationCache?
+        _ validationCache: WaveValidationCache?
     ) -> RunExecutor {
         let outline = RunSpec(
             waves: plan.waves,
@@ -146,13 +141,13 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
                 // Use a long Lease duration: no other run competes for the Lease, and each renewal slows the simulation
                 // down.
                 leaseDuration: .seconds(3600),
-                isWatched: false
+                showsWaitReasons: false
             ),
             control: self,
             shell: self,
             journal: self,
             time: executor,
-            validator: proofs?.cachingValidator(validator, time: executor) ?? validator,
+            validator: validationCache?.cachingValidator(validator, time: executor) ?? validator,
             waitForPendingInputs: { [executor] in await executor.waitUntilIdle() },
             report: { _ in }
         )
@@ -224,14 +219,14 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         return mutateCluster { $0.delete(uid: uid) }
     }
 
-    package func addSteeringTaint(node: String, owner: String) async throws {
+    package func addPreferNoScheduleTaint(node: String, owner: String) async throws {
         try await awaitServer()
-        if let number = input.node(node) { mutateCluster { $0.setSteeringTaint(number, true) } }
+        if let number = input.node(node) { mutateCluster { $0.setPreferNoScheduleTaint(number, true) } }
     }
 
-    package func removeSteeringTaint(node: String) async throws {
+    package func removePreferNoScheduleTaint(node: String) async throws {
         try await awaitServer()
-        if let number = input.node(node) { mutateCluster { $0.setSteeringTaint(number, false) } }
+        if let number = input.node(node) { mutateCluster { $0.setPreferNoScheduleTaint(number, false) } }
     }
 
     package func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult {
@@ -263,7 +258,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         let (end, failure) = mutateCluster { simulatedCluster in
             simulatedCluster.beginNodeBoundOutages(node)
             return (
-                simulatedCluster.moment(after: simulatedCluster.times.maintenance[node]),
+                simulatedCluster.moment(after: simulatedCluster.times.maintenanceSeconds[node]),
                 simulatedCluster.times.maintenanceFailures[node]
             )
         }

@@ -1,5 +1,5 @@
-/// All random values of one simulated run. Different maintenance strategies are simulated with the same values, so that
-/// they can be compared fairly. Times are in seconds.
+/// The random values of one simulated run, with times in seconds. Different strategies get the same values, so that
+/// they are compared fairly.
 package struct SimulatedRunRandomValues: Sendable {
     /// A failure during a node's maintenance.
     package enum MaintenanceFailure: String, Sendable {
@@ -10,18 +10,17 @@ package struct SimulatedRunRandomValues: Sendable {
     }
 
     /// The duration of the playbook. Indexed by node.
-    package var maintenance: [Double]
-    /// How long the playbook took on each node in an imaginary earlier run. The simulation generates these durations
-    /// randomly. Indexed by node.
-    package var previousMaintenance: [Double]
+    package var maintenanceSeconds: [Double]
+    /// How long the playbook took in an imaginary earlier run. Indexed by node.
+    package var previousMaintenanceSeconds: [Double]
     /// The time from an eviction until the pod is gone. Indexed by pod, then by the number of its earlier evictions.
-    package var grace: [[Double]]
-    /// The time until the replacement pod is Ready. Indexed like `grace`.
-    package var readiness: [[Double]]
+    package var terminationSeconds: [[Double]]
+    /// The time until the replacement pod is Ready. Indexed like `terminationSeconds`.
+    package var secondsUntilReady: [[Double]]
     /// Random values with which the scheduler breaks ties.
     package var tieBreakers: [Double]
     /// The node indices in random order.
-    package var shuffled: [Int]
+    package var shuffledNodes: [Int]
     package var maintenanceFailures: [Int: MaintenanceFailure] = [:]
     /// The time at which a node fails unexpectedly, by node index.
     package var machineFailures: [Int: Double] = [:]
@@ -35,32 +34,35 @@ package struct SimulatedRunRandomValues: Sendable {
     /// True if the update is bad, so that no node is Ready after its maintenance.
     package var isUpdateBad = false
 
-    /// The number of random termination times and start times that are generated for each pod. Each eviction of the pod
-    /// uses the next pair of times. After this many evictions, the last pair is reused.
+    /// How many evictions of each pod get their own random times. Further evictions reuse the last times.
     package static let samplesPerPod = 8
     package static let tieBreakerRows = 61
 
-    /// If set, the times of simulated events are rounded to a multiple of this many seconds. More events then happen at
-    /// the same time. The run handles them together, so the simulation is faster. Nil keeps exact times.
+    /// If set, event times are rounded to a multiple of this many seconds. More events are then handled together, which
+    /// is faster.
     package var timeResolution: Double?
 
     package init(
-        maintenance: [Double],
-        previousMaintenance: [Double],
-        grace: [[Double]],
-        readiness: [[Double]],
+        maintenanceSeconds: [Double],
+        previousMaintenanceSeconds: [Double],
+        terminationSeconds: [[Double]],
+        secondsUntilReady: [[Double]],
         tieBreakers: [Double],
-        shuffled: [Int]
+        shuffledNodes: [Int]
     ) {
-        (self.maintenance, self.previousMaintenance, self.grace, self.readiness) = (
-            maintenance, previousMaintenance, grace, readiness
+        (self.maintenanceSeconds, self.previousMaintenanceSeconds, self.terminationSeconds, self.secondsUntilReady) = (
+            maintenanceSeconds, previousMaintenanceSeconds, terminationSeconds, secondsUntilReady
         )
-        (self.tieBreakers, self.shuffled) = (tieBreakers, shuffled)
+        (self.tieBreakers, self.shuffledNodes) = (tieBreakers, shuffledNodes)
     }
 
-    package func grace(of pod: Int, visit: Int) -> Double { grace[pod][min(visit, Self.samplesPerPod - 1)] }
-    package func readiness(of pod: Int, visit: Int) -> Double { readiness[pod][min(visit, Self.samplesPerPod - 1)] }
+    package func terminationSeconds(of pod: Int, visit: Int) -> Double {
+        terminationSeconds[pod][min(visit, Self.samplesPerPod - 1)]
+    }
+    package func secondsUntilReady(of pod: Int, visit: Int) -> Double {
+        secondsUntilReady[pod][min(visit, Self.samplesPerPod - 1)]
+    }
     func tieBreaker(of pod: Int, visit: Int, on node: Int) -> Double {
-        tieBreakers[(pod + visit) % Self.tieBreakerRows * maintenance.count + node]
+        tieBreakers[(pod + visit) % Self.tieBreakerRows * maintenanceSeconds.count + node]
     }
 }

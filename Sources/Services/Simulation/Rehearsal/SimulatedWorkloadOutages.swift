@@ -6,20 +6,20 @@ struct SimulatedWorkloadOutages: Sendable {
     private(set) var finished: [Int: [ClosedRange<Instant>]] = [:]
     private var since: [Int: Instant] = [:]
     /// The number of pods that are not Ready. Indexed by workload.
-    private var down: [Int]
+    private var notReadyCounts: [Int]
 
-    init(workloads: Int) { down = Array(repeating: 0, count: workloads) }
+    init(workloads: Int) { notReadyCounts = Array(repeating: 0, count: workloads) }
 
     /// Records that one more pod of the workload is not Ready. An outage begins when the number of such pods reaches
     /// `replicas`.
     mutating func markUnavailable(_ workload: Int, of replicas: Int, at now: Instant) {
-        down[workload] += 1
-        if down[workload] == replicas { since[workload] = now }
+        notReadyCounts[workload] += 1
+        if notReadyCounts[workload] == replicas { since[workload] = now }
     }
 
     mutating func recover(_ workload: Int, at now: Instant) {
         end(workload, at: now)
-        down[workload] -= 1
+        notReadyCounts[workload] -= 1
     }
 
     mutating func begin(_ workload: Int, at now: Instant) {
@@ -43,14 +43,12 @@ extension SimulatedCluster {
     /// All outages by workload. Unfinished outages last until now.
     var allOutages: [Int: [ClosedRange<Instant>]] { downtime.all(until: now) }
 
-    /// Called when the node's machine goes down. Begins an outage for each single-pod workload whose pod cannot move
-    /// away from this node.
+    /// Called when the node goes down. Begins an outage for each single-pod workload that cannot leave the node.
     mutating func beginNodeBoundOutages(_ node: Int) {
         for workload in input.nodeBoundWorkloads[node] ?? [] { downtime.begin(workload, at: now) }
     }
 
-    /// Called when the node's machine is up again. Ends the outage of each single-pod workload whose pod cannot move
-    /// away from this node.
+    /// Called when the node is up again. Ends the outage of each single-pod workload that cannot leave the node.
     mutating func endNodeBoundOutages(_ node: Int) {
         for workload in input.nodeBoundWorkloads[node] ?? [] { downtime.end(workload, at: now) }
     }

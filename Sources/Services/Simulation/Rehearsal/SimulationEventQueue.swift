@@ -60,15 +60,15 @@ extension SimulatedCluster {
     }
 
     /// Advances time to the next event, performs it, and returns it.
-    package mutating func step() -> Event? {
+    package mutating func performNextEvent() -> Event? {
         guard let entry = clock.events.popMin() else { return nil }
         clock.now = max(now, entry.at)
         switch entry.event {
-        case .gone(let pod): end(pod)
+        case .gone(let pod): finishTermination(pod)
         case .ready(let pod, let visit): if moveCounts[pod] == visit { recover(pod) }
         case .machineFails(let node): takeMachineDown(node)
         case .deleted(let node): delete(node)
-        case .abandoned(let node): if faults.dead[node] == entry.at { abandon(node) }
+        case .abandoned(let node): if faults.dead[node] == entry.at { removePodsOfFailedNode(node) }
         case .maintenanceDone, .evictionRetry: break
         }
         return entry.event
@@ -78,7 +78,7 @@ extension SimulatedCluster {
     ///
     /// - Returns: the time of the next event.
     package mutating func advance(to instant: Instant) -> Instant? {
-        while let next = nextEvent, next <= instant { _ = step() }
+        while let next = nextEvent, next <= instant { _ = performNextEvent() }
         clock.now = max(now, instant)
         return nextEvent
     }

@@ -13,9 +13,7 @@ package struct SimulationHTMLRenderer {
 
     private var report: SimulationReport { textReport.report }
 
-    /// Prepares the HTML page for the results of the simulated runs.
-    ///
-    /// - Parameter textReport: the renderer that prints the same results as text.
+    /// Prepares the page. `textReport` renders the same results as text.
     package init(
         _ textReport: SimulationTextRenderer,
         _ runs: [SimulatedRun],
@@ -24,16 +22,15 @@ package struct SimulationHTMLRenderer {
     ) {
         (self.textReport, self.simulator) = (textReport, simulator)
         durations = runs.compactMap(\.duration).sorted()
-        worst = simulator.simulateRun(Self.worst(of: runs))
-        // Choose the time zone so that the simulation starts at midnight. A time of day in the report, such as 01:30,
-        // then equals the time since the start.
+        worst = simulator.simulateRun(Self.slowestRunNumber(in: runs))
+        // Choose a time zone in which the simulation starts at midnight. Then 01:30 in the report means 90 minutes
+        // after the start.
         let start = Int(SimulatedCluster.start.milliseconds / 1000 % 86_400)
         page = HTMLPageFormatter(language, zone: TimeZone(secondsFromGMT: -start) ?? .gmt)
     }
 
-    /// Returns the number that identifies the slowest simulated run. A run that did not finish counts as slower than
-    /// any finished run.
-    private static func worst(of runs: [SimulatedRun]) -> Int {
+    /// Returns the number of the slowest simulated run. An unfinished run counts as the slowest.
+    private static func slowestRunNumber(in runs: [SimulatedRun]) -> Int {
         runs.max { left, right in
             (left.duration ?? .infinity, left.totalDowntime, -left.number) < (
                 right.duration ?? .infinity, right.totalDowntime, -right.number
@@ -47,13 +44,13 @@ package struct SimulationHTMLRenderer {
             title: title,
             heading: "\(title)",
             header: """
-                <p class="soft">\(page.untranslated(textReport.plan)) · \(page.translate(report.runs.counted("simulated run")))</p>
+                <p class="soft">\(page.untranslated(textReport.planPath)) · \(page.translate(report.runs.counted("simulated run")))</p>
                 """,
             main: """
                 \(tiles)\(page.section("When the last node is back", RunDurationHistogram(durations, report.window, page).markup))\
                 \(page.section("The worst run", worstRun))\(page.section("Who notices", affectedWorkloads))\
-                \(page.section("If another node fails", lines(textReport.nodeFailures)))\
-                \(page.section("If the update is bad for every node", lines(textReport.badUpdate)))\
+                \(page.section("If another node fails", paragraphs(from: textReport.nodeFailures)))\
+                \(page.section("If the update is bad for every node", paragraphs(from: textReport.badUpdate)))\
                 \(page.section("What would help", changes))
                 """,
             footer: "\(page.localize("This is a simulation.")) \(assumptions)"
@@ -100,7 +97,9 @@ package struct SimulationHTMLRenderer {
             events: record.events,
             samples: record.samples
         )
-        let run = RunReportBuilder(entry, now: record.events.last?.at ?? SimulatedCluster.start).period(in: .gmt).runs
+        let run = RunReportBuilder(entry, now: record.events.last?.at ?? SimulatedCluster.start).availabilityReport(
+            in: .gmt
+        ).runs
             .first
         return """
             <p>\(end)</p>\(run.map { GanttChart(run: $0, page: page).markup } ?? "")\
@@ -109,7 +108,7 @@ package struct SimulationHTMLRenderer {
     }
 
     /// Renders lines of the text report as paragraphs, without their headline.
-    private func lines(_ lines: [String]) -> HTMLMarkup {
+    private func paragraphs(from lines: [String]) -> HTMLMarkup {
         lines.dropFirst().map { "<p>\(page.translate($0.trimmingCharacters(in: .whitespaces)))</p>" as HTMLMarkup }
             .joined
     }

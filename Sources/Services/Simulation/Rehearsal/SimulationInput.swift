@@ -7,8 +7,7 @@ package struct SimulationInput: Sendable {
     /// The zone index of each node. Indexed by node.
     package let zones: [Int]
     package let zoneCount: Int
-    /// The capacity of each node that is left for evictable pods. The requests of pods that never leave the node are
-    /// already subtracted. Indexed by node.
+    /// Each node's capacity for evictable pods: its allocatable resources minus the requests of pods that never leave.
     private(set) var capacity: [[Double]]
     /// The pods that a drain evicts.
     package private(set) var pods: [Pod] = []
@@ -17,21 +16,20 @@ package struct SimulationInput: Sendable {
     package private(set) var initialNode: [Int] = []
     package private(set) var workload: [Int] = []
     /// The index in `budgets` of each pod's PDB, or nil if it has none. Indexed by pod.
-    private(set) var budget: [Int?] = []
+    private(set) var budgetIndex: [Int?] = []
     /// The PDBs, in the same order as in `cluster`.
     private(set) var budgets: [SimulatedDisruptionBudget] = []
-    /// For each pod: an index into the array `masks`. That entry of `masks` says on which nodes the pod may run.
-    private(set) var rules: [Int] = []
-    /// One row for each distinct combination of pod constraints, such as a node selector and tolerations. The row says
-    /// for each node whether the node satisfies these constraints. Capacity and other pods are ignored.
-    private(set) var masks: [[Bool]] = []
+    /// For each pod: the entry of `allowedNodeMasks` that says on which nodes it may run.
+    private(set) var maskIndex: [Int] = []
+    /// For each distinct set of pod constraints (node selector, tolerations and so on): which nodes satisfy it. Ignores
+    /// capacity and other pods.
+    private(set) var allowedNodeMasks: [[Bool]] = []
     private(set) var neighbours = PodsAffectingSchedulingIndex()
     /// The number of pods of each workload. Indexed by workload.
     package private(set) var replicas: [Int] = []
     /// The `NAMESPACE/NAME` of each workload. Indexed by workload.
-    package private(set) var names: [String] = []
-    /// For each node: the single-pod workloads whose pod cannot move away from this node. Such a workload is down
-    /// whenever the node is down.
+    package private(set) var workloadNames: [String] = []
+    /// For each node: the single-pod workloads that cannot leave it, and so are down whenever it is down.
     private(set) var nodeBoundWorkloads: [Int: [Int]] = [:]
 
     private let restartingMachines: Set<PodID>
@@ -48,7 +46,7 @@ package struct SimulationInput: Sendable {
             }
         )
         self.cluster = cluster
-        restartingMachines = cluster.restartingMachines
+        restartingMachines = cluster.vmPodsRestartedOnEviction
         let controlPlane = cluster.controlPlane
         isControlPlane = cluster.nodes.map { controlPlane.contains($0.name) }
         let names = Set(cluster.nodes.map { $0.zone ?? "" }).sorted()
@@ -68,7 +66,11 @@ package struct SimulationInput: Sendable {
             guard let node = pod.node.flatMap({ nodeNumbers[$0] }) else { continue }
             for budget in selecting { selected[budget] += 1 }
             let needs = Self.amounts(pod.requests, resources)
-            neighbours.add(pod.drainBehavior == .stays ? .staying(pod, node: node) : .moving(pods.count), pod, row: row)
+            neighbours.add(
+                pod.drainBehavior == .stays ? .staying(pod, node: node) : .moving(pods.count),
+                pod,
+                group: row
+            )
             if pod.drainBehavior == .stays {
                 for column in needs.indices { capacity[node][column] -= needs[column] }
                 continue
@@ -80,18 +82,18 @@ package struct SimulationInput: Sendable {
             replicas[number] += 1
             let rules = PodPlacementConstraints(of: pod, needing: images.requirements(of: pod), in: cluster)
             if masksByRules[rules] == nil {
-                masksByRules[rules] = masks.count
-                masks.append(cluster.nodes.map(rules.admit))
+                masksByRules[rules] = allowedNodeMasks.count
+                allowedNodeMasks.append(cluster.nodes.map(rules.admit))
             }
             pods.append(pod)
             self.requests.append(needs)
             initialNode.append(node)
             workload.append(number)
-            budget.append(selecting.first)
-            self.rules.append(masksByRules[rules] ?? 0)
+            budgetIndex.append(selecting.first)
+            self.maskIndex.append(masksByRules[rules] ?? 0)
         }
-        neighbours.relate(namespaces: cluster.namespaces)
-        budgets = zip(cluster.budgets, selected).map { SimulatedDisruptionBudget($0, pods: $1) }
+        neighbours.findRelatedGroups(namespaces: cluster.namespaces)
+        budgets = zip(cluster.budgets, selected).map { SimulatedDisruptionBudget($0, podCount: $1) }
         for service in cluster.singleNodeServices { add(service) }
     }
 
@@ -104,18 +106,18 @@ package struct SimulationInput: Sendable {
     package func node(_ name: String) -> Int? { nodeNumbers[name] }
 
     /// Returns how many pods the pod's PDB allows to be unavailable at once. Nil without a PDB.
-    package func maxUnavailable(with pod: Int) -> Int? { budget[pod].map { budgets[$0].effectiveMaxUnavailable } }
+    package func maxUnavailable(with pod: Int) -> Int? { budgetIndex[pod].map { budgets[$0].effectiveMaxUnavailable } }
 
     /// True if the pod's replacement starts before the pod ends. On Kubernetes, this applies only to single-replica
     /// workloads.
     func startsFirst(_ pod: Int) -> Bool {
         if pods[pod].isVirtualMachine { return !restartingMachines.contains(pods[pod].id) }
-        if let budget = budget[pod] { return budgets[budget].startsFirst }
+        if let budget = budgetIndex[pod] { return budgets[budget].migratesLive }
         return pods[pod].startsFirst && (replicas[workload[pod]] == 1 || pods[pod].waitsForReplacement)
     }
 
     private mutating func addWorkload(of pod: Pod) {
-        names.append(pod.workload.map { "\($0.namespace)/\($0.name)" } ?? "\(pod.id)")
+        workloadNames.append(pod.workload.map { "\($0.namespace)/\($0.name)" } ?? "\(pod.id)")
         replicas.append(0)
     }
 

@@ -58,8 +58,7 @@ package enum SimulatedFault: String, CaseIterable, Sendable {
     case deletedNode = "deleted-node"
     case deadNode = "dead-node"
 
-    /// What this fault's rate is a percentage of, such as "nodes" or "runs". For example, a rate of 1 with "nodes"
-    /// means that the fault hits 1 % of the nodes.
+    /// What the fault's rate is a percentage of, such as "nodes" or "runs".
     package var rateUnit: String {
         switch self {
         case .slowNode, .failingStep, .lostNode: "nodes"
@@ -80,12 +79,12 @@ extension FaultProbabilities {
             let parts = text.split(separator: "=", maxSplits: 1)
             guard let fault = parts.first.flatMap({ SimulatedFault(rawValue: String($0)) }) else {
                 let names = SimulatedFault.allCases.map(\.rawValue).joined(separator: ", ")
-                throw UserError("--fault \(text): is not a fault: use one of \(names)", isUsage: true)
+                throw UserError("--fault \(text): is not a fault: use one of \(names)", isUsageError: true)
             }
             guard parts.count == 2, parts[1].hasSuffix("%"), let percent = Double(parts[1].dropLast()),
                 (0...100).contains(percent)
             else {
-                throw UserError("--fault \(text): has no rate: write it as \(fault.rawValue)=2%", isUsage: true)
+                throw UserError("--fault \(text): has no rate: write it as \(fault.rawValue)=2%", isUsageError: true)
             }
             self[fault] = percent / 100
         }
@@ -121,8 +120,8 @@ extension FaultProbabilities {
     }
 }
 
-/// A source of random numbers. Each number depends only on the seed and a key, such as "maintenance time of node 3".
-/// The order of the calls does not matter. So the simulations of different plans get the same random events.
+/// Random numbers that depend only on the seed and a key, such as "maintenance time of node 3". So simulations of
+/// different plans get the same random events.
 struct KeyedRandomGenerator {
     let seed: UInt64
 
@@ -148,8 +147,8 @@ struct KeyedRandomGenerator {
         return value ^ (value >> 33)
     }
 
-    /// Returns a random duration in seconds from a log-normal distribution. The bounds of `range` are its 10th and 90th
-    /// percentiles, so a few values lie far above the range.
+    /// Returns a random, log-normally distributed duration in seconds. The bounds of `range` are the 10th and 90th
+    /// percentiles.
     func seconds(
         _ range: EstimatedDurationRange,
         _ subject: RandomValuePurpose,
@@ -170,25 +169,25 @@ extension SimulatedRunRandomValues {
         func service(_ node: Int, _ subject: KeyedRandomGenerator.RandomValuePurpose) -> Double {
             random.seconds(times.maintenanceByNode[nodes[node].name] ?? times.maintenance, subject, node)
         }
-        // `times.round` is the time from an eviction until the replacement pod is Ready. Split it into the old pod's
-        // termination and the replacement pod's start.
+        // Split the time from an eviction to a Ready replacement into the old pod's termination and the new pod's
+        // start.
         let (end, start) = (times.round.part(0.25), times.round.part(0.75))
         self.init(
-            maintenance: nodes.indices.map {
+            maintenanceSeconds: nodes.indices.map {
                 service($0, .service) + (random.uniform(.slowNode, $0) < rates.slowNode ? 1800 : 0)
             },
-            previousMaintenance: nodes.indices.map { service($0, .earlier) },
-            grace: input.pods.indices.map { pod in
+            previousMaintenanceSeconds: nodes.indices.map { service($0, .earlier) },
+            terminationSeconds: input.pods.indices.map { pod in
                 (0..<Self.samplesPerPod).map { random.seconds(end, .grace, pod, $0) }
             },
-            readiness: input.pods.indices.map { pod in
+            secondsUntilReady: input.pods.indices.map { pod in
                 (0..<Self.samplesPerPod).map { visit in
                     let isSlow = random.uniform(.slowPod, pod, visit) < rates.slowPod
                     return random.seconds(start, .readiness, pod, visit) + (isSlow ? 300 : 0)
                 }
             },
             tieBreakers: (0..<Self.tieBreakerRows * nodes.count).map { random.uniform(.tie, $0) },
-            shuffled: Array(nodes.indices).sorted { random.uniform(.order, $0) < random.uniform(.order, $1) }
+            shuffledNodes: Array(nodes.indices).sorted { random.uniform(.order, $0) < random.uniform(.order, $1) }
         )
         for node in nodes.indices {
             let chance = random.uniform(.trouble, node)

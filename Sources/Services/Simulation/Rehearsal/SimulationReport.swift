@@ -38,8 +38,7 @@ package struct SimulationReport: Sendable, Encodable {
     package var nodes: Int
     /// The length of the maintenance window in seconds. Nil if a run has no time limit.
     package var window: Double?
-    /// The fraction of simulated runs that finish all nodes. If there is a maintenance window, only runs that finish
-    /// within the window count.
+    /// The fraction of simulated runs that finish all nodes, within the maintenance window if there is one.
     package var fits: Double
     /// The median duration of the simulated runs that finished, in seconds.
     package var median: Double?
@@ -77,9 +76,7 @@ package struct SimulationReport: Sendable, Encodable {
         }
     }
 
-    /// Computes the statistics of the simulated runs.
-    ///
-    /// - Parameter window: the length of the maintenance window in seconds. Nil for no time limit.
+    /// Computes the statistics of the simulated runs. `window` is the maintenance window in seconds, if any.
     package init(
         _ simulator: PlanSimulator,
         _ runs: [SimulatedRun],
@@ -97,8 +94,8 @@ package struct SimulationReport: Sendable, Encodable {
         (median, p90) = (Self.durationPercentile(runs, 0.5), Self.durationPercentile(runs, 0.9))
         let stopped = runs.compactMap { if case .halted(let reason) = $0.end { reason } else { nil } }
         halted = Double(runs.count { $0.end != .done }) / Double(max(runs.count, 1))
-        // Group the reasons why runs stopped by their text before the first colon. The rest of the text names pods,
-        // which differ between runs with the same problem.
+        // Group the stop reasons by their text before the first colon. The rest names pods, which differ from run to
+        // run.
         let byReason = Dictionary(grouping: stopped) { $0.prefix { $0 != ":" } }
         reason = byReason.max { ($0.value.count, $1.key) < ($1.value.count, $0.key) }?.value.first
         let done = runs.map { simulatedRun in simulatedRun.returnTimes.count { $0 <= window ?? .infinity } }.sorted()
@@ -106,9 +103,8 @@ package struct SimulationReport: Sendable, Encodable {
         workloads = Self.workloads(runs)
         (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
         self.nodeFailures = nodeFailures.map(NodeFailureSummary.init)
-        // Suggest a change only if its results are better than those of the current plan. A change may have fewer
-        // simulated runs, for example 50 instead of 200. So compare the change twice: with all 200 runs of the current
-        // plan, and with only the first 50. The change must be better in both comparisons.
+        // A suggested change may have been simulated fewer times, such as 50 instead of 200. So it must beat both all
+        // runs of the current plan and the first 50.
         let present = [runs, Array(runs.prefix(remedies.first?.runs.count ?? 0))].map {
             SuggestedChange("", $0, window)
         }
@@ -174,8 +170,8 @@ extension SimulationReport.SuggestedChange {
         )
     }
 
-    /// True if this change to the plan is better than `other`. The change with more finished simulated runs is better.
-    /// In a tie, the shorter run duration (90th percentile) is better.
+    /// True if more simulated runs finish with this change than with `other`. In a tie, the shorter duration (90th
+    /// percentile) wins.
     fileprivate func isBetter(than other: Self) -> Bool {
         (finishRate, -(p90 ?? .infinity)) > (other.finishRate, -(other.p90 ?? .infinity))
     }

@@ -5,8 +5,8 @@ import Reporting
 /// go down, and which changes would help.
 package struct SimulationTextRenderer {
     package let report: SimulationReport
-    /// The path of the plan file.
-    package let plan: String
+    /// The path of the plan file, quoted for a shell.
+    package let planPath: String
     let command: String
     /// The durations and fault rates that the simulation assumed.
     package let assumptions: String
@@ -22,13 +22,13 @@ package struct SimulationTextRenderer {
     ///   - command: the command line that repeats this simulation, without `--show-run`.
     package init(
         _ report: SimulationReport,
-        plan: String,
+        planPath: String,
         command: String,
         assumptions: String,
         width: Int,
         usesColor: Bool
     ) {
-        (self.report, self.plan, self.assumptions, self.width) = (report, plan, assumptions, width)
+        (self.report, self.planPath, self.assumptions, self.width) = (report, planPath, assumptions, width)
         self.command = command
         self.usesColor = usesColor
     }
@@ -69,7 +69,7 @@ package struct SimulationTextRenderer {
     private var fittingPrefix: [String] {
         guard let part = report.fittingPrefix else { return [] }
         return [
-            "To be done in time, end after wave \(part.wave):  evenkeel run \(plan) --until-wave \(part.wave)",
+            "To be done in time, end after wave \(part.wave):  evenkeel run \(planPath) --until-wave \(part.wave)",
             "That finishes \(part.nodes.counted("node")) in time, in \(Self.percent(part.finishRate)) of runs. Later, `evenkeel resume` continues.",
         ]
     }

@@ -2,8 +2,8 @@ package import ClusterModel
 import Support
 import Synchronization
 
-/// Runs tasks one after another on the calling thread, and advances virtual time only when all of them are blocked. So
-/// runs are deterministic and need no real waiting.
+/// Runs tasks one at a time, and advances virtual time only when all are blocked. So runs are deterministic and never
+/// really wait.
 package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     private struct WakeupTimer {
         var due: Instant
@@ -68,12 +68,10 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         }
     }
 
-    /// Runs `body` to its end in virtual time. Returns nil if `body` would wait forever.
+    /// Runs `body` in virtual time. Returns nil if it would wait forever.
     ///
-    /// - Parameters:
-    ///   - end: the time at which `body` is cancelled.
-    ///   - onAdvance: called whenever the virtual time advances, before any task wakes.
-    ///   - stop: called before `body` is cancelled.
+    /// At the time `end`, calls `stop` and cancels `body`. `onAdvance` is called whenever time advances, before any
+    /// task wakes.
     package func run<Value: Sendable>(
         _ body: @escaping @Sendable () async throws -> Value,
         until end: Instant? = nil,

@@ -15,9 +15,8 @@ package final class WaveValidationCache: Sendable {
 
     private let verdicts = Mutex<[Key: WaveValidationResult]>([:])
     private let earlyStarts = Mutex<[Key: [EarlyStart]]>([:])
-    /// True if the result of a wave validation depends on the current time. This happens if the validation uses
-    /// something that can expire. Waivers (findings that the user has accepted) and hold annotations
-    /// (`evenkeel.io/hold`) can expire.
+    /// True if the validation uses something that can expire: a finding that the user has accepted, or an
+    /// `evenkeel.io/hold` annotation.
     private let dependsOnTime: Bool
     private let decorator: ValidatorDecorator
 

@@ -1,10 +1,10 @@
 package import ClusterModel
 
-/// The kube-scheduler filters that depend on other pods, for one pod at one moment: `NodePorts`, `InterPodAffinity` and
-/// `PodTopologySpread` (`pkg/scheduler/framework/plugins`).
+/// The kube-scheduler filters that depend on other pods: `NodePorts`, `InterPodAffinity` and `PodTopologySpread`
+/// (`pkg/scheduler/framework/plugins`).
 ///
-/// Evenkeel's two cluster simulators use these filters and `SchedulingRequirements`. The planner has its own
-/// implementation, so that the simulators are an independent test of its plans.
+/// Only the simulators use them. The planner has its own implementation, so that the simulators test its plans
+/// independently.
 package struct InterPodFilters {
     /// A pod that has a node and has not finished.
     package typealias ScheduledPod = (pod: Pod, node: Node)
@@ -18,7 +18,7 @@ package struct InterPodFilters {
     }
 
     /// The names of the nodes on which one of the pod's host ports is in use.
-    private var portsTaken: Set<String> = []
+    private var nodesWithPortConflict: Set<String> = []
     /// For each topology key: the topology domains (such as zones) in which anti-affinity forbids the pod.
     private var antiAffinityDomains: [String: Set<String>] = [:]
     /// For each topology key: the topology domains (such as zones) that satisfy the pod's affinity. Nil means any
@@ -27,13 +27,12 @@ package struct InterPodFilters {
     /// For each spread constraint: the domains in which one more pod would exceed `maxSkew`.
     private var spreadViolatingDomains: [(topologyKey: String, domains: Set<String>)] = []
 
-    /// Prepares the filters for one pod from the pods that are already scheduled.
+    /// Prepares the filters for one pod.
     ///
     /// - Parameters:
-    ///   - neighbours: All other scheduled pods. Unrelated pods may be left out. Two pods are related if a rule of one
-    ///     pod, such as anti-affinity, involves the other (`Pod.hasRule(about:namespaces:)`).
-    ///   - nodes: All nodes, including cordoned ones.
-    ///   - namespaces: The labels of each namespace, by name.
+    ///   - neighbours: the other scheduled pods. Only those linked to the pod by a rule, such as anti-affinity, are
+    ///     required.
+    ///   - nodes: all nodes, including cordoned ones.
     package init(
         of pod: Pod,
         beside neighbours: [ScheduledPod],
@@ -41,7 +40,7 @@ package struct InterPodFilters {
         namespaces: [String: Labels]
     ) {
         for (other, node) in neighbours {
-            if pod.sharesPort(with: other) { portsTaken.insert(node.name) }
+            if pod.sharesPort(with: other) { nodesWithPortConflict.insert(node.name) }
             let terms =
                 pod.podAntiAffinity.filter { $0.selects(other, namespaces: namespaces) }
                 + other.podAntiAffinity.filter { $0.selects(pod, namespaces: namespaces) }
@@ -57,8 +56,7 @@ package struct InterPodFilters {
         }
     }
 
-    /// Finds the topology domains that satisfy the pod's affinity. A domain qualifies only if it has a pod that matches
-    /// all of the pod's affinity terms.
+    /// Finds the topology domains, such as zones, that have a pod matching all affinity terms of `pod`.
     private mutating func findAffinityDomains(_ pod: Pod, to neighbours: [ScheduledPod], _ namespaces: [String: Labels])
     {
         if pod.podAffinity.isEmpty { return }
@@ -67,8 +65,8 @@ package struct InterPodFilters {
         for key in pod.podAffinity.map(\.topologyKey) {
             affinityDomains[key] = Set(wanted.compactMap { $0.node.labels[key] })
         }
-        // A pod may match its own affinity terms, for example if all replicas must run in one zone. If no other pod
-        // matches yet, allow this pod on any node. Without this exception, the first replica could never start.
+        // If no other pod matches yet, a pod that matches its own affinity may run on any node. Otherwise the first
+        // replica could never start.
         if affinityDomains.values.allSatisfy({ $0 == [] }), isWanted(pod) {
             affinityDomains = affinityDomains.mapValues { _ in nil }
         }
@@ -94,7 +92,7 @@ package struct InterPodFilters {
 
     /// The first filter that rejects the node. Nil if all accept it.
     package func failure(on node: Node) -> FilterFailure? {
-        if !portsTaken.isEmpty, portsTaken.contains(node.name) { return .ports }
+        if !nodesWithPortConflict.isEmpty, nodesWithPortConflict.contains(node.name) { return .ports }
         for (key, domains) in antiAffinityDomains where node.labels[key].map(domains.contains) == true {
             return .antiAffinity
         }

@@ -68,7 +68,7 @@ struct APIServerUnderTest: Sendable {
         token: String? = nil
     ) async throws -> APIResponse {
         let request = message(method, path, json.map(\.bytes) ?? text.map { Array($0.utf8) }, type, token)
-        let answer = try await http.exchange(request)
+        let answer = try await http.send(request)
         return APIResponse(status: answer.status, headers: answer.head.headers, bytes: answer.bytes)
     }
 
@@ -100,7 +100,7 @@ struct APIServerUnderTest: Sendable {
     @discardableResult
     func watch(_ path: String, _ take: (FakeAPIJSONValue) throws -> Bool) async throws -> Int {
         try await http.stream(message("GET", path, nil, "", nil, limit: .seconds(120))) { head, body in
-            if head.status == 200 { try await body.eachLine { try take(try FakeAPIJSONValue(parsing: $0)) } }
+            if head.status == 200 { try await body.forEachLine { try take(try FakeAPIJSONValue(parsing: $0)) } }
             return head.status
         }
     }

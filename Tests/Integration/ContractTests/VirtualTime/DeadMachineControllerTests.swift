@@ -52,7 +52,7 @@ struct DeadMachineControllerTests {
             state.withLock { _ = $0.cluster.send("PATCH", "/api/v1/nodes/\(node)", patch) }
         }
 
-        func releasePods(node: String, offCheck: String) async throws -> String {
+        func removePods(node: String, offCheck: String) async throws -> String {
             if running.contains(node) { throw UserError("\(node): is not proven off by `\(offCheck)`") }
             state.withLock { state in
                 state.freed.append(node)
@@ -67,8 +67,8 @@ struct DeadMachineControllerTests {
 
         /// Makes the `dead` nodes unreachable, and runs the controller every 30 seconds for `duration`.
         func simulate(perDay: Int = 1, dead: [String] = [], lock: String? = nil, for duration: Duration) async throws {
-            var limits = DeadMachineSettings(offCheck: "is-off")
-            limits.perDay = perDay
+            var limits = DeadMachineSettings(powerOffCheck: "is-off")
+            limits.maxNodesPerDay = perDay
             for node in dead { state.withLock { $0.cluster.setReachable(node: node, false) } }
             let end = now + duration
             while now < end {

@@ -37,7 +37,7 @@ struct LegacyMaintenanceLoop {
         var isPaused = false
         for scheduled in entries {
             let (entry, windows) = (scheduled.entry, scheduled.schedule)
-            guard let closing = windows.closing(after: now), record.done[entry.name] != closing else { continue }
+            guard let closing = windows.closingTime(after: now), record.done[entry.name] != closing else { continue }
             if entry.skippedDays.contains(windows.day(of: now)) {
                 try finish(entry, closing)
                 continue
@@ -61,8 +61,8 @@ struct LegacyMaintenanceLoop {
             }
             let planned = try await tool.plan(scheduled, excluding: record.maintainedNodes?[entry.name] ?? [])
             if planned.isUnknown { throw UserError("no machine answers") }
-            try await notify(planned.obstacles, of: entry)
-            if !planned.nodes.isEmpty, planned.obstacles.isEmpty || entry.onObstacle == .skip {
+            try await notify(planned.blockingFindings, of: entry)
+            if !planned.nodes.isEmpty, planned.blockingFindings.isEmpty || entry.onObstacle == .skip {
                 try await carryOut { [tool] in try await tool.run(scheduled, terms: RunStartSettings()) }
                 if planned.hasMoreParts {
                     record.maintainedNodes = [entry.name: planned.nodes]

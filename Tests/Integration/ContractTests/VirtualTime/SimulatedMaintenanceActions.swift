@@ -82,7 +82,7 @@ final class SimulatedMaintenanceActions: MaintenanceSchedulerOperations, WallClo
                 return ScheduledMaintenance(
                     settings,
                     entry.window.schedule,
-                    order: site.traits.hasOrder ? site.order : nil
+                    orderSerial: site.traits.hasOrder ? site.order : nil
                 )
             }
         }
@@ -174,7 +174,11 @@ final class SimulatedMaintenanceActions: MaintenanceSchedulerOperations, WallClo
     }
 
     private static func terms(of entry: ScheduledMaintenance) -> RunStartSettings {
-        RunStartSettings(windows: entry.entry.windows.map(\.text), maintenance: entry.entry.name, order: entry.order)
+        RunStartSettings(
+            windows: entry.entry.windows.map(\.text),
+            maintenance: entry.entry.name,
+            order: entry.orderSerial
+        )
     }
 
     private static func window(of entry: ScheduledMaintenance) -> SimulatedMaintenanceWindow? {
@@ -215,11 +219,13 @@ extension SimulatedMaintenanceEnvironment {
         try requirePlaybook(of: entry.name)
         try requireAPI()
         let chosen = entry.choosesNothing ? [] : Self.nodes.filter { !served.contains($0) }
-        var plan = MaintenancePlanSummary(nodes: [], obstacles: [])
+        var plan = MaintenancePlanSummary(nodes: [], blockingFindings: [])
         plan.usesNeededScript = traits.asksNodes
         for node in chosen {
             if has(.keyRefused) || has(.mirrorAway) && node == Self.faultyNode {
-                plan.obstacles.append("\(node): \(has(.keyRefused) ? "the SSH key is refused" : "its mirror is away")")
+                plan.blockingFindings.append(
+                    "\(node): \(has(.keyRefused) ? "the SSH key is refused" : "its mirror is away")"
+                )
                 plan.blockedNodes.append(node)
             } else if traits.asksNodes, needs[entry.name]?.contains(node) != true {
                 plan.upToDate.append(node)
@@ -227,7 +233,7 @@ extension SimulatedMaintenanceEnvironment {
                 plan.nodes.append(node)
             }
         }
-        plan.isUnknown = plan.nodes.isEmpty && !plan.obstacles.isEmpty
+        plan.isUnknown = plan.nodes.isEmpty && !plan.blockingFindings.isEmpty
         if traits.isPod, chosen.contains(service.node), plan.nodes.contains(where: { $0 != service.node }) {
             plan.nodes.removeAll { $0 == service.node }
             plan.hasMoreParts = true

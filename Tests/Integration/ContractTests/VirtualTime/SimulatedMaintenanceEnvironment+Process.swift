@@ -42,10 +42,12 @@ extension SimulatedMaintenanceEnvironment {
         self.run = run
         var outline = run.outline
         outline.windows = launch.window?.schedule ?? MaintenanceWindowSchedule()
-        (outline.isUnattended, outline.startsNoWave) = (launch.terms.maintenance != nil, launch.startsNoWave)
+        (outline.isUnattended, outline.onlyFinishesStartedNodes) = (
+            launch.terms.maintenance != nil, launch.startsNoWave
+        )
         // Journal timestamps never decrease, even if the clock was set back.
         let start = run.events.reduce(wall) { max($0, $1.at) }
-        var rollout = RunStateMachine(outline.ahead(by: start.since(wall)))
+        var rollout = RunStateMachine(outline.convertedToRunClock(aheadBy: start.since(wall)))
         for entry in run.events { rollout.apply(entry.event, at: entry.at) }
         let worker = checker.noteStart(for: run.entry, in: launch.window, isByService: launch.isByService)
         process = FakeRunProcess(rollout: rollout, worker: worker, clockOffset: start.since(now))
@@ -156,10 +158,10 @@ extension SimulatedMaintenanceEnvironment {
             setCordon(of: name, true)
             if traits.isPod, name == service.node { endService(.graceful, for: .seconds(20), asNewPod: true) }
             // The nodes have no pods, so these 20 seconds represent the drain.
-            (time, inputs) = (.seconds(20), [.changed(.node(node(name)))])
+            (time, inputs) = (.seconds(20), [.clusterChanged(.node(node(name)))])
         case .uncordon(let name):
             setCordon(of: name, false)
-            inputs = [.changed(.node(node(name)))]
+            inputs = [.clusterChanged(.node(node(name)))]
         case .runStep(let name, _, _):
             checker.noteWork(process?.rollout.stopReason == nil ? .step : .stepWhileStopping, on: name, by: worker)
             (time, inputs) = (traits.stepTime, [.stepStarted(node: name)])

@@ -205,7 +205,7 @@ struct SimulatedMaintenanceEnvironment {
         (folderRecord, pauseRequest) = (nil, nil)
         run?.loseJournal()
         // The replacement pod is scheduled at once, so it avoids the nodes of the current wave.
-        let closed = cordoned.union(run?.rollout.wave?.nodes ?? [])
+        let closed = cordoned.union(run?.rollout.currentWave?.nodes ?? [])
         let free = Self.nodes.filter { $0 != service.node && !closed.contains($0) }
         service.node = free.first { needs[run?.entry ?? ""]?.contains($0) != true } ?? free.last ?? service.node
     }

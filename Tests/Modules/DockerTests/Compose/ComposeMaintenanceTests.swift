@@ -26,7 +26,7 @@ struct ComposeMaintenanceTests {
             _ = try await hosts.cordon(node: "web-1", owner: "run-1")
             #expect(try await hosts.evict(pod: Self.gone, uid: "web") == .admitted)
             #expect(try await hosts.breakLock(of: "run-1") == nil)
-            let refusal = ClusterAPIError.fenced(by: "")
+            let refusal = ClusterAPIError.leaseLost(to: "")
             await #expect(throws: refusal) { try await hosts.evict(pod: Self.gone, uid: "cache") }
             await #expect(throws: refusal) { try await hosts.uncordon(node: "web-1", owner: "run-1") }
             #expect(engine.running == ["cache"])
@@ -73,7 +73,7 @@ struct ComposeMaintenanceTests {
     ) async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             let link = try #require(hosts.client("web-1"))
-            _ = try await link.createMarker(HostMaintenanceMarkers.returnName, [:])
+            _ = try await link.createMarker(HostMaintenanceMarkers.returningVolumeName, [:])
             #expect(try await hosts.snapshot().pods.allSatisfy(\.ready))
             if isRun {
                 try await hosts.waitForReturningNodes()

@@ -124,12 +124,12 @@ struct ComposeTests {
 
         host.maintenance = ComposeHostFixtures.note(["web-a", "cache-a"], isReturning: true)
         for index in host.containers.indices { host.containers[index].isRunning = false }
-        #expect(host.missing().ready.map(\.id) == ["cache-a"])
+        #expect(host.unrecoveredContainers().ready.map(\.id) == ["cache-a"])
         host.containers[1].isRunning = true
         host.containers[1].health = .starting
-        #expect(host.missing().ready.isEmpty && host.missing().all.count == 2)
+        #expect(host.unrecoveredContainers().ready.isEmpty && host.unrecoveredContainers().all.count == 2)
         host.containers[1].health = .healthy
-        #expect(host.missing().ready.map(\.id) == ["web-a"])
+        #expect(host.unrecoveredContainers().ready.map(\.id) == ["web-a"])
     }
 
     @Test func `a dependency need not be healthy if it was unhealthy before or is service_started`() throws {
@@ -148,9 +148,12 @@ struct ComposeTests {
             note: ComposeHostFixtures.note(["c", "q", "w"], isReturning: true)
         )
         host.containers[2].isRunning = false
-        #expect(host.missing().ready.isEmpty)
-        host.maintenance?.unhealthy = ["c"]
-        #expect(host.missing().ready.map(\.id) == ["w"] && host.missing().all.map(\.id) == ["q", "w"])
+        #expect(host.unrecoveredContainers().ready.isEmpty)
+        host.maintenance?.previouslyUnhealthy = ["c"]
+        #expect(
+            host.unrecoveredContainers().ready.map(\.id) == ["w"]
+                && host.unrecoveredContainers().all.map(\.id) == ["q", "w"]
+        )
     }
 
     @Test func `a container that was already stopped is not started`() throws {
@@ -165,7 +168,7 @@ struct ComposeTests {
             [ComposeHostFixtures.container("w", "web"), stopped],
             note: ComposeHostFixtures.note(["w"], isReturning: true)
         )
-        #expect(host.missing().all.isEmpty && host.desiredContainers.map(\.id) == ["w"])
+        #expect(host.unrecoveredContainers().all.isEmpty && host.desiredContainers.map(\.id) == ["w"])
     }
 
     @Test func `a job that ended by itself while its host waited is not started again`() throws {
@@ -185,7 +188,10 @@ struct ComposeTests {
             ended,
             note: HostMaintenanceMarkers(volumes: volumes.elements)
         )
-        #expect(host.missing().all.map(\.id) == ["web"] && host.missing().ready.map(\.id) == ["web"])
+        #expect(
+            host.unrecoveredContainers().all.map(\.id) == ["web"]
+                && host.unrecoveredContainers().ready.map(\.id) == ["web"]
+        )
     }
 
     @Test func `a job that was restarted after maintenance is done once it exits`() throws {
@@ -200,9 +206,9 @@ struct ComposeTests {
             [job],
             note: ComposeHostFixtures.note(["job"], isReturning: true)
         )
-        #expect(host.missing().ready.map(\.id) == ["job"])
-        host.restarted = ["job"]
-        #expect(host.missing().all.isEmpty)
+        #expect(host.unrecoveredContainers().ready.map(\.id) == ["job"])
+        host.restartedContainers = ["job"]
+        #expect(host.unrecoveredContainers().all.isEmpty)
     }
 
     @Test func `containers of an unreachable host still count, so the last healthy copy stays`() throws {

@@ -80,8 +80,12 @@ struct RevertDrainTests {
             by: .startFirst,
             parallelism: 1
         )
-        #expect(TemporaryServiceChange.hosts(TemporaryServiceChange.excludeLabel, on: again) == [host: "drain-2"])
+        #expect(
+            TemporaryServiceChange.ownersByHost(TemporaryServiceChange.excludeLabelPrefix, on: again) == [
+                host: "drain-2"
+            ]
+        )
         let spec = try RecordedSwarm.service("web").spec
-        #expect(try TemporaryServiceChange.reverting(again, TemporaryServiceChange.excludeLabel, host) == spec)
+        #expect(try TemporaryServiceChange.reverting(again, TemporaryServiceChange.excludeLabelPrefix, host) == spec)
     }
 }

@@ -70,11 +70,11 @@ struct SwarmHostReturnTests {
         let otherHost = swarm.state.node(named: "m3")?.id
         let task = try #require(swarm.state.tasks.first { $0.service == web.id && $0.node == otherHost })
         #expect(try await cluster.evict(pod: PodID(namespace: "default", name: "web"), uid: task.id) == .admitted)
-        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabel + host] == "run-1")
+        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabelPrefix + host] == "run-1")
 
         try await swarm.time.sleep(until: begin + SwarmCluster.reopenDelay)
         try await cluster.reconcile(swarm.state)
-        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabel + host] == nil)
+        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabelPrefix + host] == nil)
         try await cluster.reconcile(swarm.state)
         #expect(swarm.state.node(named: "w1")?.isJustReopened == false)
     }

@@ -67,7 +67,7 @@ struct SwarmJobTests {
         var state = try swarm()
         state.pause("w1")
         let (swarm, engines) = (FakeSwarm(state), FakeHostContainerControl())
-        let cluster = SwarmCluster(swarm, engines: engines, time: swarm.time)
+        let cluster = SwarmCluster(swarm, containerStopper: engines, time: swarm.time)
         let pod = PodID(namespace: "default", name: "nightly")
         #expect(try await cluster.evict(pod: pod, uid: "t-nightly") == .admitted)
         #expect(engines.stopped == ["c-nightly on w1"])

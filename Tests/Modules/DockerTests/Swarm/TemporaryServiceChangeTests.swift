@@ -17,7 +17,7 @@ struct TemporaryServiceChangeTests {
             var reverted = both
             for host in order {
                 reverted = try #require(
-                    try TemporaryServiceChange.reverting(reverted, TemporaryServiceChange.excludeLabel, host)
+                    try TemporaryServiceChange.reverting(reverted, TemporaryServiceChange.excludeLabelPrefix, host)
                 )
             }
             #expect(reverted == spec)
@@ -29,15 +29,17 @@ struct TemporaryServiceChangeTests {
         spec["UpdateConfig"] = .object(["Parallelism": .integer(2), "MaxFailureRatio": .number(0.1)])
         let lent = try movedAway(spec, for: "one")
         #expect(lent["UpdateConfig"]["Order"] == .string("start-first"))
-        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.excludeLabel, "one") == spec)
+        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.excludeLabelPrefix, "one") == spec)
     }
 
     @Test func `only changes that are recorded in a label are reverted`() throws {
         let spec = try RecordedSwarm.service("pinned").spec
-        #expect(try TemporaryServiceChange.reverting(spec, TemporaryServiceChange.excludeLabel, "one") == nil)
+        #expect(try TemporaryServiceChange.reverting(spec, TemporaryServiceChange.excludeLabelPrefix, "one") == nil)
         let lent = try movedAway(spec, for: "one")
-        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabel, "one") == nil)
-        #expect(TemporaryServiceChange.hosts(TemporaryServiceChange.excludeLabel, on: lent) == ["one": "run-1"])
+        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabelPrefix, "one") == nil)
+        #expect(
+            TemporaryServiceChange.ownersByHost(TemporaryServiceChange.excludeLabelPrefix, on: lent) == ["one": "run-1"]
+        )
         #expect(lent["TaskTemplate"]["Placement"]["Constraints"].strings == ["node.labels.zone==a", "node.id!=one"])
     }
 
@@ -45,7 +47,7 @@ struct TemporaryServiceChangeTests {
         let spec = try RecordedSwarm.service("web").spec
         let lent = try TemporaryServiceChange.pinning(spec, on: "one", for: "run-1")
         #expect(lent["TaskTemplate"]["Placement"]["Constraints"].strings == ["node.id==one"])
-        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabel, "one") == spec)
+        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabelPrefix, "one") == spec)
     }
 
     @Test func `a change for a host that is gone is due to be reverted`() throws {

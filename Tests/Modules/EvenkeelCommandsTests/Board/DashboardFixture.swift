@@ -83,8 +83,8 @@ final class FakeLiveRun: Sendable {
             secret: "s3cret",
             time: time,
             currentState: { self.state },
-            status: { "{\"nodesDone\": \(self.state.head.nodesDone)}" },
-            report: { self.report }
+            statusJSON: { "{\"nodesDone\": \(self.state.head.nodesDone)}" },
+            reportHTML: { self.report }
         )
     }
 }

@@ -17,7 +17,7 @@ struct NextReleaseTests {
                 Node(name: $0, labels: labels, allocatable: .zero, kubeletVersion: Version(version))
             }
         )
-        for name in Self.servers { cluster.memberVersions[name] = Version(etcd) }
+        for name in Self.servers { cluster.etcdVersions[name] = Version(etcd) }
         return cluster
     }
 

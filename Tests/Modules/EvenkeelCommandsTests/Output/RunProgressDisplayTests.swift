@@ -96,14 +96,14 @@ struct RunProgressDisplayTests {
     @Test func `a wait says why and for how long`() {
         func lines(_ wait: RunWaitReason) -> [String] { RunLogFormatter().lines(for: .waiting(wait, at: Self.start)) }
         let spent = "09:00:00  wave 4: cannot start yet: budget shop/web is spent; "
-        let unproven = RunWaitReason.unproven(
+        let unproven = RunWaitReason.unsafeWave(
             wave: 4,
             reason: "budget shop/web is spent",
             until: Self.start + .seconds(900)
         )
         #expect(lines(unproven) == [spent + "waits until 09:15:00 (another 15 min), then halts safely"])
         let blind = "09:00:00  cannot reach the API: connection refused; no new node starts until it answers"
-        #expect(lines(.unreadable(reason: "connection refused")) == [blind])
+        #expect(lines(.watchLost(reason: "connection refused")) == [blind])
     }
 
     /// The lines that are printed for these events, which come one per second.

@@ -57,7 +57,7 @@ struct RunStatusRendererTests {
         for entry in recorded { rollout.apply(entry.event, at: entry.at) }
         let record = RunMetadata(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
         let process = name == "running" ? 4711 : nil
-        return RunHistory(record: record, plan: plan, events: recorded, stateMachine: rollout, process: process)
+        return RunHistory(record: record, plan: plan, events: recorded, stateMachine: rollout, processID: process)
     }
 
     private static func screen(_ name: String, _ width: Int = 100, _ commands: SuggestedCommands = .init()) -> [String]

@@ -33,7 +33,7 @@ struct SharedObstacleScreenTests {
 
     @Test func `old etcd members are reported once, with one waiver, the full fix and the nodes it frees`() {
         let text = screen { cluster in
-            for name in Self.servers { cluster.memberVersions[name] = Version("3.5.21") }
+            for name in Self.servers { cluster.etcdVersions[name] = Version("3.5.21") }
         }
         #expect(text.ranges(of: "etcd v3.5.21").count == 1, "\(text)")
         #expect(text.contains("blocks cp-1, cp-2, cp-3, w-1, w-2, w-3"), "\(text)")
@@ -50,7 +50,7 @@ struct SharedObstacleScreenTests {
             for name in Self.servers {
                 cluster.apply(.pod(Pod(id: PodID(namespace: "shop", name: "debug-\(name)"), node: name)))
             }
-            for name in Self.servers { cluster.memberVersions[name] = Version("3.5.21") }
+            for name in Self.servers { cluster.etcdVersions[name] = Version("3.5.21") }
         }
         for name in Self.servers { #expect(text.contains("--waive \"bare-pod shop/debug-\(name) until"), "\(text)") }
         #expect(text.contains("--waive \"version-note") && !text.contains("That frees"), "\(text)")

@@ -24,7 +24,7 @@ struct StepLineTests {
     }
 
     @Test func `the end of a rollback is named so`() {
-        let lines = RunLogFormatter(kind: "rollback")
+        let lines = RunLogFormatter(trialLabel: "rollback")
         #expect(
             [RunEvent.finished, .halted(reason: "x")].flatMap(lines.texts) == [
                 "rollback finished", "rollback halted: x",

@@ -155,9 +155,11 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { try await evict(pod: pod, uid: uid) }
 
-    func addSteeringTaint(node: String, owner: String) async throws { try await write { _ = $0.marks.insert(node) } }
+    func addPreferNoScheduleTaint(node: String, owner: String) async throws {
+        try await write { _ = $0.marks.insert(node) }
+    }
 
-    func removeSteeringTaint(node: String) async throws { try await write { _ = $0.marks.remove(node) } }
+    func removePreferNoScheduleTaint(node: String) async throws { try await write { _ = $0.marks.remove(node) } }
 
     func acquireLease(holder: String, duration: Duration) async throws -> LeaseAcquisitionResult {
         if hold.withLock({ $0?.holder == holder && $0?.isLost == true }) {
@@ -273,14 +275,14 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     /// Starts a script. The process may be suspended between the run's permission and the start.
     private func begin(_ step: PlaybookStep, on node: String, _ stepGuard: StepGuard) async throws {
         var slow = stepGuard
-        slow.admit = {
-            try await stepGuard.admit()
+        slow.requestPermission = {
+            try await stepGuard.requestPermission()
             try await self.waitWhileSuspended()
         }
         try await slow.waitForPermission(clock: time)
         let holder = hold.withLock { $0?.holder }
         try act { state in
-            try state.checkFencingToken(stepGuard.ticket, to: node)
+            try state.checkFencingToken(stepGuard.fencingToken, to: node)
             state.checkScriptSafety(step, on: node, by: holder)
         }
     }

@@ -17,12 +17,12 @@ extension SimulatedCluster {
         func number(_ lower: Int, _ upper: Int) -> Double { Double(lower + random.below(upper - lower + 1)) }
         let (nodes, visits) = (input.cluster.nodes.count, 0..<SimulatedRunRandomValues.samplesPerPod)
         let times = SimulatedRunRandomValues(
-            maintenance: Array(repeating: 0, count: nodes),
-            previousMaintenance: [],
-            grace: input.pods.map { _ in visits.map { _ in number(1, 5) } },
-            readiness: input.pods.map { _ in visits.map { _ in number(4, 12) } },
+            maintenanceSeconds: Array(repeating: 0, count: nodes),
+            previousMaintenanceSeconds: [],
+            terminationSeconds: input.pods.map { _ in visits.map { _ in number(1, 5) } },
+            secondsUntilReady: input.pods.map { _ in visits.map { _ in number(4, 12) } },
             tieBreakers: (0..<SimulatedRunRandomValues.tieBreakerRows * nodes).map { _ in number(0, 10_000) },
-            shuffled: []
+            shuffledNodes: []
         )
         return SimulatedCluster(input, times)
     }

@@ -147,7 +147,7 @@ private struct FakeEtcdQuorum: QuorumChecker {
     let names: Set<String>
     let shared: CrashableBackend.SharedSimulationState
 
-    func obstacle(toLeaving nodes: [String], in cluster: Cluster) async throws -> String? {
+    func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
         if names.isDisjoint(with: nodes) { return nil }
         let down = shared.state.withLock { state in
             names.subtracting(nodes).filter { state.nodes[$0]?.ready != true }.sorted()

@@ -82,7 +82,7 @@ extension CredentialPlugin {
             arguments: ["-c", script],
             environment: environment,
             apiVersion: "client.authentication.k8s.io/v1",
-            source: "config"
+            kubeconfigPath: "config"
         )
     }
 }

@@ -25,6 +25,6 @@ struct PrometheusInstantQueryTests {
         ] as [([Double], Double?, Double?, Bool)]
     )
     func `every value must be within the limits`(_ row: ([Double], Double?, Double?, Bool)) {
-        #expect((PrometheusInstantQuery.obstacle(in: row.0, below: row.1, above: row.2) == nil) == row.3)
+        #expect((PrometheusInstantQuery.failureReason(for: row.0, below: row.1, above: row.2) == nil) == row.3)
     }
 }

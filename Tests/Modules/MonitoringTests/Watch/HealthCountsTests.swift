@@ -21,7 +21,7 @@ struct HealthCountsTests {
                 known[reading.subject] = reading.wanted == 0 && reading.healthy == 0 ? nil : reading
             }
         }
-        let fresh = ClusterHealthTracker(cluster, guarded: selections.workloads).readings.filter {
+        let fresh = ClusterHealthTracker(cluster, guarded: selections.workloads).currentHealth.filter {
             $0.wanted > 0 || $0.healthy > 0
         }
         let expected = Dictionary(fresh.map { ($0.subject, $0) }, uniquingKeysWith: { $1 })
@@ -49,7 +49,7 @@ struct HealthCountsTests {
         let pod = Pod(id: PodID(namespace: "shop", name: "a"), uid: "a", labels: ["app": "web"], workload: web)
         let cluster = Cluster(nodes: [], pods: [pod], workloads: [Workload(id: web, replicas: 3)], budgets: [budget])
         var counts = ClusterHealthTracker(cluster)
-        func kept() -> ClusterObjectHealth? { counts.readings.first { $0.subject == .budget(budget.id) } }
+        func kept() -> ClusterObjectHealth? { counts.currentHealth.first { $0.subject == .budget(budget.id) } }
         #expect(kept()?.wanted == 2)
         counts.apply(.podGone(pod.id, uid: "a"))
         #expect(kept()?.wanted == 2)

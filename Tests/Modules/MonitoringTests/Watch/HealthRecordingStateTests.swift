@@ -20,9 +20,9 @@ struct HealthRecordingStateTests {
         for name in FlakyWatcherSimulation.names {
             let timeline = record.nodes[name] ?? HealthTimeline([])
             let observed = (0..<simulation.seconds).filter { simulation.observedSeconds.contains($0) }
-            #expect(timeline.observed(in: window).duration == .seconds(observed.count))
+            #expect(timeline.observedPeriods(in: window).duration == .seconds(observed.count))
             let down = observed.filter { !simulation.truth[$0].contains(name) }
-            #expect(timeline.down(in: window).duration == .seconds(down.count), "\(name)")
+            #expect(timeline.downPeriods(in: window).duration == .seconds(down.count), "\(name)")
         }
     }
 
@@ -57,10 +57,10 @@ struct HealthRecordingStateTests {
         let first = seen.filter { if case .node = $0.subject { true } else { false } }
         #expect(first.map(\.at) == [at(0), at(0)], "the log knows nothing of this time yet")
         #expect(until == at(1))
-        state.span = 1
+        state.periodID = 1
         state.apply([.node(FlakyWatcherSimulation.node("n-1", ready: false))], now: at(7210))
         #expect(state.mayWrite(at: at(7215)) == false)
-        #expect(state.span == nil)
+        #expect(state.periodID == nil)
         #expect(state.mayWrite(at: at(7265)) == true)
         let last = state.takePending(now: at(7265)).0.filter { if case .node = $0.subject { true } else { false } }
         #expect(last.map(\.at) == [at(7265), at(7265)])
@@ -169,10 +169,10 @@ struct FlakyWatcherSimulation {
         guard var state else { return }
         if state.detectTimeJump(to: at(second), flushInterval: .seconds(Self.beat)) != nil { spanStart = second }
         let (changed, until) = state.takePending(now: at(second))
-        if let span = state.span {
+        if let span = state.periodID {
             try await file.extendSpan(span, with: changed, until: until)
         } else {
-            state.span = try await file.beginSpan(changed, at: until)
+            state.periodID = try await file.beginSpan(changed, at: until)
         }
         self.state = state
         observedSeconds.formUnion(spanStart..<second)

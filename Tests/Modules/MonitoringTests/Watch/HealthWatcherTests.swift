@@ -184,8 +184,8 @@ private final class InMemoryObservationLog: HealthObservationLog {
         }
     }
 
-    func note(labels: [WorkloadID: Labels]) async throws {}
-    func forget(before instant: Instant) async throws {}
+    func record(labels: [WorkloadID: Labels]) async throws {}
+    func deleteObservations(before instant: Instant) async throws {}
 }
 
 /// A clock that advances by one second on each read. A sleep lasts until it is cancelled.

@@ -41,7 +41,7 @@ struct MonitoredWatchTests {
             observe: {
                 first.withLock { $0.take() } ?? MonitoredWatch.Stream { $0.yield(.snapshot(Cluster(nodes: []))) }
             },
-            ask: ask
+            livenessCheck: ask
         )
         return WatchEventReader(observations: watch.observe().makeAsyncIterator())
     }

@@ -27,9 +27,13 @@ struct EtcdQuorumCheckTests {
     }
 
     @Test func `a node may be drained if the other members follow one leader, or there are no others`() {
-        #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": answer("b"), "cp-c": answer("c")]) == nil)
-        #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": answer("b"), "cp-c": .failed("x")]) == nil)
-        #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], [:]) == nil)
+        #expect(
+            EtcdQuorumCheck.reasonToStayUp(leaving: [:], staying: ["cp-b": answer("b"), "cp-c": answer("c")]) == nil
+        )
+        #expect(
+            EtcdQuorumCheck.reasonToStayUp(leaving: [:], staying: ["cp-b": answer("b"), "cp-c": .failed("x")]) == nil
+        )
+        #expect(EtcdQuorumCheck.reasonToStayUp(leaving: [:], staying: [:]) == nil)
     }
 
     @Test
@@ -38,23 +42,26 @@ struct EtcdQuorumCheckTests {
     {
         let silent: [String: EtcdQueryResult] = ["cp-b": .failed("curl is not installed"), "cp-c": .none]
         for own in [answer("a"), .failed("no route")] {
-            let obstacle = EtcdQuorumCheck.obstacle(toLeaving: ["cp-a": own], silent)
+            let obstacle = EtcdQuorumCheck.reasonToStayUp(leaving: ["cp-a": own], staying: silent)
             #expect(obstacle?.contains("(cp-b: curl is not installed)") == true)
             #expect(obstacle?.contains(#"--waive "control-plane-quorum cp-a until DATE: REASON""#) == true)
         }
     }
 
     @Test func `an external etcd is no obstacle`() {
-        #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": .none, "cp-c": .none]) == nil)
+        #expect(EtcdQuorumCheck.reasonToStayUp(leaving: [:], staying: ["cp-b": .none, "cp-c": .none]) == nil)
         #expect(
-            EtcdQuorumCheck.obstacle(toLeaving: ["cp-a": .none], ["cp-b": .none, "cp-c": .failed("no route")]) == nil
+            EtcdQuorumCheck.reasonToStayUp(
+                leaving: ["cp-a": .none],
+                staying: ["cp-b": .none, "cp-c": .failed("no route")]
+            ) == nil
         )
     }
 
     @Test func `a member that is down, has a wrong leader, is a learner or has an alarm blocks a drain`() {
         let healthy = answer("b")
         func obstacle(_ other: EtcdQueryResult) -> String? {
-            EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": healthy, "cp-c": other])
+            EtcdQuorumCheck.reasonToStayUp(leaving: [:], staying: ["cp-b": healthy, "cp-c": other])
         }
         #expect(obstacle(.none) == "etcd does not answer on cp-c")
         #expect(obstacle(.down("nothing answers")) == "etcd does not answer on cp-c: nothing answers")

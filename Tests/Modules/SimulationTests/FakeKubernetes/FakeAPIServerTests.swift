@@ -34,7 +34,7 @@ struct FakeAPIServerTests {
                     return cluster.nodeObject("worker-1")["status", "nodeInfo", "bootID"]
                 }
                 var isBack = false
-                try await events.eachLine { line in
+                try await events.forEachLine { line in
                     let node = try FakeAPIJSONValue(parsing: line)["object"] ?? .null
                     isBack = node.name == "worker-1" && node.isReady && node["status", "nodeInfo", "bootID"] != old
                     return !isBack

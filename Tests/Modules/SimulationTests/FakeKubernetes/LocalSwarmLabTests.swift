@@ -6,8 +6,8 @@ import Testing
 
 struct LocalSwarmLabTests {
     @Test func `the lab reports missing root rights, and which programs to install`() {
-        #expect(LocalSwarmCluster.obstacle(user: 1000, path: [])?.contains("need root") == true)
-        let missing = LocalSwarmCluster.obstacle(user: 0, path: ["/nowhere"])
+        #expect(LocalSwarmCluster.reasonCannotRun(user: 1000, path: [])?.contains("need root") == true)
+        let missing = LocalSwarmCluster.reasonCannotRun(user: 0, path: ["/nowhere"])
         #expect(missing?.contains("this machine has no dockerd, docker, iptables") == true)
         #expect(missing?.contains("install docker.io, iptables") == true)
     }

@@ -22,7 +22,7 @@ struct SimulationHTMLRendererTests {
         )
         let textRenderer = SimulationTextRenderer(
             report,
-            plan: "a<b>.json",
+            planPath: "a<b>.json",
             command: "evenkeel rehearse a<b>.json",
             assumptions: "Time: 30 s to 3 min for each round of evictions, 2 min for the playbook on a node, "
                 + "10 s until the workloads have recovered after a wave. Faults: slow-node 1.5 % of nodes, slow-pod 1 % of moves.",

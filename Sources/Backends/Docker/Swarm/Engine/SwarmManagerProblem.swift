@@ -1,8 +1,7 @@
 extension DockerResponse {
-    /// Says what is wrong with the Swarm manager that sent this error response. For example, the manager may know no
-    /// leader. Nil if the request itself caused the error; every manager would then give the same response.
+    /// The Swarm manager's own problem, such as a missing leader. Nil if the request caused the error.
     ///
-    /// The HTTP status codes do not distinguish these problems, so the message text is matched (Docker 20.10 to 29).
+    /// Status codes do not distinguish these problems, so the message is matched (Docker 20.10 to 29).
     var managerProblem: SwarmManagerProblem? {
         guard status >= 500 else { return nil }
         let text = message

@@ -9,10 +9,7 @@ struct SwarmHealthChecks {
 
     /// Runs the health checks on the state of a swarm.
     ///
-    /// - Parameters:
-    ///   - nodes: the hosts, from the swarm's snapshot.
-    ///   - isRunActive: true if a run holds the cluster lock now. A run makes temporary changes to hosts and services.
-    ///     While the run is active, those changes are not reported as problems.
+    /// - Parameter isRunActive: if true, a run's temporary changes are not reported as problems.
     init(_ state: SwarmState, nodes: [Node], isRunActive: Bool) {
         self.state = state
         placement = SwarmPlacementRules(nodes, state)
@@ -129,15 +126,14 @@ struct SwarmHealthChecks {
         let running = tasks.count { $0.state == .running }
         if running >= replicas { return }
         let errorText = tasks.first { !$0.errorMessage.isEmpty }.map { ": \($0.errorMessage)" } ?? ""
-        // True if tasks are missing, and Swarm is not expected to replace them. That is the case if the service's
-        // restart policy limits the number of restarts, or allows none.
-        let isGivenUp = tasks.count < replicas && !service.replacesStopped
+        // Swarm may not replace missing tasks if the service's restart policy limits restarts.
+        let hasUnreplacedTasks = tasks.count < replicas && !service.alwaysReplacesStoppedTasks
         add(
             "missing-tasks",
             .broken,
             service.name,
             "\(running) of \(replicas) tasks are healthy\(errorText)",
-            fix: isGivenUp
+            fix: hasUnreplacedTasks
                 ? "its restart policy has given them up: `docker service update --force \(service.name)` starts them again"
                 : "look at `docker service ps --no-trunc \(service.name)`"
         )

@@ -35,16 +35,15 @@ struct SwarmMount: Hashable, Sendable {
     /// True for a writable named local volume. On another host, the task would get a new, empty volume of that name.
     var isLocalData: Bool { type == "volume" && isWritable && !source.isEmpty && !isRemote }
 
-    /// True for an anonymous volume, whose data is lost with the task.
-    var isScratch: Bool { type == "volume" && source.isEmpty }
+    /// The data of an anonymous volume is lost with the task.
+    var isAnonymousVolume: Bool { type == "volume" && source.isEmpty }
 
-    /// True for a writable bind mount. Evenkeel cannot tell whether the folder is local to the host or on a shared file
-    /// system.
-    var isBindMount: Bool { type == "bind" && isShared }
+    /// Evenkeel cannot tell whether such a folder is local or on a shared file system.
+    var isWritableBindMount: Bool { type == "bind" && isShared }
 
     /// True if the mount's data may exist only on this host, so that a task on another host would start without the
     /// data.
-    var mayLeaveDataBehind: Bool { isLocalData || isBindMount }
+    var mayLeaveDataBehind: Bool { isLocalData || isWritableBindMount }
 
     /// True for writable storage that other tasks may also write to.
     var isShared: Bool {

@@ -1,8 +1,7 @@
 /// The progress of the new tasks that replace a service's tasks on one host.
 ///
-/// While a new task is starting, its replica has two tasks: the old one and the new one. On each service update, Swarm
-/// keeps only one task per replica, healthy or not (SwarmKit, `manager/orchestrator/update/updater.go`). So an update
-/// at that time could stop the old task, which still serves the traffic.
+/// A service update at this time could stop an old task that still serves traffic. Swarm then keeps only one task per
+/// replica, healthy or not (SwarmKit, `manager/orchestrator/update/updater.go`).
 struct TaskReplacementProgress {
     private let oldTasks: [SwarmTask]
     private let newTasks: [SwarmTask]
@@ -20,9 +19,8 @@ struct TaskReplacementProgress {
     /// True if a new task exists but is not yet running and healthy.
     var isPending: Bool { newTasks.contains { $0.state < .running } }
 
-    /// True if a replacement task is still starting. Updating the service now is unsafe, because Swarm could stop the
-    /// old task that serves traffic. A replacement that has failed and waits for a retry is no risk: Swarm then keeps
-    /// the old task.
+    /// True while a new task is starting: a service update could then stop the old task. A failed new task is no risk,
+    /// because Swarm keeps the old one.
     var isUnsafeToUpdate: Bool { newTasks.contains(where: Self.isStarting) }
 
     /// True if, on any host, a replacement task is starting while the old task still serves traffic. Updating the
@@ -31,8 +29,7 @@ struct TaskReplacementProgress {
         Set(tasks.compactMap(\.node)).contains { TaskReplacementProgress(tasks, from: $0).isUnsafeToUpdate }
     }
 
-    /// True if any of the tasks is starting on a host other than `host`. Such a task counts even if its predecessor is
-    /// already gone.
+    /// True if any task is starting on a host other than `host`, even if the task that it replaces is gone.
     static func isStarting(_ tasks: [SwarmTask], besides host: String) -> Bool {
         tasks.contains { $0.node != host && isStarting($0) }
     }

@@ -1,28 +1,25 @@
 import Foundation
 
-/// Applies and reverts temporary changes to a service. Evenkeel uses these changes to move the service's tasks off a
-/// host.
+/// The temporary changes to a service that move its tasks off a host.
 ///
-/// Each change is recorded in a service label. So Evenkeel can still find and revert the change after a run was killed.
-/// Changing a service label restarts no task. The changes for different hosts are independent of each other.
+/// A service label records each change, so Evenkeel can revert it even after a run was killed. Changing a label
+/// restarts no task.
 enum TemporaryServiceChange {
-    /// The prefix of a service label. The label records that the service's tasks must leave a host; the host's ID
-    /// follows the prefix. The label's value names the run or the manual drain that set the label.
-    static let excludeLabel = "evenkeel.away-from."
-    /// The prefix of a service label. The label records that the service's task must restart on the same host after the
-    /// maintenance. The host's ID follows the prefix.
-    static let pinLabel = "evenkeel.returns-to."
+    /// Followed by a host ID: the service's tasks must leave that host. The label's value names the run or manual
+    /// drain.
+    static let excludeLabelPrefix = "evenkeel.away-from."
+    /// Followed by a host ID: the service's task must restart on that host after the maintenance.
+    static let pinLabelPrefix = "evenkeel.returns-to."
     /// The service label in which Evenkeel saves the service's original `UpdateConfig`, to restore it after the tasks
     /// have moved.
     static let updateLabel = "evenkeel.update-config"
 
     static func isApplied(on spec: JSONValue) -> Bool {
-        spec["Labels"].members.keys.contains { $0.hasPrefix(excludeLabel) || $0.hasPrefix(pinLabel) }
+        spec["Labels"].members.keys.contains { $0.hasPrefix(excludeLabelPrefix) || $0.hasPrefix(pinLabelPrefix) }
     }
 
-    /// Finds the service's labels that have the key prefix `label`. The rest of each key is a host ID. Returns a
-    /// dictionary from the host ID to the run that set the label.
-    static func hosts(_ label: String, on spec: JSONValue) -> [String: String] {
+    /// Reads the service's labels with the prefix `label`. Returns the run that set each label, by host ID.
+    static func ownersByHost(_ label: String, on spec: JSONValue) -> [String: String] {
         spec["Labels"].labels.reduce(into: [:]) { hosts, entry in
             if entry.key.hasPrefix(label) { hosts[String(entry.key.dropFirst(label.count))] = entry.value }
         }
@@ -38,7 +35,11 @@ enum TemporaryServiceChange {
     ) throws -> JSONValue {
         // An earlier drain that was killed may have left its constraint for this host. Remove that constraint first, so
         // that it is not added twice.
-        var spec = try recording(try reverting(spec, excludeLabel, host) ?? spec, excludeLabel + host, owner)
+        var spec = try recording(
+            try reverting(spec, excludeLabelPrefix, host) ?? spec,
+            excludeLabelPrefix + host,
+            owner
+        )
         constrain(&spec) { $0 + ["node.id!=\(host)"] }
         spec["UpdateConfig"] = .object([
             "Parallelism": .integer(Int64(parallelism)), "Order": .string(strategy.rawValue), "Delay": .integer(0),
@@ -49,20 +50,17 @@ enum TemporaryServiceChange {
 
     /// Pins the task to its host, so that it does not start elsewhere during the maintenance.
     static func pinning(_ spec: JSONValue, on host: String, for owner: String) throws -> JSONValue {
-        var spec = try recording(spec, pinLabel + host, owner)
+        var spec = try recording(spec, pinLabelPrefix + host, owner)
         constrain(&spec) { $0 + ["node.id==\(host)"] }
         return spec
     }
 
-    /// Removes the temporary constraint and label that Evenkeel added to a service's spec for one host. Keeps those for
-    /// other hosts.
-    ///
-    /// - Returns: the new spec. Nil if the service has no such label for this host.
+    /// Removes Evenkeel's temporary constraint and label for one host. Nil if the spec has no such label.
     static func reverting(_ spec: JSONValue, _ label: String, _ host: String) throws -> JSONValue? {
         guard spec["Labels"][label + host] != .null else { return nil }
         var spec = spec
         spec["Labels"][label + host] = .null
-        let entry = "node.id\(label == excludeLabel ? "!=" : "==")\(host)"
+        let entry = "node.id\(label == excludeLabelPrefix ? "!=" : "==")\(host)"
         constrain(&spec) { constraints in
             var constraints = constraints
             // Remove only the last matching constraint. The user may have set an identical constraint, and Evenkeel

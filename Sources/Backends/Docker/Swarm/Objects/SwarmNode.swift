@@ -40,15 +40,14 @@ struct SwarmNode: Hashable, Sendable {
 extension SwarmNode {
     /// The label that names the run which has cordoned the host.
     static let ownerLabel = "evenkeel.cordoned-by"
-    /// The key of a host label that stores a time. Evenkeel sets the label after the host's maintenance, and moves no
-    /// tasks to the host before that time. The delay lets the overlay network discover the host again.
+    /// The label with the earliest time to move tasks to the host after its maintenance. The overlay network must first
+    /// discover the host again.
     static let opensAtLabel = "evenkeel.opens-at"
 
     /// True if the maintenance is over, and the host will soon accept tasks again.
     var isAboutToReopen: Bool { availability != .active && labels[Self.opensAtLabel] != nil }
-    /// True if the host has just become active again after its maintenance. Pending tasks that no other host could run
-    /// may start on the host at once. Running tasks are moved to the host only later, after the time in the label
-    /// `opensAtLabel`.
+    /// True if the host is active again after its maintenance, but running tasks may not move to it yet. Pending tasks
+    /// may start there at once.
     var isJustReopened: Bool { availability == .active && labels[Self.opensAtLabel] != nil }
 }
 

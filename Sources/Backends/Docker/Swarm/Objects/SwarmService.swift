@@ -30,8 +30,8 @@ struct SwarmService: Hashable, Sendable {
         return mode["Global"] == nil ? .job : .global
     }
 
-    /// True if the service's restart policy always replaces a stopped task, with no maximum number of attempts.
-    var replacesStopped: Bool {
+    /// True if the service's restart policy has no limit on restarts.
+    var alwaysReplacesStoppedTasks: Bool {
         let policy = template["RestartPolicy"]
         return policy["Condition"].text != "none" && policy["MaxAttempts"].intValue == 0
     }
@@ -46,13 +46,12 @@ struct SwarmService: Hashable, Sendable {
             && !TemporaryServiceChange.isApplied(on: spec)
     }
 
-    /// Describes an unfinished service update that Evenkeel did not start. `words` describes the update, and `fix`
-    /// tells the user how to end it. Nil if there is no such update.
+    /// An unfinished service update that Evenkeel did not start: its description, and how the user can end it.
     var blockingUpdate: (words: String, fix: String)? {
         guard hasExternalUpdate else { return nil }
         let isPaused = updateState.hasSuffix("paused")
-        // If the unfinished update is itself a rollback, do not suggest `docker service rollback` to the user. Docker
-        // keeps only one earlier version of a service. So a second rollback would only undo the first one.
+        // Do not suggest `docker service rollback` during a rollback. Docker keeps only one earlier version, so a
+        // second rollback would undo the first.
         let isRollback = updateState.hasPrefix("rollback")
         let end =
             isPaused ? "repair what stopped it, then run `docker service update \(name)`" : "wait until it is over"

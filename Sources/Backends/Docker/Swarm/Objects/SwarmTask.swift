@@ -16,8 +16,8 @@ struct SwarmTask: Hashable, Sendable {
     var service: String { json["ServiceID"].text }
     /// The number of the replica that this task runs. Zero for a task of a global service.
     var slot: Int64 { json["Slot"].intValue }
-    /// The ID of the task's host. Nil until the task is scheduled. `NodeID` alone does not show that: the task of a
-    /// global service has a `NodeID` even before it is scheduled.
+    /// The ID of the task's host. Nil until the task is scheduled, although a global service's task has a `NodeID`
+    /// earlier.
     var node: String? { json["NodeID"].text.isEmpty || state <= .pending ? nil : json["NodeID"].text }
     /// The task's state. With a health check, `running` means that the check has passed.
     var state: State { State(rawValue: json["Status"]["State"].text) ?? .new }
@@ -27,9 +27,9 @@ struct SwarmTask: Hashable, Sendable {
 
     /// True if the task's container is running or may still start.
     var isLive: Bool { state <= .running }
-    /// True if Swarm wants the task to stop, even if the task's `state` is still `running`. The desired state
-    /// `complete` does not mean "stop": the task of a job has that desired state from the start.
+    /// True if Swarm wants the task to stop. The desired state `complete` does not count, because a job's task has it
+    /// from the start.
     var isStopping: Bool { desiredState > .complete }
-    /// The container's ID. Empty until the task has a container.
-    var container: String { json["Status"]["ContainerStatus"]["ContainerID"].text }
+    /// Empty until the task has a container.
+    var containerID: String { json["Status"]["ContainerStatus"]["ContainerID"].text }
 }

@@ -9,15 +9,12 @@ struct SwarmPlacementRules {
     private let nodes: [Node]
     private let hosts: [SwarmNode]
     /// The network plugins that each service needs, by service ID.
-    private let networks: [String: Set<DockerPlugin>]
+    private let networkPlugins: [String: Set<DockerPlugin>]
 
-    /// Prepares the translation of Swarm placement constraints into node affinity, for the hosts of one swarm.
-    ///
-    /// - Parameter nodes: the hosts. Their labels must include the attributes that constraints can use, such as
-    ///   `node.role`.
+    /// - Parameter nodes: the hosts. Their labels must include attributes such as `node.role`.
     init(_ nodes: [Node], _ state: SwarmState) {
         (self.nodes, hosts) = (nodes, state.nodes)
-        networks = Dictionary(state.tasks.map { ($0.service, $0.plugins) }, uniquingKeysWith: { $0.union($1) })
+        networkPlugins = Dictionary(state.tasks.map { ($0.service, $0.plugins) }, uniquingKeysWith: { $0.union($1) })
     }
 
     /// True if the service may run on more than one host.
@@ -45,7 +42,7 @@ struct SwarmPlacementRules {
 
     private func add(_ constraint: String, to term: inout NodeSelectorTerm) {
         guard let sign = constraint.firstRange(of: "==") ?? constraint.firstRange(of: "!=") else { return }
-        let key = Self.key(constraint[..<sign.lowerBound].trimmingCharacters(in: .whitespaces))
+        let key = Self.normalizedKey(constraint[..<sign.lowerBound].trimmingCharacters(in: .whitespaces))
         let value = constraint[sign.upperBound...].trimmingCharacters(in: .whitespaces)
         let isEqual = constraint[sign] == "=="
         if key == "node.ip" {
@@ -56,8 +53,7 @@ struct SwarmPlacementRules {
             )
             return
         }
-        // Collect the host label values that equal the constraint's value, ignoring upper and lower case as Swarm does.
-        // If Swarm does not know the constraint's key, no host matches.
+        // Swarm compares label values case-insensitively. A key that Swarm does not know matches no host.
         let present = Set(nodes.compactMap { $0.labels[key] }.filter { $0.lowercased() == value.lowercased() })
         let isKnown = PlacementConstraintKeys.isKnown(key)
         term.matchExpressions.append(
@@ -70,15 +66,15 @@ struct SwarmPlacementRules {
     }
 
     private func addPlugins(of service: SwarmService, to term: inout NodeSelectorTerm) {
-        let plugins = service.plugins.union(networks[service.id, default: []])
+        let plugins = service.plugins.union(networkPlugins[service.id, default: []])
         let lacking = Set(hosts.filter { host in !plugins.allSatisfy { $0.isInstalled(on: host) } }.map(\.id))
         if lacking.isEmpty { return }
         let names = nodes.filter { !lacking.contains($0.uid) }.map(\.name).sorted()
         term.matchFields.append(LabelSelector.Requirement(key: "metadata.name", operator: .in, values: names))
     }
 
-    /// Normalizes a constraint's key. Label names are case-sensitive; everything else is not.
-    private static func key(_ text: String) -> String {
+    /// In a constraint's key, only label names are case-sensitive.
+    private static func normalizedKey(_ text: String) -> String {
         for prefix in PlacementConstraintKeys.prefixes where text.lowercased().hasPrefix(prefix) {
             return prefix + text.dropFirst(prefix.count)
         }

@@ -21,7 +21,7 @@ struct SwarmServiceMapper {
             pods: 1,
             extended: GenericResourceParser.read(reserved["GenericResources"])
         )
-        if service.maxReplicas > 0 { requests.extended[service.replicasResource] = 1 }
+        if service.maxReplicas > 0 { requests.extended[service.taskLimitResource] = 1 }
         self.requests = requests
         risks = TaskMoveRisks(service, affinity, nodes).risks
     }
@@ -36,8 +36,8 @@ struct SwarmServiceMapper {
     /// The label with which users set how many tasks of a service may be unavailable at once.
     static let budgetLabel = "evenkeel.max-unavailable"
 
-    /// The equivalent of a PDB, built from the service label `evenkeel.max-unavailable`. Nil for a service with the
-    /// move strategy `start-first`: each new task is healthy before the old task stops.
+    /// The equivalent of a PDB, from the label `evenkeel.max-unavailable`. A `start-first` service needs none: each new
+    /// task is healthy before the old one stops.
     var budget: DisruptionBudget? {
         guard case .replicated = service.mode, moveStrategy != .startFirst,
             let limit = service.labels[Self.budgetLabel].flatMap({ CountOrPercent($0) })
@@ -78,10 +78,8 @@ struct SwarmServiceMapper {
         )
     }
 
-    /// Returns the node affinity of a task. Normally this is the affinity of the task's service. With the move strategy
-    /// `stay`, a task must not leave its host, so the affinity names that host. This applies to global jobs, and to
-    /// replicated services without local data. A task with local data needs no such affinity, because its volume
-    /// already ties it to the host.
+    /// Returns a task's node affinity, normally that of its service. With the move strategy `stay`, it names the task's
+    /// host, unless a volume already ties the task there.
     private func affinity(on node: String?) -> [NodeSelectorTerm] {
         guard let node, moveStrategy == .stay else { return affinity }
         if service.mode == .job { return service.runsOnEachHost ? [Self.pinned(node)] : affinity }
@@ -105,7 +103,7 @@ struct SwarmServiceMapper {
             owner: OwnerReference(kind: service.kind, name: qualifiedName.name, uid: service.id),
             workload: service.workload,
             nodeAffinity: affinity(on: node),
-            hasEmptyDir: service.mounts.contains(where: \.isScratch),
+            hasEmptyDir: service.mounts.contains(where: \.isAnonymousVolume),
             hostPorts: service.hostPorts,
             claims: claims
         )

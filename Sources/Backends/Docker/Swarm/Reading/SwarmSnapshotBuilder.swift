@@ -53,7 +53,7 @@ struct SwarmSnapshotBuilder {
             pods: maxTasks,
             extended: GenericResourceParser.read(resources["GenericResources"])
         )
-        for service in limited { allocatable.extended[service.replicasResource] = service.maxReplicas }
+        for service in limited { allocatable.extended[service.taskLimitResource] = service.maxReplicas }
         var labels = PlacementConstraintKeys.labels(of: host)
         // Use the host label `zone` as the Kubernetes zone label, which names the host's failure domain.
         if let zone = host.labels["zone"] { labels["topology.kubernetes.io/zone"] = zone }
@@ -91,7 +91,7 @@ enum GenericResourceParser {
 extension SwarmService {
     /// The maximum number of the service's tasks on one host. 0 for no limit.
     var maxReplicas: Int64 { template["Placement"]["MaxReplicas"].intValue }
-    /// The name of an artificial extended resource. Evenkeel uses this resource to model Swarm's limit of tasks per
-    /// host (`maxReplicas`). Each host offers `maxReplicas` units of the resource, and each task requests one unit.
-    var replicasResource: String { "tasks of \(name)" }
+    /// An artificial extended resource that models Swarm's limit of tasks per host. Each host offers `maxReplicas`
+    /// units, and each task requests one.
+    var taskLimitResource: String { "tasks of \(name)" }
 }

@@ -6,9 +6,8 @@ struct SwarmState: Hashable, Sendable {
     var tasks: [SwarmTask]
     /// The response of `GET /swarm`.
     var swarm: JSONValue = .null
-    /// For each image: whether the image defines a health check. An image has an entry only if it is present on the
-    /// Swarm manager that Evenkeel asked.
-    var imageChecks: [String: Bool] = [:]
+    /// Covers only the images on the Swarm manager that Evenkeel asked.
+    var hasHealthCheckByImage: [String: Bool] = [:]
 
     var hosts: SwarmHostNames { SwarmHostNames(nodes) }
     var hasAutolock: Bool { swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue }
@@ -32,13 +31,12 @@ struct SwarmState: Hashable, Sendable {
         tasks.contains { $0.node == nil && $0.isLive && !$0.isStopping && service($0.service) != nil }
     }
 
-    /// True if the host was uncordoned, but is not fully back in service. Either the host is not active yet, or a
-    /// service still has a placement constraint from the host's drain. Evenkeel adds such constraints temporarily.
+    /// True if the host was uncordoned, but is still inactive, or a service still has a temporary constraint for it.
     func isReturning(_ node: SwarmNode) -> Bool {
         node.isAboutToReopen
             || node.availability == .active
                 && services.contains { service in
-                    [TemporaryServiceChange.pinLabel, TemporaryServiceChange.excludeLabel].contains {
+                    [TemporaryServiceChange.pinLabelPrefix, TemporaryServiceChange.excludeLabelPrefix].contains {
                         service.labels[$0 + node.id] != nil
                     }
                 }

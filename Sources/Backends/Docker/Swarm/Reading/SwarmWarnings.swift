@@ -33,12 +33,11 @@ struct SwarmWarnings {
         return names.count == 1 ? first : "\(first) and \((names.count - 1).counted("other service"))"
     }
 
-    /// Warns about services without a health check. Swarm stops the old task of such a service as soon as the new task
-    /// starts, even if the new task cannot serve yet.
+    /// Warns about services without a health check. Swarm then stops an old task before the new one can serve.
     private mutating func warnAboutHealthChecks(of services: [SwarmService], _ state: SwarmState) {
-        let unchecked = services.filter { !($0.hasHealthCheck ?? state.imageChecks[$0.image] ?? false) }
+        let unchecked = services.filter { !($0.hasHealthCheck ?? state.hasHealthCheckByImage[$0.image] ?? false) }
         guard let names = Self.list(unchecked) else { return }
-        let isUnsure = unchecked.contains { $0.hasHealthCheck == nil && state.imageChecks[$0.image] == nil }
+        let isUnsure = unchecked.contains { $0.hasHealthCheck == nil && state.hasHealthCheckByImage[$0.image] == nil }
         notes.append(
             .remark(
                 "\(names) \(unchecked.count == 1 ? "has" : "have") no health check\(isUnsure ? ", unless the image has one" : "")"
@@ -92,12 +91,12 @@ struct SwarmWarnings {
         )
     }
 
-    /// Warns that the data in a bind mount stays on the old host if the task moves. No warning is needed if the user
-    /// has chosen a move strategy with the label `evenkeel.move`.
+    /// Warns that a bind mount's data stays behind if the task moves, unless the user has set `evenkeel.move`.
     private mutating func warnAboutBindMount(of service: SwarmService) {
         guard service.isReplicated,
             service.labels[TaskMoveStrategy.label].flatMap(TaskMoveStrategy.init(rawValue:)) == nil,
-            TaskMoveStrategy(of: service) != .stay, let folder = service.mounts.first(where: \.isBindMount)?.source
+            TaskMoveStrategy(of: service) != .stay,
+            let folder = service.mounts.first(where: \.isWritableBindMount)?.source
         else { return }
         notes.append(
             .remark(
@@ -114,13 +113,10 @@ struct SwarmWarnings {
 extension SwarmService {
     var image: String { template["ContainerSpec"]["Image"].text }
 
-    /// True if the service defines a health check, and false if the service disables health checks. Nil if the service
-    /// says nothing, so that the image's health check applies.
+    /// Nil if the service neither defines nor disables a health check. The image's health check then applies.
     var hasHealthCheck: Bool? { Self.isHealthCheckEnabled(template["ContainerSpec"]["Healthcheck"]) }
 
-    /// True if a health check is defined, and false if it is disabled with `NONE`. Nil if `check` says nothing.
-    ///
-    /// - Parameter check: the `Healthcheck` object of a service or an image.
+    /// Reads the `Healthcheck` object of a service or an image. False for `NONE`, and nil if nothing is set.
     static func isHealthCheckEnabled(_ check: JSONValue) -> Bool? {
         let test = check["Test"].strings
         return test.isEmpty ? nil : test != ["NONE"]

@@ -5,23 +5,22 @@ struct TaskMoveRisks {
     private(set) var risks: [EvictionRisk] = []
 
     init(_ service: SwarmService, _ affinity: [NodeSelectorTerm], _ nodes: [Node]) {
-        if service.mode == .job, !service.replacesStopped {
+        if service.mode == .job, !service.alwaysReplacesStoppedTasks {
             add(
                 "\(service.name) is a job that Swarm does not start again once it was stopped",
                 "let the drain wait until it has ended: --jobs wait:30m"
             )
         }
         guard case .replicated(let replicas) = service.mode else { return }
-        // Do not move the tasks of a service while an update by a user or another tool is unfinished. Moving the tasks
-        // would continue that update. Docker would then replace working tasks with new ones that may never become
-        // healthy. The user cannot override this rule.
+        // Never move tasks during an unfinished update by a user or another tool. The move would continue that update,
+        // and replace working tasks with possibly broken ones.
         if let update = service.blockingUpdate {
             let why: LocalizableMessage = "\(update.words), and any change of the service would go on with it"
             risks.append(.immovable(why: why, fix: LocalizableMessage(update.fix)))
         }
         let eligibleNodes = nodes.filter { node in affinity.isEmpty || affinity.contains { $0.matches(node) } }
         guard TaskMoveStrategy(of: service) == .stay || eligibleNodes.count <= 1 else { return }
-        if !service.replacesStopped {
+        if !service.alwaysReplacesStoppedTasks {
             add(
                 "\(service.name) stays with its host, and its restart policy may not start it again afterwards",
                 "set its restart condition to any, without a limit of attempts"

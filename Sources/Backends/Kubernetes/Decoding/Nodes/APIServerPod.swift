@@ -45,16 +45,16 @@ struct APIServerPod: Hashable, Sendable {
         return parts[(index + 1)...].prefix(2).first { $0 != "kube" }.flatMap { Version($0) }
     }
 
-    /// The older version that the server emulates. Nil if the server emulates no version.
+    /// The older version that the server emulates, if any.
     ///
-    /// - Parameter stated: the release that `/version` reports, used if the image tag is not a version.
-    func emulated(_ stated: Version?) -> Version? {
-        guard let emulatedVersionFlag, let release = release ?? stated, release.hasLaterMinor(than: emulatedVersionFlag)
+    /// - Parameter reportedVersion: from `/version`. Used if the image tag is not a version.
+    func emulatedVersion(_ reportedVersion: Version?) -> Version? {
+        guard let emulatedVersionFlag, let release = release ?? reportedVersion,
+            release.hasLaterMinor(than: emulatedVersionFlag)
         else { return nil }
         return emulatedVersionFlag
     }
 
-    /// The server's effective version. This is the emulated version if `--emulated-version` is set, and otherwise the
-    /// version in the image tag.
-    func effectiveVersion(_ stated: Version?) -> Version? { emulated(stated) ?? release }
+    /// The emulated version if there is one, and otherwise the version in the image tag.
+    func effectiveVersion(_ reportedVersion: Version?) -> Version? { emulatedVersion(reportedVersion) ?? release }
 }

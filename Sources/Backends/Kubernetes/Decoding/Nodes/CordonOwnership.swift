@@ -1,16 +1,14 @@
 import ClusterModel
 
-/// Determines from `metadata.managedFields` whether Evenkeel or another client has cordoned a node.
+/// Reads from `managedFields` whether Evenkeel or another client has cordoned a node.
 ///
-/// Evenkeel records its cordon in a node annotation. The annotation alone is not reliable, because `kubectl uncordon`
-/// does not remove it. But Evenkeel sets the annotation and `spec.unschedulable` in one request, so one `managedFields`
-/// entry has both fields. After a later `kubectl cordon`, `spec.unschedulable` is in a different entry.
+/// Evenkeel's annotation is not enough, because `kubectl uncordon` leaves it behind. The cordon is Evenkeel's only if
+/// one entry has both the annotation and `spec.unschedulable`.
 struct CordonOwnership {
     private var isKnown = false
     private var isOurs = false
 
-    /// True if another client has cordoned the node. Evenkeel's annotation about who cordoned the node is then
-    /// outdated. False if the node has no `managedFields`, as in snapshots and in the output of `kubectl get`.
+    /// True if another client has cordoned the node. False if the node has no `managedFields`, as in snapshots.
     var isExternalCordon: Bool { isKnown && !isOurs }
 
     /// Reads from a node's `managedFields` which client has cordoned the node.

@@ -1,7 +1,6 @@
 import ClusterModel
 
-/// A Lease in `kube-system`. Components such as the scheduler use a Lease for leader election. That Lease has the
-/// component's name, and the leader holds it.
+/// A Lease in `kube-system`, for example for the scheduler's leader election.
 struct LeaderLease: Hashable {
     var id: PodID
     /// The node of the Lease holder. Taken from the `holderIdentity`, which has the form `NODE_UUID`.
@@ -14,7 +13,7 @@ struct LeaderLease: Hashable {
     static let components: Set<String> = ["kube-controller-manager", "kube-scheduler"]
 
     /// True for the Lease that Evenkeel's runs use as the cluster lock.
-    var isOurs: Bool { id == PodID(namespace: "kube-system", name: "evenkeel") }
+    var isEvenkeelLock: Bool { id == PodID(namespace: "kube-system", name: "evenkeel") }
 
     var isElection: Bool { id.namespace == "kube-system" && Self.components.contains(id.name) }
 

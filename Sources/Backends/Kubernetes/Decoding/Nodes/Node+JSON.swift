@@ -19,9 +19,8 @@ extension Node {
             case "metadata":
                 let start = cursor
                 try head.read(&cursor, shared)
-                // Evenkeel records its own cordon in a node annotation. Parse `managedFields` only if the node has that
-                // annotation. This saves time, because `managedFields` is long, and most nodes do not have the
-                // annotation.
+                // Parse `managedFields` only if the node has Evenkeel's cordon annotation. The field is long, and most
+                // nodes lack the annotation.
                 if head.annotations[Node.cordonOwnerAnnotation] != nil {
                     isExternalCordon = try CordonOwnership(metadata: start).isExternalCordon
                 }
@@ -45,9 +44,8 @@ extension Node {
         let hold = head.annotations[MaintenanceHoldAnnotation.annotation].map {
             MaintenanceHoldAnnotation.parse($0, marker: MaintenanceHoldAnnotation.annotation)
         }
-        // A node can have several signs that another tool or a user is working on it. Keep only the strongest sign. The
-        // strongest is a definite sign of maintenance by another tool. Next comes the annotation `evenkeel.io/hold`.
-        // Last comes an uncertain sign, for example that an autoscaler may delete the node.
+        // Keep the strongest sign of other work on the node: certain maintenance, then the annotation
+        // `evenkeel.io/hold`, then an uncertain sign.
         externalMaintenance = sign?.isCertain == true ? sign : hold ?? sign ?? clusterAPIMaintenance(head.annotations)
         if head.isTerminating, externalMaintenance?.isCertain != true {
             externalMaintenance = ExternalMaintenance(
@@ -60,9 +58,8 @@ extension Node {
 
     static let machineAnnotation = "cluster.x-k8s.io/machine"
 
-    /// Decides whether Cluster API has probably cordoned the node. Cluster API cordons a node before it replaces the
-    /// machine, but does not record that it did so. So on a node that Cluster API manages, a cordon of unknown origin
-    /// is attributed to Cluster API.
+    /// Attributes a cordon of unknown origin to Cluster API, if it manages the node. Cluster API does not record its
+    /// cordons.
     private func clusterAPIMaintenance(_ annotations: Labels) -> ExternalMaintenance? {
         let key = Self.machineAnnotation
         guard unschedulable, cordonOwner == nil, let machine = annotations[key] else { return nil }
@@ -86,12 +83,13 @@ extension Node {
         _ conditions: inout [String: String],
         _ images: inout Set<String>?
     ) throws {
-        var stated: ResourceAmounts?
+        var statedAllocatable: ResourceAmounts?
         var capacity = ResourceAmounts.zero
         try cursor.object { cursor, key in
             switch key {
-            case "allocatable": stated = try shared.amounts.value(&cursor) { try ResourceAmounts(json: &$0) }
-            case "capacity": capacity = try shared.amounts.value(&cursor) { try ResourceAmounts(json: &$0) }
+            case "allocatable":
+                statedAllocatable = try shared.nodeCapacities.value(&cursor) { try ResourceAmounts(json: &$0) }
+            case "capacity": capacity = try shared.nodeCapacities.value(&cursor) { try ResourceAmounts(json: &$0) }
             case "conditions": try readConditions(&cursor, shared, &conditions)
             case "volumesAttached":
                 try cursor.array { cursor in
@@ -113,7 +111,7 @@ extension Node {
             }
         }
         // The API defaults `allocatable` to `capacity`.
-        allocatable = stated ?? capacity
+        allocatable = statedAllocatable ?? capacity
     }
 
     private mutating func readConditions(
@@ -126,14 +124,14 @@ extension Node {
                 ready = condition.isTrue
                 notReadyMessage = ready ? nil : condition.message?.text
                 notReadySince = ready ? nil : condition.lastTransitionTime?.instant
-                shared.hasNodeReadiness = true
+                shared.hasAnyReadyCondition = true
                 heartbeat = condition.lastHeartbeatTime?.instant
                 shared.noteHeartbeat(condition.lastHeartbeatTime)
             }
             let reason = condition.reason?.text ?? ""
             if !condition.isTrue {
                 if condition.name == EtcdMemberProblem.condition {
-                    voteProblem = EtcdMemberProblem(rawValue: reason) ?? .unhealthy
+                    etcdMemberProblem = EtcdMemberProblem(rawValue: reason) ?? .unhealthy
                 }
                 return
             }

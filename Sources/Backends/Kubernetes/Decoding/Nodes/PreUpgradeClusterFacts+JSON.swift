@@ -167,13 +167,14 @@ extension PreUpgradeClusterFacts {
         guard Self.holdsPaddedAddress(start.bytes[start.offset..<end]) else { return }
         var (cursor, head) = (start, ObjectMetadata())
         tryOrLog { try cursor.object(at: "metadata") { try head.read(&$0, annotations: .none) } }
-        uses[Self.paddedAddress, default: []].insert("\(type.kind) \(head.namespace)/\(head.name)")
+        objectsByRemovedFeature[Self.leadingZerosEntry, default: []].insert(
+            "\(type.kind) \(head.namespace)/\(head.name)"
+        )
     }
 
     static let kindsWithAddresses: Set<String> = ["Ingress", "NetworkPolicy", "Service"]
-    /// Evenkeel has a table of the changes in each Kubernetes release. This text identifies the table's entry about IP
-    /// addresses with leading zeros.
-    private static let paddedAddress = "an address with leading zeros"
+    /// Identifies the entry about such IP addresses in Evenkeel's table of Kubernetes release changes.
+    private static let leadingZerosEntry = "an address with leading zeros"
 
     private static func holdsPaddedAddress(_ bytes: Slice<UnsafeBufferPointer<UInt8>>) -> Bool {
         let dot = UInt8(ascii: ".")
@@ -189,6 +190,6 @@ extension PreUpgradeClusterFacts {
     }
 
     private mutating func recordUse(_ habit: DeprecatedPodFeature, _ object: String) {
-        uses[habit.rawValue, default: []].insert(object)
+        objectsByRemovedFeature[habit.rawValue, default: []].insert(object)
     }
 }

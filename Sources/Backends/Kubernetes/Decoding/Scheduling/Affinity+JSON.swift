@@ -6,7 +6,7 @@ struct RequiredAffinity: Hashable {
     var pods: [UnresolvedAffinityTerm] = []
     var antiPods: [UnresolvedAffinityTerm] = []
     /// The names of fields that are set but unknown to Evenkeel.
-    var unknown: [String] = []
+    var unknownFields: [String] = []
 
     init() {}
 
@@ -34,11 +34,11 @@ struct RequiredAffinity: Hashable {
     }
 
     private mutating func skipField(_ cursor: inout JSONCursor, _ key: JSONStringSlice) throws {
-        if let name = try cursor.skip(key, knowing: .affinity) { unknown.append("affinity.\(name)") }
+        if let name = try cursor.skip(key, knowing: .affinity) { unknownFields.append("affinity.\(name)") }
     }
 
     private mutating func terms(_ cursor: inout JSONCursor) throws -> [UnresolvedAffinityTerm] {
-        try cursor.list { try UnresolvedAffinityTerm(json: &$0, &unknown) }
+        try cursor.list { try UnresolvedAffinityTerm(json: &$0, &unknownFields) }
     }
 }
 
@@ -49,9 +49,7 @@ struct UnresolvedAffinityTerm: Hashable {
     private var matchKeys: [String] = []
     private var mismatchKeys: [String] = []
 
-    /// Parses a pod affinity or anti-affinity term.
-    ///
-    /// - Parameter unknown: collects the names of fields that Evenkeel does not know.
+    /// Parses a pod affinity or anti-affinity term, and adds the names of unknown fields to `unknown`.
     init(json cursor: inout JSONCursor, _ unknown: inout [String]) throws {
         try cursor.object { cursor, key in
             switch key {

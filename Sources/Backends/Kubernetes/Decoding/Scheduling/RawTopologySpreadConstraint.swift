@@ -7,7 +7,7 @@ struct RawTopologySpreadConstraint: Hashable {
     private var labelKeys: [String] = []
     private var isRequired = true
     /// The names of fields that are set but unknown to Evenkeel.
-    private(set) var unknown: [String] = []
+    private(set) var unknownFields: [String] = []
 
     /// Parses the `DoNotSchedule` constraints. `ScheduleAnyway` constraints are only preferences, and are dropped.
     static func requiredConstraints(_ cursor: inout JSONCursor) throws -> [RawTopologySpreadConstraint] {
@@ -27,7 +27,7 @@ struct RawTopologySpreadConstraint: Hashable {
             case "matchLabelKeys": labelKeys = try cursor.strings()
             default:
                 if let name = try cursor.skip(key, knowing: .nothing) {
-                    unknown.append("topologySpreadConstraints.\(name)")
+                    unknownFields.append("topologySpreadConstraints.\(name)")
                 }
             }
         }

@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension ResourceAmounts {
-    /// The upper limit for parsed resource quantities. Kubernetes allows huge quantities such as `100E`, which would
-    /// overflow `Int64`. This limit is more than any node has, but a sum over all nodes does not overflow.
+    /// The limit for parsed quantities, because values such as `100E` would overflow `Int64`. Even a sum over all nodes
+    /// stays in range.
     static let maxAmount: Int64 = 1 << 50
 
     /// Parses a resource list, such as `requests` or `allocatable`.
@@ -37,7 +37,7 @@ struct ContainerResources: Hashable {
     var requests = ResourceAmounts.zero
     var limits = ResourceAmounts.zero
     /// The names of fields that are set but unknown to Evenkeel.
-    var unknown: [String] = []
+    var unknownFields: [String] = []
 
     init() {}
 
@@ -50,7 +50,8 @@ struct ContainerResources: Hashable {
                 requested = Set(try ahead.map().keys)
                 requests = try ResourceAmounts(json: &cursor)
             case "limits": limits = try ResourceAmounts(json: &cursor)
-            default: if let name = try cursor.skip(key, knowing: .resources) { unknown.append("resources.\(name)") }
+            default:
+                if let name = try cursor.skip(key, knowing: .resources) { unknownFields.append("resources.\(name)") }
             }
         }
         if !requested.contains("cpu") { requests.cpu = limits.cpu }

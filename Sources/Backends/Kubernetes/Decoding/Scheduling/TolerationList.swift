@@ -4,9 +4,9 @@ import ClusterModel
 struct TolerationList {
     var items: [Toleration] = []
     /// The names of the fields and toleration operators (values of `operator`) that Evenkeel does not know.
-    var unknown: [String] = []
+    var unknownFields: [String] = []
 
     init(json cursor: inout JSONCursor) throws {
-        try cursor.array { items.append(try Toleration(json: &$0, &unknown)) }
+        try cursor.array { items.append(try Toleration(json: &$0, &unknownFields)) }
     }
 }

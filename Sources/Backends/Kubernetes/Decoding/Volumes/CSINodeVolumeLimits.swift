@@ -3,9 +3,8 @@ import ClusterModel
 /// A parsed CSINode: the CSI drivers of a node, and the maximum number of volumes that each can attach.
 struct CSINodeVolumeLimits: Hashable {
     var node = ""
-    /// The maximum number of volumes that the node can attach, by CSI driver name. `Int.max` for a driver without a
-    /// limit.
-    var counts: [String: Int] = [:]
+    /// `Int.max` for a driver without a limit.
+    var limitsByDriver: [String: Int] = [:]
     var topologyKeys: Set<String> = []
 
     init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
@@ -31,7 +30,7 @@ struct CSINodeVolumeLimits: Hashable {
             default: try cursor.skip()
             }
         }
-        counts[name] = count ?? .max
+        limitsByDriver[name] = count ?? .max
     }
 }
 
@@ -42,12 +41,12 @@ enum InTreeVolumes {
         migrations.first { field.is($0.field) }?.driver
     }
 
-    /// Reads a pod's inline volume of an in-tree type, such as `awsElasticBlockStore`. A CSI driver replaces each
-    /// in-tree plugin. The scheduler counts the volume against the attach limit of that driver.
+    /// Reads an inline in-tree volume, such as `awsElasticBlockStore`. The scheduler counts it against the attach limit
+    /// of the matching CSI driver.
     static func volume(in field: JSONStringSlice, _ cursor: inout JSONCursor) throws -> Volume? {
         guard let plugin = migrations.first(where: { field.is($0.field) }) else { return nil }
         var disk = ""
-        try cursor.object(at: plugin.disk) { disk = try $0.text() }
+        try cursor.object(at: plugin.diskIDField) { disk = try $0.text() }
         if disk.isEmpty { return nil }
         return Volume(
             claim: ClaimID(namespace: "", name: disk),
@@ -66,20 +65,20 @@ enum InTreeVolumes {
     /// For each in-tree plugin: the name of its volume source field, and the name of the nested field that identifies
     /// the disk.
     static var fields: [(field: String, disk: String)] {
-        migrations.map { ($0.field.description, $0.disk.description) }
+        migrations.map { ($0.field.description, $0.diskIDField.description) }
     }
 
     static var drivers: [String] { migrations.map(\.driver) }
 
     private struct CSIMigration {
         var field: StaticString
-        /// The field of the volume source that identifies the disk, such as `volumeID`.
-        var disk: StaticString
+        /// For example `volumeID`.
+        var diskIDField: StaticString
         var provisioner: String
         var driver: String
 
-        init(_ field: StaticString, _ disk: StaticString, _ provisioner: String, _ driver: String) {
-            (self.field, self.disk, self.provisioner, self.driver) = (field, disk, provisioner, driver)
+        init(_ field: StaticString, _ diskIDField: StaticString, _ provisioner: String, _ driver: String) {
+            (self.field, self.diskIDField, self.provisioner, self.driver) = (field, diskIDField, provisioner, driver)
         }
     }
 

@@ -9,16 +9,14 @@ struct PersistentVolumeIndex: Sendable {
     var driverTopologyKeys: Set<String> = []
     /// The CSI drivers that publish their storage capacity. The scheduler checks this capacity before it places a pod.
     var capacityReportingDrivers: Set<String> = []
-    /// The `attachRequired` value of each CSIDriver.
-    var attachingDrivers: [String: Bool] = [:]
-    /// The CSIStorageCapacity objects that were read from the cluster or the snapshot.
-    var pools: [PodID: CSIStorageCapacity] = [:]
+    var attachRequiredByDriver: [String: Bool] = [:]
+    var storageCapacities: [PodID: CSIStorageCapacity] = [:]
 
     var all: [Volume] { claims.values.map(volume) }
 
-    /// The keys of the node labels that restrict on which nodes a volume is accessible. The keys come from CSI drivers,
-    /// PersistentVolumes and StorageClasses.
-    var nodeKeys: Set<String> {
+    /// The node labels that restrict where volumes are accessible. They come from CSI drivers, PersistentVolumes and
+    /// StorageClasses.
+    var topologyLabelKeys: Set<String> {
         let terms = [volumes.values.map(\.nodeAffinity), classes.values.map(\.allowedTopologies)].joined().joined()
         return terms.reduce(into: driverTopologyKeys) { keys, term in
             for requirement in term.matchExpressions { keys.insert(requirement.key) }
@@ -28,16 +26,14 @@ struct PersistentVolumeIndex: Sendable {
     /// The claims bound to a volume.
     func claims(on volume: String) -> [PersistentVolumeClaim] { claims.values.filter { $0.volume == volume } }
 
-    /// The claims that are not bound yet. The StorageClass of such a claim decides whether binding waits for a pod
-    /// (`WaitForFirstConsumer`).
-    var pending: [PersistentVolumeClaim] { claims.values.filter { !$0.isBound } }
+    var unboundClaims: [PersistentVolumeClaim] { claims.values.filter { !$0.isBound } }
 
     /// Describes a claim as the scheduler's volume plugins see it.
     func volume(_ claim: PersistentVolumeClaim) -> Volume {
         if claim.isEphemeral { return replacementVolume(like: claim) }
         var volume = Volume(claim: claim.id, binding: binding(of: claim))
         volume.isForOnePod = claim.accessModes.contains("ReadWriteOncePod")
-        volume.isForManyNodes = claim.isForManyNodes
+        volume.isForManyNodes = claim.allowsMultiNodeWrites
         let bound = volumes[claim.volume]
         volume.nodeAffinity =
             bound?.nodeAffinity ?? (claim.isBound ? [] : storageClass(of: claim)?.allowedTopologies ?? [])
@@ -49,7 +45,7 @@ struct PersistentVolumeIndex: Sendable {
         // Use the access modes of the PersistentVolume, as the attach/detach controller does. If the volume has none,
         // use those of the claim.
         let modes = bound.map(\.accessModes).flatMap { $0.isEmpty ? nil : $0 } ?? claim.accessModes
-        let isAttached = bound?.isShared != true && volume.driver.map(attaches) != false
+        let isAttached = bound?.isNetworkMount != true && volume.driver.map(attaches) != false
         let isExclusive = !modes.isEmpty && modes.isDisjoint(with: ["ReadWriteMany", "ReadOnlyMany"])
         volume.attachesToOneNode = isExclusive && !volume.isLocal && isAttached
         if volume.binding == .waitsForPod { volume.requiredCapacity = requiredCapacity(for: claim) }
@@ -63,12 +59,12 @@ struct PersistentVolumeIndex: Sendable {
     }
 
     private func attaches(_ driver: String) -> Bool {
-        attachingDrivers[driver] ?? !Self.mountingDrivers.contains(driver)
+        attachRequiredByDriver[driver] ?? !Self.networkFileSystemDrivers.contains(driver)
     }
 
-    /// The known CSI drivers for network file systems. They mount a volume without attaching it to the node. Normally
-    /// the CSIDriver object says whether a driver attaches volumes. If that object is missing, Evenkeel uses this list.
-    static let mountingDrivers: Set<String> = [
+    /// These CSI drivers mount volumes without attaching them. The list is used only if the CSIDriver object is
+    /// missing.
+    static let networkFileSystemDrivers: Set<String> = [
         "nfs.csi.k8s.io", "smb.csi.k8s.io", "efs.csi.aws.com", "file.csi.azure.com", "filestore.csi.storage.gke.io",
     ]
 
@@ -86,8 +82,8 @@ struct PersistentVolumeIndex: Sendable {
         return volume
     }
 
-    /// The binding state of a PersistentVolumeClaim. Two special cases count as unbound: the claim's volume is gone, or
-    /// the claim was deleted before it was bound. An unbound claim keeps new pods Pending.
+    /// A claim also counts as unbound if its volume is gone, or if it was deleted before binding. An unbound claim
+    /// keeps new pods Pending.
     private func binding(of claim: PersistentVolumeClaim) -> Volume.Binding {
         if claim.isBound {
             let isGone = !volumes.isEmpty && volumes[claim.volume] == nil

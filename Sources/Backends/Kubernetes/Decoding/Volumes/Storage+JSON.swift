@@ -8,8 +8,7 @@ struct PersistentVolumeClaim: Hashable {
     /// The claim's `storageClassName`. Nil if it has none.
     var storageClass: String?
     var accessModes: Set<String> = []
-    /// The requested size in bytes.
-    var size: Int64 = 0
+    var requestedBytes: Int64 = 0
     /// True if the claim is bound to a volume, according to its status or its `bind-completed` annotation.
     var isBound = false
     var isTerminating = false
@@ -18,12 +17,12 @@ struct PersistentVolumeClaim: Hashable {
 
     static let boundAnnotation = "pv.kubernetes.io/bind-completed"
 
-    /// KubeVirt stores a VM's firmware state in a PersistentVolumeClaim with this name prefix. Such a claim does not
-    /// tie the VM to one node, because KubeVirt copies the state when the VM migrates.
+    /// The name prefix of KubeVirt's claims for firmware state. They do not tie a VM to a node, because migration
+    /// copies the state.
     static let firmwareClaimPrefix = "persistent-state-for-"
 
-    /// True if several nodes can write to the volume at once. Also true if the access modes are unknown.
-    var isForManyNodes: Bool {
+    /// Also true if the access modes are unknown.
+    var allowsMultiNodeWrites: Bool {
         accessModes.isEmpty || accessModes.contains("ReadWriteMany") || id.name.hasPrefix(Self.firmwareClaimPrefix)
     }
 
@@ -42,7 +41,7 @@ struct PersistentVolumeClaim: Hashable {
                     case "accessModes": accessModes = Set(try cursor.strings())
                     case "resources":
                         try cursor.object(at: "requests") {
-                            try $0.object(at: "storage") { size = try $0.quantity() ?? 0 }
+                            try $0.object(at: "storage") { requestedBytes = try $0.quantity() ?? 0 }
                         }
                     default: try cursor.skip()
                     }
@@ -69,10 +68,10 @@ struct PersistentVolume: Hashable {
     /// True for a `local` or `hostPath` volume, whose data is on one machine.
     var isLocal = false
     /// True if the volume is mounted over the network and never attached to a node.
-    var isShared = false
+    var isNetworkMount = false
     var driver: String?
     /// The server of a network volume.
-    var host: String?
+    var serverHost: String?
     /// The volume's in-tree type, if a Kubernetes release removes the support for this type. Nil otherwise.
     var removedType: String?
     var isTerminating = false
@@ -110,12 +109,14 @@ struct PersistentVolume: Hashable {
                 try cursor.skip()
             case "csi": try readDriver(&cursor)
             case "nfs", "cephfs", "azureFile", "glusterfs":
-                isShared = try cursor.peek() != .null
-                if isShared { driver = InTreeVolumes.driver(of: key) }
-                try cursor.object(at: "server") { host = try $0.scalar() }
+                isNetworkMount = try cursor.peek() != .null
+                if isNetworkMount { driver = InTreeVolumes.driver(of: key) }
+                try cursor.object(at: "server") { serverHost = try $0.scalar() }
             case "iscsi":
                 if try cursor.peek() != .null { driver = InTreeVolumes.driver(of: key) }
-                try cursor.object(at: "targetPortal") { host = try $0.scalar().map { Self.host(ofPortal: $0) } }
+                try cursor.object(at: "targetPortal") {
+                    serverHost = try $0.scalar().map { Self.serverHost(ofPortal: $0) }
+                }
             default:
                 if let driver = InTreeVolumes.driver(of: key), try cursor.peek() != .null { self.driver = driver }
                 try cursor.skip()
@@ -133,7 +134,7 @@ struct PersistentVolume: Hashable {
                 try cursor.object { cursor, key in
                     switch key {
                     case "numberOfReplicas": replicas = UInt8(try cursor.text()).map { Int($0) }
-                    case "server": host = try cursor.text()
+                    case "server": serverHost = try cursor.text()
                     case "dataLocality": staysBesidePod = try cursor.text() == "strict-local"
                     default: try cursor.skip()
                     }
@@ -147,7 +148,7 @@ struct PersistentVolume: Hashable {
     }
 
     /// The host of an iSCSI portal, without the port.
-    private static func host(ofPortal portal: String) -> String {
+    private static func serverHost(ofPortal portal: String) -> String {
         portal.hasPrefix("[") ? String(portal.dropFirst().prefix { $0 != "]" }) : String(portal.prefix { $0 != ":" })
     }
 

@@ -5,8 +5,8 @@ struct CSIDriver {
     var name = ""
     /// True if the driver publishes its storage capacity, and the scheduler checks it.
     var reportsCapacity = false
-    /// The value of `attachRequired`. Nil if it is not set.
-    var attaches: Bool?
+    /// Nil if the field is not set.
+    var attachRequired: Bool?
 
     init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
@@ -24,7 +24,7 @@ struct CSIDriver {
         try cursor.object { cursor, key in
             switch key {
             case "storageCapacity": reportsCapacity = try cursor.boolean()
-            case "attachRequired": attaches = try cursor.scalar().map { $0 == "true" }
+            case "attachRequired": attachRequired = try cursor.scalar().map { $0 == "true" }
             default: try cursor.skip()
             }
         }
@@ -35,10 +35,10 @@ struct CSIDriver {
 struct CSIStorageCapacity {
     var id = PodID(namespace: "", name: "")
     var storageClass = ""
-    /// The free space in bytes. Zero if the driver reports none.
-    var free: Int64 = 0
-    /// The `nodeTopology` selector. Nil selects no node.
-    var nodes: LabelSelector?
+    /// Zero if the driver reports no free space.
+    var freeBytes: Int64 = 0
+    /// Nil selects no node.
+    var nodeTopology: LabelSelector?
 
     init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
@@ -49,18 +49,17 @@ struct CSIStorageCapacity {
             case "storageClassName": storageClass = try cursor.text()
             // `maximumVolumeSize` limits one volume, and `capacity` limits all volumes together.
             case "capacity", "maximumVolumeSize": if let limit = try cursor.quantity() { limits.append(limit) }
-            case "nodeTopology": nodes = try LabelSelector(ifPresent: &cursor)
+            case "nodeTopology": nodeTopology = try LabelSelector(ifPresent: &cursor)
             default: try cursor.skip()
             }
         }
         id = head.id
-        free = limits.min() ?? 0
+        freeBytes = limits.min() ?? 0
     }
 
-    /// One label from the `nodeTopology` selector, as `key=value`. Evenkeel indexes the CSIStorageCapacity objects by
-    /// this label, to quickly find the objects for a node. Empty if the selector has no `matchLabels`.
+    /// One label of the `nodeTopology` selector, as `key=value`, for fast lookup by node. Empty without `matchLabels`.
     fileprivate var indexLabel: String {
-        nodes?.matchLabels.min { $0.key < $1.key }.map { "\($0.key)=\($0.value)" } ?? ""
+        nodeTopology?.matchLabels.min { $0.key < $1.key }.map { "\($0.key)=\($0.value)" } ?? ""
     }
 }
 
@@ -75,15 +74,16 @@ extension PersistentVolumeIndex {
     /// The storage capacity that a new volume for this claim needs. Empty if the scheduler does not check the capacity
     /// of the claim's StorageClass.
     func requiredCapacity(for claim: PersistentVolumeClaim) -> [String: Int64] {
-        guard claim.size > 0, let name = storageClass(of: claim).flatMap(capacityResourceName) else { return [:] }
-        return [name: claim.size]
+        guard claim.requestedBytes > 0, let name = storageClass(of: claim).flatMap(capacityResourceName) else {
+            return [:]
+        }
+        return [name: claim.requestedBytes]
     }
 
-    /// Returns the name of a node resource that stands for the storage capacity of a StorageClass. Evenkeel counts this
-    /// capacity like CPU or memory. Nil if the driver reports no capacity, or the class binds volumes immediately. The
-    /// scheduler does not check the capacity in these cases.
+    /// The name under which Evenkeel counts a StorageClass's capacity, like CPU or memory. Nil if the scheduler does
+    /// not check that capacity.
     private func capacityResourceName(of storageClass: StorageClass) -> String? {
-        guard !pools.isEmpty, storageClass.waitsForPod, let driver = storageClass.driver,
+        guard !storageCapacities.isEmpty, storageClass.waitsForPod, let driver = storageClass.driver,
             capacityReportingDrivers.contains(driver)
         else { return nil }
         return Volume.capacityKey(of: driver, for: storageClass.name)
@@ -93,7 +93,7 @@ extension PersistentVolumeIndex {
     /// from `capacityResourceName`.
     func capacity(on nodes: [Node], with pods: [Pod]) -> [String: [String: Int64]] {
         var available: [String: [String: Int64]] = [:]
-        if pools.isEmpty || capacityReportingDrivers.isEmpty { return available }
+        if storageCapacities.isEmpty || capacityReportingDrivers.isEmpty { return available }
         let taken = ephemeralUsage(by: pods)
         for storageClass in classes.values {
             guard let name = capacityResourceName(of: storageClass) else { continue }
@@ -126,18 +126,21 @@ extension PersistentVolumeIndex {
     /// The storage pools (CSIStorageCapacity objects) of a StorageClass, each with its nodes. Each node is assigned to
     /// the largest pool that it can use.
     private func poolAssignments(of storageClass: String, among nodes: [Node]) -> [(free: Int64, nodes: [String])] {
-        let candidates = Dictionary(grouping: pools.values.filter { $0.storageClass == storageClass }, by: \.indexLabel)
+        let candidates = Dictionary(
+            grouping: storageCapacities.values.filter { $0.storageClass == storageClass },
+            by: \.indexLabel
+        )
         if candidates.isEmpty { return [] }
         var members: [PodID: [String]] = [:]
         for node in nodes {
             let indexLabels = [""] + node.labels.map { "\($0.key)=\($0.value)" }
             let reached = indexLabels.flatMap { candidates[$0] ?? [] }.filter {
-                $0.nodes?.matches(node.labels) ?? false
+                $0.nodeTopology?.matches(node.labels) ?? false
             }
-            guard let best = reached.max(by: { ($0.free, $0.id) < ($1.free, $1.id) }) else { continue }
+            guard let best = reached.max(by: { ($0.freeBytes, $0.id) < ($1.freeBytes, $1.id) }) else { continue }
             members[best.id, default: []].append(node.name)
         }
-        return members.map { (free: pools[$0.key]?.free ?? 0, nodes: $0.value) }
+        return members.map { (free: storageCapacities[$0.key]?.freeBytes ?? 0, nodes: $0.value) }
     }
 }
 
@@ -151,11 +154,10 @@ private struct EphemeralVolumeUsage {
         sum = byNode.values.reduce(into: 0) { $0.addCapped(by: $1) }
     }
 
-    /// Computes the storage capacity of each of these nodes. The nodes share one storage pool (a CSIStorageCapacity)
-    /// with `free` bytes. An eviction frees the pod's ephemeral volumes, so their space is added to the capacity.
+    /// Computes the storage capacity of each node that shares a pool with `free` bytes. Ephemeral volumes count as
+    /// free, because an eviction deletes them.
     ///
-    /// Pods that now use other pools may move to these nodes too. If their volumes could overfill this pool, its free
-    /// space is divided equally among the nodes.
+    /// If arriving pods could overfill the pool, its free space is divided equally among the nodes.
     func capacities(of nodes: [String], sharing free: Int64) -> [(key: String, value: Int64)] {
         let own = nodes.reduce(into: Int64(0)) { $0.addCapped(by: byNode[$1] ?? 0) }
         let isAmple = sum - own <= free

@@ -8,14 +8,10 @@ struct WorkloadController: Hashable {
     var template: PodTemplate?
     /// The revisions of a StatefulSet.
     var revisions = StatefulSetRevisions()
-    /// True if Evenkeel may move this controller's pod by a rollout restart instead of an eviction. All of these
-    /// conditions must be true:
-    /// - The rollout starts the new pod before it stops the old one.
-    /// - No annotation of the user says how to move the pod.
-    /// - No GitOps tool manages the controller.
-    private var mayStartFirst = false
-    /// The reason why an eviction would not move a pod: the pod would get no replacement, or the replacement would
-    /// return to the same node.
+    /// True if a rollout starts the new pod first, no annotation says how to move the pod, and no GitOps tool manages
+    /// the controller.
+    private var mayMoveByRolloutRestart = false
+    /// Set if an evicted pod would get no replacement, or the replacement would return to the same node.
     private var ownEvictionRisk: EvictionRisk?
     private var indexFailureLimit: JobPerIndexFailureLimit?
 
@@ -39,12 +35,12 @@ struct WorkloadController: Hashable {
         let wanted = id.keepsReplicas ? state.replicas ?? 1 : nil
         workload = Workload(id: id, replicas: wanted, minReadySeconds: state.minReadySeconds)
         if let lock = head.annotations[KuredLock.annotation] { workload.lockedNodes = KuredLock.nodes(in: lock) }
-        let canStartFirst = state.surges && wanted == 1
+        let canStartFirst = state.startsNewPodFirst && wanted == 1
         let moveMode = head.annotations[Workload.moveAnnotation]
         workload.startsFirst = canStartFirst && moveMode == Workload.startFirst
-        mayStartFirst = canStartFirst && moveMode == nil && !Self.isManagedByGitOps(head)
-        workload.usesRecreateStrategy = state.isRecreated
-        workload.failure = state.failure
+        mayMoveByRolloutRestart = canStartFirst && moveMode == nil && !Self.isManagedByGitOps(head)
+        workload.usesRecreateStrategy = state.hasRecreateStrategy
+        workload.failure = state.replicaFailure
         workload.isOrdered = state.isOrdered
         workload.scaledToZeroLabels = state.scaledToZeroLabels
         workload.revisions = state.revisions.mayChangePods ? state.revisions : nil
@@ -78,13 +74,13 @@ struct WorkloadController: Hashable {
         "argocd.argoproj.io/instance", "kustomize.toolkit.fluxcd.io/name", "helm.toolkit.fluxcd.io/name",
     ]
 
-    /// Returns the workload, and decides whether its replacement pod starts before the old pod stops.
+    /// Returns the workload.
     ///
-    /// - Parameter byDefault: true to start the replacement pod first in every workload that allows it. An annotation
-    ///   on the workload overrides this default.
+    /// - Parameter byDefault: true to start the replacement pod before the old pod stops, where possible. An annotation
+    ///   overrides this.
     func workload(startingFirst byDefault: Bool) -> Workload {
         var workload = workload
-        if byDefault, mayStartFirst { workload.startsFirst = true }
+        if byDefault, mayMoveByRolloutRestart { workload.startsFirst = true }
         return workload
     }
 
@@ -99,11 +95,9 @@ struct WorkloadController: Hashable {
     /// without `backoffLimitPerIndex`.
     func failuresLeft(after failures: Int) -> Int? { indexFailureLimit.map { max(0, $0.failures - failures) } }
 
-    /// The parent workload of this controller. For a ReplicaSet, that is its Deployment or Argo Rollout.
+    /// The Deployment or Argo Rollout that owns this ReplicaSet.
     ///
-    /// Nil for other controllers, even if they have an owner. Examples are a CronJob's Jobs, and the StatefulSets of a
-    /// Kubernetes operator. Evenkeel does not know the replica count of such an owner. So it treats each of these
-    /// controllers as a separate workload.
+    /// Nil for other owners, such as a CronJob, because Evenkeel does not know their replica count.
     var parent: WorkloadID? {
         guard let owner, OwnerReference(kind: workload.id.kind, name: "").replacesAtOnce else { return nil }
         let parentID = WorkloadID(kind: owner.kind, namespace: workload.id.namespace, name: owner.name)

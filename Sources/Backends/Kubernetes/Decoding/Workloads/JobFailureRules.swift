@@ -8,8 +8,8 @@ struct JobFailureRules: Hashable {
     private var backoffLimit: Int?
     private var backoffLimitPerIndex: Int?
     private var maxFailedIndexes: Int?
-    /// The rules of `podFailurePolicy`. The first rule that matches decides.
-    private var policy: [PodFailurePolicyRule] = []
+    /// The first rule that matches decides.
+    private var podFailurePolicy: [PodFailurePolicyRule] = []
     private var failed = 0
     private var failedIndexes = 0
     /// True if the Job has already succeeded or failed, and its last pods are terminating.
@@ -22,7 +22,7 @@ struct JobFailureRules: Hashable {
     /// The Job's failure limit and count. Nil if an eviction does not count as a failure.
     ///
     /// - Parameter template: the Job's pod template.
-    func failures(of template: PodTemplate?) -> JobFailureCount? {
+    func failureCount(of template: PodTemplate?) -> JobFailureCount? {
         // The default `backoffLimit` is 6. If the Job has `backoffLimitPerIndex`, the API server sets no default limit
         // for the whole Job.
         guard let limit = backoffLimit ?? (backoffLimitPerIndex == nil ? 6 : nil), !isFinished,
@@ -31,8 +31,7 @@ struct JobFailureRules: Hashable {
         return JobFailureCount(limit: limit, count: failed)
     }
 
-    /// Returns an eviction risk if one eviction would make the whole Job fail. For an indexed Job, also if one eviction
-    /// would make the pod's index fail. The Job's `podFailurePolicy` decides both.
+    /// Returns a risk if `podFailurePolicy` would fail the Job, or the pod's index, after one eviction.
     func evictionRisk(_ template: PodTemplate?) -> EvictionRisk? {
         if isFinished { return nil }
         let rules = matchingRules(template).compactMap(\.self)
@@ -63,8 +62,8 @@ struct JobFailureRules: Hashable {
         return "its index and the whole Job (maxFailedIndexes \(maxFailedIndexes)) would fail for good"
     }
 
-    /// Creates the warning that an eviction would make the whole Job fail. The `podFailurePolicy` of an existing Job is
-    /// immutable. So the warning advises the user to change the policy of future Jobs.
+    /// Warns that an eviction would fail the Job. The advice is for future Jobs, because `podFailurePolicy` is
+    /// immutable.
     private static func jobFailureRisk(_ why: LocalizableMessage) -> EvictionRisk {
         .forbidden(
             why: why,
@@ -77,15 +76,14 @@ struct JobFailureRules: Hashable {
         matchingRules(template).contains { $0?.action != .ignore }
     }
 
-    /// An evicted container exits with code 143 or 137. Returns the first matching `podFailurePolicy` rule for each of
-    /// these codes. An entry is nil if no rule matches. The eviction then counts as an ordinary pod failure.
+    /// The first matching rule for each exit code of an evicted container (143 and 137). Nil means an ordinary pod
+    /// failure.
     private func matchingRules(_ template: PodTemplate?) -> [PodFailurePolicyRule?] {
-        PodFailurePolicyRule.exitCodes.map { code in policy.first { $0.matches(code, template) } }
+        PodFailurePolicyRule.evictionExitCodes.map { code in podFailurePolicy.first { $0.matches(code, template) } }
     }
 }
 
-/// For an indexed Job: the number of pod failures that one completion index may have. When an index has reached that
-/// number, one more eviction makes the index fail. The property `risk` describes this danger.
+/// How many pods of one index may fail in an indexed Job, and the risk of an eviction beyond that number.
 struct JobPerIndexFailureLimit: Hashable {
     var failures: Int
     var risk: EvictionRisk
@@ -104,7 +102,8 @@ extension JobFailureRules {
         case "backoffLimit": backoffLimit = try cursor.integer(in: 0...Int(Int32.max))
         case "backoffLimitPerIndex": backoffLimitPerIndex = try cursor.integer(in: 0...Int(Int32.max))
         case "maxFailedIndexes": maxFailedIndexes = try cursor.integer(in: 0...Int(Int32.max))
-        default: try cursor.object(at: "rules") { policy = try $0.list { try PodFailurePolicyRule(json: &$0) } }
+        default:
+            try cursor.object(at: "rules") { podFailurePolicy = try $0.list { try PodFailurePolicyRule(json: &$0) } }
         }
     }
 
@@ -112,7 +111,7 @@ extension JobFailureRules {
         try cursor.object { cursor, key in
             switch key {
             case "failed": failed = try cursor.integer(in: 0...Int(Int32.max)) ?? 0
-            case "failedIndexes": failedIndexes = Self.count(try cursor.text())
+            case "failedIndexes": failedIndexes = Self.indexCount(try cursor.text())
             case "conditions":
                 try StatusCondition.each(&cursor) { condition in
                     if condition.isTrue, Self.terminalConditions.contains(condition.name) { isFinished = true }
@@ -123,7 +122,7 @@ extension JobFailureRules {
     }
 
     /// Counts the indexes in a list such as `1,3-5`.
-    private static func count(_ intervals: String) -> Int {
+    private static func indexCount(_ intervals: String) -> Int {
         intervals.split(separator: ",").reduce(0) { sum, interval in
             let ends = interval.split(separator: "-").compactMap { Int($0) }
             return sum + (ends.last ?? 0) - (ends.first ?? 1) + 1

@@ -8,13 +8,10 @@ enum LeaderWorkerSets {
     /// The label on all pods of a LeaderWorkerSet. Its value is the set's name.
     static let label = "leaderworkerset.sigs.k8s.io/name"
 
-    /// Records that the StatefulSets of a LeaderWorkerSet form one application, so that Evenkeel limits their
-    /// disruption together. Applies only if the LeaderWorkerSet has several groups. A group is one leader pod with its
-    /// workers.
+    /// Treats the StatefulSets of a LeaderWorkerSet with several leaders as one application, with one disruption limit.
     ///
-    /// While a group restarts, its worker StatefulSet does not exist in the cluster. So Evenkeel computes the names of
-    /// the worker StatefulSets from the number of groups.
-    static func join(in cluster: inout Cluster) {
+    /// The names of the worker StatefulSets are computed, because they do not exist while their pods restart.
+    static func groupWorkloads(in cluster: inout Cluster) {
         for leaders in leaders(in: cluster) {
             guard let groups = cluster.workloads[leaders]?.replicas, groups > 1 else { continue }
             let workers = (0..<groups).map { number in
@@ -22,7 +19,7 @@ enum LeaderWorkerSets {
             }
             let members = [leaders] + workers.sorted()
             for member in members { cluster.serviceGroups[member] = members }
-            cluster.groupLeaders.insert(leaders)
+            cluster.leaderStatefulSets.insert(leaders)
         }
     }
 

@@ -1,11 +1,9 @@
 import ClusterModel
 
-/// Recognizes from a PDB's selector that a Kubernetes operator manages the PDB. Such a PDB allows no disruption until
-/// the operator has prepared or moved the pods itself.
+/// Recognizes the PDBs that allow no disruption until their operator has prepared or moved the pods.
 ///
-/// The same operator may also create ordinary PDBs, for example for poolers or exporters. The operator never relaxes an
-/// ordinary PDB, so such a PDB must not be recognized here. Each selector below comes from the source code of its
-/// operator.
+/// An operator's ordinary PDBs, such as those for poolers, must not match, because it never relaxes them. Each selector
+/// comes from the operator's source code.
 extension DisruptionBudget.ManagingOperator {
     init?(of selector: LabelSelector?) {
         guard let selector else { return nil }
@@ -69,7 +67,7 @@ extension DisruptionBudget.ManagingOperator {
                 actionText: "lets another instance take over once the node is cordoned",
                 // Select the database instances: the pods with both the cluster label and a role label. Pods of the
                 // connection pooler have the cluster label too, but no role label.
-                peers: LabelSelector(matchLabels: ["\(domain)/cluster": cluster], having: role),
+                failoverPeers: LabelSelector(matchLabels: ["\(domain)/cluster": cluster], having: role),
                 fix: "give its Cluster a second instance, or set enablePDB to false there"
             )
         }
@@ -96,7 +94,7 @@ extension DisruptionBudget.ManagingOperator {
         return Self(
             name: name,
             actionText: "lets another instance take over once the node is cordoned",
-            peers: LabelSelector(matchLabels: others, having: role),
+            failoverPeers: LabelSelector(matchLabels: others, having: role),
             fix: "set numberOfInstances to 2 in its postgresql object"
         )
     }
@@ -153,8 +151,7 @@ extension DisruptionBudget.ManagingOperator {
 enum StrimziDrainCleaner {
     static let label = "strimzi.io/name"
 
-    /// Returns the suffix of a `strimzi.io/name` label value, if it is `-kafka` or `-zookeeper`. Otherwise empty.
-    /// Strimzi's Drain Cleaner moves only pods with such a label value.
+    /// Returns `-kafka` or `-zookeeper` if the `strimzi.io/name` label ends with it. Otherwise empty.
     static func suffix(of name: String) -> String { ["-kafka", "-zookeeper"].first(where: name.hasSuffix) ?? "" }
 }
 

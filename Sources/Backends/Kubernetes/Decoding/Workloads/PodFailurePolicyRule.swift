@@ -8,8 +8,8 @@ struct PodFailurePolicyRule: Hashable {
     }
 
     private(set) var action = Action.count
-    /// The rule's `onExitCodes`. Nil if the rule matches pod conditions instead.
-    private var codes: ExitCodes?
+    /// Nil if the rule matches pod conditions instead.
+    private var onExitCodes: ExitCodes?
     private var matchesDisruptionTarget = false
 
     private struct ExitCodes: Hashable {
@@ -19,23 +19,21 @@ struct PodFailurePolicyRule: Hashable {
         var container: String?
     }
 
-    /// The exit codes of evicted containers: 143 after SIGTERM, and 137 after SIGKILL.
-    static let exitCodes = [143, 137]
+    /// 143 after SIGTERM, and 137 after SIGKILL.
+    static let evictionExitCodes = [143, 137]
 
-    /// True if the rule matches an evicted pod whose containers exit with this code.
-    ///
-    /// - Parameter template: the Job's pod template, used to recognize the init containers. They have already finished
-    ///   when the pod is evicted.
+    /// True if the rule matches an evicted pod whose containers exit with this code. Ignores the init containers of
+    /// `template`, which have already finished.
     func matches(_ code: Int, _ template: PodTemplate?) -> Bool {
-        guard let codes else { return matchesDisruptionTarget }
-        if let container = codes.container, template?.isPlainInitContainer(in: container) == true { return false }
-        return codes.values.contains(code) != codes.areExcluded
+        guard let onExitCodes else { return matchesDisruptionTarget }
+        if let container = onExitCodes.container, template?.isPlainInitContainer(in: container) == true { return false }
+        return onExitCodes.values.contains(code) != onExitCodes.areExcluded
     }
 
     /// A text for messages. It names the pod condition or exit code that makes this rule match an eviction.
     var reason: String {
-        guard let codes else { return "DisruptionTarget, which every eviction sets" }
-        let code = Self.exitCodes.first { codes.values.contains($0) != codes.areExcluded } ?? 0
+        guard let onExitCodes else { return "DisruptionTarget, which every eviction sets" }
+        let code = Self.evictionExitCodes.first { onExitCodes.values.contains($0) != onExitCodes.areExcluded } ?? 0
         return "exit code \(code), with which evicted containers end"
     }
 }
@@ -67,6 +65,6 @@ extension PodFailurePolicyRule {
             default: try cursor.skip()
             }
         }
-        self.codes = codes
+        self.onExitCodes = codes
     }
 }

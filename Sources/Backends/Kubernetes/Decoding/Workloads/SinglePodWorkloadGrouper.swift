@@ -1,19 +1,15 @@
 import ClusterModel
 
-/// Finds Services whose backends are several workloads with one pod each. An example is a quorum with one StatefulSet
-/// for each member. Evenkeel treats these workloads as one application, and limits their disruption together.
+/// Groups the single-pod workloads behind one Service, such as a quorum with one StatefulSet per member. Evenkeel
+/// limits their disruption together.
 struct SinglePodWorkloadGrouper {
     private let cluster: Cluster
     private let services: ServiceIndex
     private let singlePodWorkloads: Set<WorkloadID>
-    /// The indices of the pods to examine in `cluster.pods`. Consecutive pods often have the same template. Only the
-    /// first pod of such a sequence is included.
-    private let pods: [Int]
+    /// The pods to examine in `cluster.pods`. Of consecutive pods with the same template, only the first is included.
+    private let podIndices: [Int]
 
-    /// Finds the single-pod workloads that share a Service, and so form one application. Returns, for each such
-    /// workload, the sorted list of all workloads in its group, including itself.
-    ///
-    /// - Parameter selectors: the selector of each Service.
+    /// Returns, for each single-pod workload, the sorted workloads that share its Service, including itself.
     static func find(behind selectors: [PodID: Labels], in cluster: Cluster) -> [WorkloadID: [WorkloadID]] {
         let singles = Set(cluster.workloads.values.filter(\.hasSinglePod).map(\.id)).union(
             customSinglePodWorkloads(in: cluster)
@@ -22,9 +18,8 @@ struct SinglePodWorkloadGrouper {
         return SinglePodWorkloadGrouper(cluster, ServiceIndex(selectors), singles).groups
     }
 
-    /// The custom resources that own exactly one pod. Evenkeel counts the pods, because it does not read the replica
-    /// count of custom kinds. Some Kubernetes operators, such as TiDB's, create one custom resource for each member of
-    /// a database cluster.
+    /// The custom resources that own exactly one pod. For example, TiDB's operator creates one for each database
+    /// member.
     private static func customSinglePodWorkloads(in cluster: Cluster) -> Set<WorkloadID> {
         var pods: [WorkloadID: Int] = [:]
         for row in cluster.templateRanges {
@@ -39,13 +34,13 @@ struct SinglePodWorkloadGrouper {
         self.cluster = cluster
         self.services = services
         self.singlePodWorkloads = singlePodWorkloads
-        pods = cluster.templateRanges.map(\.lowerBound)
+        podIndices = cluster.templateRanges.map(\.lowerBound)
     }
 
     /// For each single-pod workload, all workloads that are behind the same Service. If two Services share a workload,
     /// their groups are merged.
     private var groups: [WorkloadID: [WorkloadID]] {
-        let members = members
+        let members = podsByService
         let counted = countedPods(among: Set(members.values.joined()))
         var partners: [WorkloadID: [WorkloadID]] = [:]
         for pods in members.values {
@@ -59,15 +54,15 @@ struct SinglePodWorkloadGrouper {
 
     /// The pods behind each Service, as indices. Includes only Services that select several single-pod workloads, and
     /// no workload with more replicas.
-    private var members: [PodID: [Int]] {
+    private var podsByService: [PodID: [Int]] {
         var members: [PodID: [Int]] = [:]
-        for pod in pods {
+        for pod in podIndices {
             guard let workload = cluster.pods[pod].workload, singlePodWorkloads.contains(workload) else { continue }
             for service in services.selecting(cluster.pods[pod]) { members[service, default: []].append(pod) }
         }
-        members = members.filter { $0.value.count > 1 && areMembers($0.value) }
+        members = members.filter { $0.value.count > 1 && formOneApplication($0.value) }
         if members.isEmpty { return [:] }
-        for pod in pods {
+        for pod in podIndices {
             guard let workload = cluster.pods[pod].workload, !singlePodWorkloads.contains(workload) else { continue }
             // Ignore Job pods: they finish by themselves.
             if cluster.pods[pod].owner?.kind == "Job" { continue }
@@ -76,17 +71,16 @@ struct SinglePodWorkloadGrouper {
         return members
     }
 
-    /// True if the pods behind a Service seem to be members of one application, such as a quorum. Stateful pods are
-    /// always assumed to be members. Different Deployments behind one Service often have different purposes. So their
-    /// pods count as members only if all have equal resource requests.
-    private func areMembers(_ behind: [Int]) -> Bool {
+    /// True if the pods behind a Service are stateful, or have equal requests. Deployments behind one Service often
+    /// have different purposes.
+    private func formOneApplication(_ behind: [Int]) -> Bool {
         let first = cluster.pods[behind[0]]
         return behind.allSatisfy { cluster.pods[$0].workload?.kind != "Deployment" }
             || behind.allSatisfy { cluster.pods[$0].requests == first.requests }
     }
 
-    /// Evenkeel applies its own disruption limit to workloads without a PDB. Returns the pods that count toward this
-    /// limit. Pods that share a single-node volume must move together, so only the first of them is counted.
+    /// Returns the pods that count toward Evenkeel's disruption limit for workloads without a PDB. Pods that share a
+    /// single-node volume count once, because they move together.
     private func countedPods(among pods: Set<Int>) -> Set<Int> {
         var held: Set<ClaimID> = []
         var counted: Set<Int> = []

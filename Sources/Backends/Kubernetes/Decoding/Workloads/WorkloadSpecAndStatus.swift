@@ -10,11 +10,10 @@ struct WorkloadSpecAndStatus {
     private(set) var scaledToZeroLabels: Labels?
     private(set) var revisions = StatefulSetRevisions()
     private(set) var isOrdered: Bool
-    /// The reason why the controller cannot create pods (`ReplicaFailure`). Nil if its status has none.
-    private(set) var failure: String?
+    /// The reason why the controller cannot create pods, if its status has one.
+    private(set) var replicaFailure: String?
     private var job = JobFailureRules()
-    /// True if the Deployment's strategy is `Recreate`.
-    private(set) var isRecreated = false
+    private(set) var hasRecreateStrategy = false
     private var hasSurge = true
     private var isPaused = false
 
@@ -25,16 +24,16 @@ struct WorkloadSpecAndStatus {
 
     /// True if a rollout of this Deployment starts the new pod before it stops its only old pod. False for a paused
     /// Deployment, which creates no pod.
-    var surges: Bool { kind == "Deployment" && hasSurge && !isRecreated && !isPaused }
+    var startsNewPodFirst: Bool { kind == "Deployment" && hasSurge && !hasRecreateStrategy && !isPaused }
 
-    /// The reason why an eviction would not move a pod: the pod would get no replacement, or the replacement would
-    /// return to the same node.
+    /// Set if an evicted pod would get no replacement, or the replacement would return to the same node.
     var evictionRisk: EvictionRisk? {
-        failure.map { .failedCreation(kind, $0) } ?? job.evictionRisk(template) ?? template.flatMap(\.evictionRisk)
+        replicaFailure.map { .failedCreation(kind, $0) } ?? job.evictionRisk(template)
+            ?? template.flatMap(\.evictionRisk)
     }
 
     var indexFailureLimit: JobPerIndexFailureLimit? { job.indexFailureLimit(template) }
-    var jobFailures: JobFailureCount? { kind == "Job" ? job.failures(of: template) : nil }
+    var jobFailures: JobFailureCount? { kind == "Job" ? job.failureCount(of: template) : nil }
 
     mutating func readSpec(_ cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         try cursor.object { cursor, key in
@@ -43,8 +42,8 @@ struct WorkloadSpecAndStatus {
             case "minReadySeconds": minReadySeconds = try cursor.integer(in: 0...Int(Int32.max)) ?? 0
             case "template" where Self.podCreatingKinds.contains(kind) && replicas != 0:
                 template = try PodTemplate(json: &cursor, shared)
-            // If the controller is scaled to zero, read the labels of its pod template. Skip ReplicaSets: each
-            // Deployment keeps ten old, empty ReplicaSets, and their templates are not needed.
+            // Read the template's labels if the controller is scaled to zero. Skip ReplicaSets, because each Deployment
+            // keeps ten old, empty ones.
             case "template" where replicas == 0 && kind != "ReplicaSet":
                 try cursor.object(at: "metadata") { metadata in
                     try metadata.object(at: "labels") { scaledToZeroLabels = try $0.map() }
@@ -64,14 +63,14 @@ struct WorkloadSpecAndStatus {
         switch kind {
         case "StatefulSet": try revisions.readStatus(&cursor)
         case "Job": try job.readStatus(&cursor)
-        case "Deployment", "ReplicaSet", "ReplicationController": failure = try Self.failure(&cursor)
+        case "Deployment", "ReplicaSet", "ReplicationController": replicaFailure = try Self.replicaFailure(&cursor)
         default: try cursor.skip()
         }
     }
 
     private static let podCreatingKinds: Set<String> = ["ReplicaSet", "ReplicationController", "StatefulSet", "Job"]
 
-    private static func failure(_ cursor: inout JSONCursor) throws -> String? {
+    private static func replicaFailure(_ cursor: inout JSONCursor) throws -> String? {
         var failure: String?
         try cursor.object(at: "conditions") { cursor in
             try StatusCondition.each(&cursor) { condition in
@@ -84,7 +83,7 @@ struct WorkloadSpecAndStatus {
     private mutating func readStrategy(_ cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
             switch key {
-            case "type": isRecreated = try cursor.text() == "Recreate"
+            case "type": hasRecreateStrategy = try cursor.text() == "Recreate"
             case "rollingUpdate":
                 try cursor.object { cursor, key in
                     switch key {

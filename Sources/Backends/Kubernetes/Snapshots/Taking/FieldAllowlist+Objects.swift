@@ -3,30 +3,28 @@ import KubernetesReleases
 
 /// The fields that a snapshot keeps for each kind, in addition to `kind` and `apiVersion`.
 extension FieldAllowlist {
-    /// Returns the fields that a snapshot keeps for objects of this kind.
-    ///
-    /// - Parameter isIdle: true for a controller with zero replicas, whose pod spec is not needed.
-    static func members(of kind: String, isIdle: Bool = false) -> [String: FieldAllowlist] {
+    /// Returns the fields that a snapshot keeps for this kind. A controller that is scaled to zero needs no pod spec.
+    static func members(of kind: String, isScaledToZero: Bool = false) -> [String: FieldAllowlist] {
         if let members = byKind[kind] { return members }
-        return isIdle ? idleController : controller
+        return isScaledToZero ? idleController : controller
     }
 
-    /// The fields that a snapshot keeps if Evenkeel does not parse the object's kind. Evenkeel needs such an object
-    /// only to report an old API version in its manifest.
+    /// The fields for a kind that Evenkeel does not parse. They are enough to report an old API version.
     static let nameOnly: [String: FieldAllowlist] = ["metadata": .object(["name": .name, "namespace": .name])]
 
     private static let head: [String: FieldAllowlist] = [
-        "name": .name, "namespace": .name, "generation": .plain, "annotations": .annotations,
-        "deletionTimestamp": .plain, "deletionGracePeriodSeconds": .plain,
-        "ownerReferences": .list(.object(["kind": .plain, "name": .name, "controller": .plain])),
+        "name": .name, "namespace": .name, "generation": .verbatim, "annotations": .annotations,
+        "deletionTimestamp": .verbatim, "deletionGracePeriodSeconds": .verbatim,
+        "ownerReferences": .list(.object(["kind": .verbatim, "name": .name, "controller": .verbatim])),
     ]
 
     private static let plainHead = FieldAllowlist.object(head)
     private static let labelledHead = FieldAllowlist.object(head.merging(["labels": .labels]) { $1 })
 
-    /// The metadata that a snapshot keeps for a node. It includes the UID: Evenkeel compares node UIDs to check that a
-    /// plan belongs to a cluster.
-    private static let nodeHead = FieldAllowlist.object(head.merging(["labels": .labels, "uid": .identity]) { $1 })
+    /// Includes the UID, which shows whether a plan belongs to a cluster.
+    private static let nodeMetadata = FieldAllowlist.object(
+        head.merging(["labels": .labels, "uid": .clusterUID]) { $1 }
+    )
 
     private static let podHead = FieldAllowlist.object(
         head.merging(["labels": .labels, "finalizers": .list(.name)]) { $1 }
@@ -37,7 +35,7 @@ extension FieldAllowlist {
     private static let controller: [String: FieldAllowlist] = [
         "metadata": plainHead, "spec": .object(controllerSpec.merging(["template": template]) { $1 }),
         "status": .object([
-            "currentRevision": .name, "updateRevision": .name, "failed": .plain, "failedIndexes": .plain,
+            "currentRevision": .name, "updateRevision": .name, "failed": .verbatim, "failedIndexes": .verbatim,
             "conditions": .conditions,
         ]),
     ]
@@ -47,12 +45,11 @@ extension FieldAllowlist {
     ) { $1 }
 
     private static let deployment = idleController.merging(
-        ["metadata": .object(head.merging(["labels": syncLabels]) { $1 })]
+        ["metadata": .object(head.merging(["labels": gitOpsLabels]) { $1 })]
     ) { $1 }
 
-    /// The snapshot keeps the labels of Argo CD and Flux. If one of these tools manages a Deployment, Evenkeel does not
-    /// move its pod by a rollout restart.
-    private static let syncLabels = FieldAllowlist.object(
+    /// Kept because Evenkeel does not restart a Deployment that Argo CD or Flux manages.
+    private static let gitOpsLabels = FieldAllowlist.object(
         Dictionary(uniqueKeysWithValues: WorkloadController.syncLabels.map { ($0, FieldAllowlist.name) })
     )
 
@@ -61,38 +58,44 @@ extension FieldAllowlist {
     private static let labelsOnlyTemplate = FieldAllowlist.object(["metadata": .object(["labels": .labels])])
 
     private static let controllerSpec: [String: FieldAllowlist] = [
-        "replicas": .plain, "minReadySeconds": .plain, "podManagementPolicy": .plain,
-        "ordinals": .object(["start": .plain]),
-        "updateStrategy": .object(["type": .plain, "rollingUpdate": .object(["partition": .plain])]),
-        "strategy": .object(["type": .plain, "rollingUpdate": .object(["maxSurge": .plain, "maxUnavailable": .plain])]),
-        "paused": .plain,
-        "backoffLimit": .plain, "backoffLimitPerIndex": .plain, "maxFailedIndexes": .plain,
+        "replicas": .verbatim, "minReadySeconds": .verbatim, "podManagementPolicy": .verbatim,
+        "ordinals": .object(["start": .verbatim]),
+        "updateStrategy": .object(["type": .verbatim, "rollingUpdate": .object(["partition": .verbatim])]),
+        "strategy": .object([
+            "type": .verbatim, "rollingUpdate": .object(["maxSurge": .verbatim, "maxUnavailable": .verbatim]),
+        ]),
+        "paused": .verbatim,
+        "backoffLimit": .verbatim, "backoffLimitPerIndex": .verbatim, "maxFailedIndexes": .verbatim,
         "podFailurePolicy": .object(["rules": .list(failureRule)]),
     ]
 
     private static let failureRule = FieldAllowlist.object([
-        "action": .plain, "onPodConditions": .list(.object(["type": .plain, "status": .plain])),
-        "onExitCodes": .object(["containerName": .name, "operator": .plain, "values": .plain]),
+        "action": .verbatim, "onPodConditions": .list(.object(["type": .verbatim, "status": .verbatim])),
+        "onExitCodes": .object(["containerName": .name, "operator": .verbatim, "values": .verbatim]),
     ])
 
-    private static let containerLimits: [String: FieldAllowlist] = ["limits.cpu": .plain, "limits.memory": .plain]
+    private static let containerLimits: [String: FieldAllowlist] = [
+        "limits.cpu": .verbatim, "limits.memory": .verbatim,
+    ]
 
     private static let byKind: [String: [String: FieldAllowlist]] = [
         "Pod": ["metadata": podHead, "spec": podSpec, "status": podStatus],
-        "Node": ["metadata": nodeHead, "spec": nodeSpec, "status": nodeStatus],
+        "Node": ["metadata": nodeMetadata, "spec": nodeSpec, "status": nodeStatus],
         // The snapshot omits the pod templates of DaemonSets and Deployments. DaemonSet pods never move. A Deployment's
         // pods are created from the templates of its ReplicaSets.
         "DaemonSet": idleController, "Deployment": deployment,
         "PodDisruptionBudget": budget,
         "PersistentVolumeClaim": claim, "PersistentVolume": volume,
         "StorageClass": [
-            "metadata": plainHead, "provisioner": .name, "volumeBindingMode": .plain,
+            "metadata": plainHead, "provisioner": .name, "volumeBindingMode": .verbatim,
             "allowedTopologies": .list(.object(["matchLabelExpressions": .list(requirement)])),
         ],
         "CSINode": ["metadata": plainHead, "spec": .object(["drivers": .list(volumeDriver)])],
-        "CSIDriver": ["metadata": plainHead, "spec": .object(["storageCapacity": .plain, "attachRequired": .plain])],
+        "CSIDriver": [
+            "metadata": plainHead, "spec": .object(["storageCapacity": .verbatim, "attachRequired": .verbatim]),
+        ],
         "CSIStorageCapacity": [
-            "metadata": plainHead, "storageClassName": .name, "capacity": .plain, "maximumVolumeSize": .plain,
+            "metadata": plainHead, "storageClassName": .name, "capacity": .verbatim, "maximumVolumeSize": .verbatim,
             "nodeTopology": selector,
         ],
         "ControllerRevision": [
@@ -106,31 +109,35 @@ extension FieldAllowlist {
         ],
         "EndpointSlice": ["metadata": labelledHead, "endpoints": .list(.object(["addresses": .list(.name)]))],
         "Service": [
-            "metadata": plainHead, "spec": .object(["selector": .labels, "type": .plain, "externalIPs": .list(.name)]),
+            "metadata": plainHead,
+            "spec": .object(["selector": .labels, "type": .verbatim, "externalIPs": .list(.name)]),
         ],
         "ResourceQuota": [
             "metadata": plainHead,
             "spec": .object([
                 "hard": .object(
-                    PodResourceQuota.resources.mapValues { _ in FieldAllowlist.plain }.merging(containerLimits) { $1 }
+                    PodResourceQuota.resourceNamesByKey.mapValues { _ in FieldAllowlist.verbatim }.merging(
+                        containerLimits
+                    ) { $1 }
                 )
             ]),
             "status": .object(["used": .object(containerLimits)]),
         ],
         "ValidatingWebhookConfiguration": webhooks, "MutatingWebhookConfiguration": webhooks,
         "HorizontalPodAutoscaler": [
-            "metadata": plainHead, "spec": .object(["scaleTargetRef": .object(["kind": .plain, "name": .name])]),
+            "metadata": plainHead, "spec": .object(["scaleTargetRef": .object(["kind": .verbatim, "name": .name])]),
         ],
         "VerticalPodAutoscaler": [
             "metadata": plainHead,
             "spec": .object([
-                "targetRef": .object(["kind": .plain, "name": .name]), "updatePolicy": .object(["updateMode": .plain]),
+                "targetRef": .object(["kind": .verbatim, "name": .name]),
+                "updatePolicy": .object(["updateMode": .verbatim]),
             ]),
             "status": .object([
-                "recommendation": .object(["containerRecommendations": .list(.object(["target": .plain]))])
+                "recommendation": .object(["containerRecommendations": .list(.object(["target": .verbatim]))])
             ]),
         ],
-        "PodGroup": ["metadata": plainHead, "spec": .object(["disruptionMode": .plain])],
+        "PodGroup": ["metadata": plainHead, "spec": .object(["disruptionMode": .verbatim])],
         "ResourceClaim": deviceClaim,
         "ResourceClaimTemplate": ["metadata": plainHead, "spec": .object(["spec": deviceRequests])],
         "ResourceSlice": ["metadata": plainHead, "spec": deviceSlice],
@@ -138,11 +145,11 @@ extension FieldAllowlist {
             "metadata": plainHead,
             "spec": .object([
                 "deviceSelector": .object(["driver": .name, "pool": .name, "device": .name]),
-                "taint": .object(["effect": .plain]),
+                "taint": .object(["effect": .verbatim]),
             ]),
         ],
         "DeviceClass": [
-            "metadata": plainHead, "spec": .object(["selectors": deviceSelectors, "extendedResourceName": .plain]),
+            "metadata": plainHead, "spec": .object(["selectors": deviceSelectors, "extendedResourceName": .verbatim]),
         ],
     ]
 }
@@ -151,26 +158,28 @@ extension FieldAllowlist {
 
 extension FieldAllowlist {
     private static let nodeSpec = FieldAllowlist.object([
-        "unschedulable": .plain, "taints": .list(.object(["key": .key, "value": .value, "effect": .plain])),
+        "unschedulable": .verbatim, "taints": .list(.object(["key": .key, "value": .value, "effect": .verbatim])),
     ])
 
     private static let nodeStatus = FieldAllowlist.object([
-        "allocatable": .plain, "capacity": .plain, "conditions": .conditions, "volumesAttached": .list(.presence),
-        "declaredFeatures": .list(.plain), "addresses": .list(.object(["type": .plain, "address": .name])),
+        "allocatable": .verbatim, "capacity": .verbatim, "conditions": .conditions, "volumesAttached": .list(.presence),
+        "declaredFeatures": .list(.verbatim), "addresses": .list(.object(["type": .verbatim, "address": .name])),
         "nodeInfo": .object([
-            "kubeletVersion": .plain, "containerRuntimeVersion": .plain, "osImage": .plain, "kernelVersion": .plain,
+            "kubeletVersion": .verbatim, "containerRuntimeVersion": .verbatim, "osImage": .verbatim,
+            "kernelVersion": .verbatim,
         ]),
     ])
 
     private static let budget: [String: FieldAllowlist] = [
         "metadata": labelledHead,
         "spec": .object([
-            "selector": selector, "minAvailable": .plain, "maxUnavailable": .plain,
-            "unhealthyPodEvictionPolicy": .plain,
+            "selector": selector, "minAvailable": .verbatim, "maxUnavailable": .verbatim,
+            "unhealthyPodEvictionPolicy": .verbatim,
         ]),
         "status": .object([
-            "disruptionsAllowed": .plain, "currentHealthy": .plain, "desiredHealthy": .plain, "expectedPods": .plain,
-            "observedGeneration": .plain, "conditions": .conditions,
+            "disruptionsAllowed": .verbatim, "currentHealthy": .verbatim, "desiredHealthy": .verbatim,
+            "expectedPods": .verbatim,
+            "observedGeneration": .verbatim, "conditions": .conditions,
         ]),
     ]
 
@@ -178,12 +187,12 @@ extension FieldAllowlist {
         "metadata": plainHead,
         "webhooks": .list(
             .object([
-                "name": .name, "failurePolicy": .plain,
+                "name": .name, "failurePolicy": .verbatim,
                 "clientConfig": .object(["service": .object(["name": .name, "namespace": .name])]),
                 "rules": .list(
                     .object([
-                        "apiGroups": .list(.name), "operations": .list(.plain), "resources": .list(.name),
-                        "scope": .plain,
+                        "apiGroups": .list(.name), "operations": .list(.verbatim), "resources": .list(.name),
+                        "scope": .verbatim,
                     ])
                 ),
                 "namespaceSelector": selector, "objectSelector": selector,
@@ -199,18 +208,19 @@ extension FieldAllowlist {
     private static let claim: [String: FieldAllowlist] = [
         "metadata": plainHead,
         "spec": .object([
-            "volumeName": .name, "storageClassName": .name, "accessModes": .list(.plain),
-            "resources": .object(["requests": .object(["storage": .plain])]),
+            "volumeName": .name, "storageClassName": .name, "accessModes": .list(.verbatim),
+            "resources": .object(["requests": .object(["storage": .verbatim])]),
         ]),
-        "status": .object(["phase": .plain]),
+        "status": .object(["phase": .verbatim]),
     ]
 
     private static let volume: [String: FieldAllowlist] = {
         var spec: [String: FieldAllowlist] = [
-            "accessModes": .list(.plain), "nodeAffinity": .object(["required": nodeSelector]),
+            "accessModes": .list(.verbatim), "nodeAffinity": .object(["required": nodeSelector]),
             "csi": .object([
                 "driver": .name,
-                "volumeAttributes": .object(["numberOfReplicas": .plain, "dataLocality": .plain, "server": .name]),
+                "volumeAttributes": .object(["numberOfReplicas": .verbatim, "dataLocality": .verbatim, "server": .name]
+                ),
             ]),
         ]
         let kinds =
@@ -221,14 +231,14 @@ extension FieldAllowlist {
     }()
 
     private static let volumeDriver = FieldAllowlist.object([
-        "name": .name, "allocatable": .object(["count": .plain]), "topologyKeys": .list(.key),
+        "name": .name, "allocatable": .object(["count": .verbatim]), "topologyKeys": .list(.key),
     ])
 
     private static let deviceSelectors = FieldAllowlist.list(.object(["cel": .object(["expression": .expression])]))
 
     private static let deviceRequest: [String: FieldAllowlist] = [
-        "name": .name, "deviceClassName": .name, "selectors": deviceSelectors, "count": .plain,
-        "allocationMode": .plain, "adminAccess": .plain, "firstAvailable": .presence, "capacity": .presence,
+        "name": .name, "deviceClassName": .name, "selectors": deviceSelectors, "count": .verbatim,
+        "allocationMode": .verbatim, "adminAccess": .verbatim, "firstAvailable": .presence, "capacity": .presence,
     ]
 
     private static let deviceRequests = FieldAllowlist.object([
@@ -244,18 +254,20 @@ extension FieldAllowlist {
     ]
 
     private static let allocated = FieldAllowlist.object([
-        "request": .name, "driver": .name, "pool": .name, "device": .name, "adminAccess": .plain,
+        "request": .name, "driver": .name, "pool": .name, "device": .name, "adminAccess": .verbatim,
     ])
 
     private static let device: [String: FieldAllowlist] = [
-        "name": .name, "nodeName": .name, "capacity": .attributes(.plain),
-        "attributes": .attributes(.object(["string": .name, "version": .plain, "int": .plain, "bool": .plain])),
-        "consumesCounters": .list(.presence), "allowMultipleAllocations": .plain,
-        "taints": .list(.object(["effect": .plain])),
+        "name": .name, "nodeName": .name, "capacity": .attributes(.verbatim),
+        "attributes": .attributes(
+            .object(["string": .name, "version": .verbatim, "int": .verbatim, "bool": .verbatim])
+        ),
+        "consumesCounters": .list(.presence), "allowMultipleAllocations": .verbatim,
+        "taints": .list(.object(["effect": .verbatim])),
     ]
 
     private static let deviceSlice = FieldAllowlist.object([
-        "driver": .name, "nodeName": .name, "pool": .object(["name": .name, "generation": .plain]),
+        "driver": .name, "nodeName": .name, "pool": .object(["name": .name, "generation": .verbatim]),
         "devices": .list(.object(device.merging(["basic": .object(device)]) { $1 })),
     ])
 }

@@ -5,13 +5,14 @@ import KubernetesReleases
 extension FieldAllowlist {
     static let podSpec = FieldAllowlist.strict(
         [
-            "nodeName": .name, "containers": .list(container), "initContainers": .list(container), "overhead": .plain,
-            "resources": resources, "hostNetwork": .plain, "nodeSelector": .labels, "tolerations": .list(toleration),
-            "terminationGracePeriodSeconds": .plain, "restartPolicy": .plain, "priority": .plain,
-            "preemptionPolicy": .plain,
+            "nodeName": .name, "containers": .list(container), "initContainers": .list(container),
+            "overhead": .verbatim,
+            "resources": resources, "hostNetwork": .verbatim, "nodeSelector": .labels, "tolerations": .list(toleration),
+            "terminationGracePeriodSeconds": .verbatim, "restartPolicy": .verbatim, "priority": .verbatim,
+            "preemptionPolicy": .verbatim,
             "volumes": .list(volume), "affinity": affinity, "topologySpreadConstraints": .list(spread),
-            "os": .object(["name": .plain]), "schedulerName": .name,
-            "hostUsers": .plain, "hostPID": .plain, "hostIPC": .plain, "securityContext": securityContext,
+            "os": .object(["name": .verbatim]), "schedulerName": .name,
+            "hostUsers": .verbatim, "hostPID": .verbatim, "hostIPC": .verbatim, "securityContext": securityContext,
             "schedulingGates": .list(.object(["name": .name])),
             "schedulingGroup": .object(["podGroupName": .name]),
             "workloadRef": .object(["name": .name, "podGroup": .name]),
@@ -23,33 +24,33 @@ extension FieldAllowlist {
     )
 
     static let podStatus = FieldAllowlist.object([
-        "phase": .plain, "nominatedNodeName": .name, "qosClass": .plain, "conditions": .conditions,
-        "containerStatuses": .list(containerStatus), "resources": resources, "allocatedResources": .plain,
+        "phase": .verbatim, "nominatedNodeName": .name, "qosClass": .verbatim, "conditions": .conditions,
+        "containerStatuses": .list(containerStatus), "resources": resources, "allocatedResources": .verbatim,
         "initContainerStatuses": .list(containerStatus),
         "resourceClaimStatuses": .list(.object(["name": .name, "resourceClaimName": .name])),
         "extendedResourceClaimStatus": .object(["resourceClaimName": .name]),
     ])
 
     private static let containerStatus = FieldAllowlist.object([
-        "name": .name, "allocatedResources": .plain, "resources": resources,
+        "name": .name, "allocatedResources": .verbatim, "resources": resources,
     ])
 
     private static let container = FieldAllowlist.strict(
         [
-            "name": .name, "restartPolicy": .plain, "resources": resources, "command": .etcdServersFlag,
+            "name": .name, "restartPolicy": .verbatim, "resources": resources, "command": .etcdServersFlag,
             "args": .etcdServersFlag,
-            "image": .ifNeverPulled(.name), "imagePullPolicy": .ifNeverPulled(.plain),
-            "restartPolicyRules": .list(.object(["action": .plain])), "securityContext": securityContext,
+            "image": .ifNeverPulled(.name), "imagePullPolicy": .ifNeverPulled(.verbatim),
+            "restartPolicyRules": .list(.object(["action": .verbatim])), "securityContext": securityContext,
             "ports": .list(
-                .object(["hostPort": .plain, "containerPort": .plain, "protocol": .plain, "hostIP": .name])
+                .object(["hostPort": .verbatim, "containerPort": .verbatim, "protocol": .verbatim, "hostIP": .name])
             ),
         ],
         knowing: .container
     )
 
     private static let securityContext = FieldAllowlist.object([
-        "privileged": .plain, "allowPrivilegeEscalation": .plain, "runAsNonRoot": .plain,
-        "capabilities": .object(["add": .plain]),
+        "privileged": .verbatim, "allowPrivilegeEscalation": .verbatim, "runAsNonRoot": .verbatim,
+        "capabilities": .object(["add": .verbatim]),
     ])
 
     private static let resources = FieldAllowlist.strict(
@@ -58,19 +59,19 @@ extension FieldAllowlist {
     )
 
     private static let toleration = FieldAllowlist.strict(
-        ["key": .key, "operator": .plain, "value": .value, "effect": .plain, "tolerationSeconds": .plain],
+        ["key": .key, "operator": .verbatim, "value": .value, "effect": .verbatim, "tolerationSeconds": .verbatim],
         knowing: .toleration
     )
 
     private static let volume: FieldAllowlist = {
         var members: [String: FieldAllowlist] = [
-            "name": .name, "emptyDir": .emptyDir(.object(["medium": .plain])), "ephemeral": .presence,
+            "name": .name, "emptyDir": .emptyDir(.object(["medium": .verbatim])), "ephemeral": .presence,
             "hostPath": .presence, "persistentVolumeClaim": .object(["claimName": .name]),
         ]
         for kind in ReleaseChangeTable.kubernetes.volumeKinds { members[kind] = .presence }
         for (field, disk) in InTreeVolumes.fields { members[field] = .object([disk: .name]) }
         for (kind, fields) in ExclusiveInlineVolume.kinds {
-            let names = fields.map { ($0, FieldAllowlist.name) } + [("readOnly", FieldAllowlist.plain)]
+            let names = fields.map { ($0, FieldAllowlist.name) } + [("readOnly", FieldAllowlist.verbatim)]
             members[kind] = .object(Dictionary(uniqueKeysWithValues: names))
         }
         return .strict(members, knowing: .volume)
@@ -80,7 +81,7 @@ extension FieldAllowlist {
 // MARK: Selectors
 
 extension FieldAllowlist {
-    static let requirement = FieldAllowlist.object(["key": .key, "operator": .plain, "values": .list(.value)])
+    static let requirement = FieldAllowlist.object(["key": .key, "operator": .verbatim, "values": .list(.value)])
 
     static let selector = FieldAllowlist.object(["matchLabels": .labels, "matchExpressions": .list(requirement)])
 
@@ -88,7 +89,7 @@ extension FieldAllowlist {
         "nodeSelectorTerms": .list(
             .object([
                 "matchExpressions": .list(requirement),
-                "matchFields": .list(.object(["key": .plain, "operator": .plain, "values": .list(.name)])),
+                "matchFields": .list(.object(["key": .verbatim, "operator": .verbatim, "values": .list(.name)])),
             ])
         )
     ])
@@ -115,8 +116,8 @@ extension FieldAllowlist {
 
     private static let spread = FieldAllowlist.strict(
         [
-            "maxSkew": .plain, "topologyKey": .key, "whenUnsatisfiable": .plain, "labelSelector": selector,
-            "minDomains": .plain, "nodeAffinityPolicy": .plain, "nodeTaintsPolicy": .plain,
+            "maxSkew": .verbatim, "topologyKey": .key, "whenUnsatisfiable": .verbatim, "labelSelector": selector,
+            "minDomains": .verbatim, "nodeAffinityPolicy": .verbatim, "nodeTaintsPolicy": .verbatim,
             "matchLabelKeys": .list(.key),
         ],
         knowing: .nothing

@@ -1,18 +1,18 @@
 /// Describes which parts of a JSON value a snapshot keeps. A field that is not listed never reaches the file.
 indirect enum FieldAllowlist: Sendable {
     /// A value that is copied unchanged: a quantity, a version, a time, or a word that Kubernetes defines.
-    case plain
-    /// A map of quantities by resource name, such as a container's requests. Anonymization does not change these
-    /// resource names, even when one of them is the key of a taint.
+    case verbatim
+    /// Quantities by resource name, such as a container's requests. These names are never anonymized, even as taint
+    /// keys.
     case amounts
     /// A UID that identifies the cluster. An anonymous snapshot omits it.
-    case identity
+    case clusterUID
     /// A name that users, cloud providers or controllers have chosen. An anonymized snapshot replaces the name with an
     /// alias.
     case name
     /// The key of a label or a taint.
     case key
-    /// The value of a label or a taint. The label's or taint's key is in the `key` field of the same JSON object.
+    /// The value of a label or a taint, next to its `key` field.
     case value
     /// Only the presence of the field is kept, not its content.
     case presence
@@ -24,8 +24,7 @@ indirect enum FieldAllowlist: Sendable {
     case etcdServersFlag
     /// A value that the snapshot keeps only for a container with `imagePullPolicy: Never`.
     case ifNeverPulled(FieldAllowlist)
-    /// An `emptyDir` field. The snapshot keeps it only if the pod stores data in `emptyDir` volumes. Evenkeel decides
-    /// that from the volume mounts while it takes the snapshot. The mounts themselves are not saved.
+    /// An `emptyDir` field, kept only if the pod stores data in `emptyDir` volumes.
     case emptyDir(FieldAllowlist)
     case labels
     /// Only the annotations that planning reads.
@@ -37,7 +36,7 @@ indirect enum FieldAllowlist: Sendable {
     case attributes(FieldAllowlist)
     /// An object with only these members.
     case object([String: FieldAllowlist])
-    /// A JSON object with three kinds of members. The listed members are kept. The members in `knowing` are dropped.
-    /// All other members are unknown to Evenkeel and may affect scheduling, so their names are kept.
-    case strict([String: FieldAllowlist], knowing: JSONFieldNameSet)
+    /// An object whose listed members are kept, and whose `knowing` members are dropped. Unknown members keep only
+    /// their names, because they may affect scheduling.
+    case strict([String: FieldAllowlist], knowing: SkippableJSONFields)
 }

@@ -3,8 +3,8 @@ import ClusterModel
 /// Copies the JSON fields that an allowlist keeps, without white space.
 struct FilteredJSONWriter {
     var json: [UInt8] = []
-    /// Replaces real names with aliases. Nil if the snapshot is not anonymized.
-    private let aliases: NameAnonymizer?
+    /// Nil if the snapshot is not anonymized.
+    private let anonymizer: NameAnonymizer?
     /// The key of the taint, toleration or selector requirement that is being copied.
     private var pairKey = ""
     /// True if the container that is being copied has `imagePullPolicy: Never`.
@@ -13,14 +13,14 @@ struct FilteredJSONWriter {
     /// them.
     var keepsEmptyDirs = true
 
-    init(_ aliases: NameAnonymizer? = nil) { self.aliases = aliases }
+    init(_ anonymizer: NameAnonymizer? = nil) { self.anonymizer = anonymizer }
 
     /// Copies a Kubernetes object, and writes its kind first.
     ///
     /// - Parameters:
-    ///   - writtenAs: the API version in the user's manifest, if the object was read in a different API version.
-    ///   - duties: the control plane components that a pod runs; nil if it cannot run any.
-    ///   - hostFolder: the `hostPath` folder in which a pod stores data.
+    ///   - writtenAs: the API version in the user's manifest, if it differs.
+    ///   - duties: the control plane components that a pod runs.
+    ///   - hostFolder: the `hostPath` folder with a pod's data.
     mutating func write(
         _ type: KubernetesObjectType,
         writtenAs: String?,
@@ -46,10 +46,10 @@ struct FilteredJSONWriter {
 
     private mutating func copy(_ allowlist: FieldAllowlist, _ cursor: inout JSONCursor) throws {
         switch allowlist {
-        case .plain, .identity: try copyUnchanged(&cursor)
+        case .verbatim, .clusterUID: try copyUnchanged(&cursor)
         case .amounts:
             var ahead = cursor
-            for name in try ahead.map().keys { aliases?.keepKey(ofResource: name) }
+            for name in try ahead.map().keys { anonymizer?.keepKey(ofResource: name) }
             try copyUnchanged(&cursor)
         case .ifNeverPulled(let allowlist), .emptyDir(let allowlist): try copy(allowlist, &cursor)
         case .presence:
@@ -76,12 +76,12 @@ struct FilteredJSONWriter {
     private func rename(_ text: String, _ allowlist: FieldAllowlist) -> String {
         var text = text
         if case .leaseHolder = allowlist { text = text.lastIndex(of: "_").map { String(text[...$0]) } ?? "" }
-        guard let aliases else { return text }
+        guard let anonymizer else { return text }
         return switch allowlist {
-        case .key: aliases.key(text)
-        case .value: aliases.value(text, of: pairKey)
-        case .expression: aliases.expression(text)
-        default: aliases.name(text)
+        case .key: anonymizer.key(text)
+        case .value: anonymizer.value(text, of: pairKey)
+        case .expression: anonymizer.expression(text)
+        default: anonymizer.name(text)
         }
     }
 }
@@ -91,7 +91,7 @@ struct FilteredJSONWriter {
 extension FilteredJSONWriter {
     private mutating func copyObject(
         _ members: [String: FieldAllowlist],
-        knowing known: JSONFieldNameSet?,
+        knowing known: SkippableJSONFields?,
         _ cursor: inout JSONCursor
     ) throws {
         let outer = pairKey
@@ -100,12 +100,12 @@ extension FilteredJSONWriter {
             var ahead = cursor
             let fields = try ahead.map()
             pairKey = fields["key"] ?? ""
-            if ["Gt", "Lt"].contains(fields["operator"]) { aliases?.keepNumbers(of: pairKey) }
+            if ["Gt", "Lt"].contains(fields["operator"]) { anonymizer?.keepNumbers(of: pairKey) }
         }
         if case .ifNeverPulled? = members["image"] {
             var ahead = cursor
             isNeverPulled = false
-            try ahead.object(at: "imagePullPolicy") { isNeverPulled = try $0.spanIfText()?.is("Never") ?? false }
+            try ahead.object(at: "imagePullPolicy") { isNeverPulled = try $0.stringSlice()?.is("Never") ?? false }
         }
         put("{")
         try copyMembers(members, knowing: known, &cursor, isFirst: true)
@@ -115,7 +115,7 @@ extension FilteredJSONWriter {
     /// Copies an object's members. A null is omitted like a missing member.
     private mutating func copyMembers(
         _ members: [String: FieldAllowlist],
-        knowing known: JSONFieldNameSet?,
+        knowing known: SkippableJSONFields?,
         _ cursor: inout JSONCursor,
         isFirst: Bool
     ) throws {
@@ -127,7 +127,7 @@ extension FilteredJSONWriter {
             if case .etcdServersFlag? = allowlist, try Self.etcdHosts(cursor).isEmpty { return try cursor.skip() }
             if case .ifNeverPulled? = allowlist, !isNeverPulled { return try cursor.skip() }
             if case .emptyDir? = allowlist, !keepsEmptyDirs { return try cursor.skip() }
-            if case .identity? = allowlist, aliases != nil { return try cursor.skip() }
+            if case .clusterUID? = allowlist, anonymizer != nil { return try cursor.skip() }
             if allowlist == nil {
                 guard let known else { return try cursor.skip() }
                 guard try cursor.skip(key, knowing: known) != nil else { return }
@@ -163,24 +163,24 @@ extension FilteredJSONWriter {
             case .annotations: put(quoted(aliasedAnnotation(name, try cursor.text())))
             default:
                 let text = try cursor.text()
-                put(quoted(aliases?.value(text, of: name) ?? text))
+                put(quoted(anonymizer?.value(text, of: name) ?? text))
             }
         }
         put("}")
     }
 
     private func alias(_ name: String, in allowlist: FieldAllowlist) -> String {
-        guard let aliases else { return name }
+        guard let anonymizer else { return name }
         return switch allowlist {
-        case .labels: aliases.key(name)
-        case .attributes: aliases.attribute(name)
+        case .labels: anonymizer.key(name)
+        case .attributes: anonymizer.attribute(name)
         default: name
         }
     }
 
     private func aliasedAnnotation(_ name: String, _ text: String) -> String {
         let text = AnnotationAllowlist.value(text, of: name)
-        return aliases?.annotation(text, of: name) ?? text
+        return anonymizer?.annotation(text, of: name) ?? text
     }
 
     private mutating func copyConditions(_ cursor: inout JSONCursor) throws {
@@ -203,8 +203,8 @@ extension FilteredJSONWriter {
         "Ready", "PodResizePending", "DisruptionAllowed", "ReplicaFailure", EtcdMemberProblem.condition,
     ])
     private static let condition: [String: FieldAllowlist] = [
-        "type": .plain, "status": .plain, "reason": .plain, "lastTransitionTime": .plain,
-        "lastHeartbeatTime": .plain,
+        "type": .verbatim, "status": .verbatim, "reason": .verbatim, "lastTransitionTime": .verbatim,
+        "lastHeartbeatTime": .verbatim,
     ]
 
     private mutating func copyUnchanged(_ cursor: inout JSONCursor) throws {

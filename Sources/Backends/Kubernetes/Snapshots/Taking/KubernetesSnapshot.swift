@@ -16,22 +16,22 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
     private var serverVersions: [String: Version]
     /// The etcd version on each node.
     private var etcdVersions: [String: Version]
-    package var evidence: PreUpgradeClusterFacts
-    package var namesReplacedAt: Instant?
+    package var preUpgradeFacts: PreUpgradeClusterFacts
+    package var anonymizedAt: Instant?
     package let cluster: Cluster
 
     init(_ collector: consuming KubernetesObjectCollector) {
         objects = collector.keptObjects ?? SnapshotObjectsJSON()
         kinds = collector.kinds
         notes = collector.notes
-        server = collector.server
+        server = collector.reportedServerVersion
         emulated = collector.emulatedVersion
-        evidence = collector.evidence
-        namesReplacedAt = collector.namesReplacedAt
+        preUpgradeFacts = collector.preUpgradeFacts
+        anonymizedAt = collector.anonymizedAt
         let cluster = collector.cluster()
         self.cluster = cluster
         serverVersions = cluster.effectiveServerVersions
-        etcdVersions = cluster.memberVersions
+        etcdVersions = cluster.etcdVersions
         missingImages = cluster.nodes.reduce(into: [:]) { missing, node in
             if !node.missingImages.isEmpty { missing[node.name] = node.missingImages.sorted() }
         }
@@ -44,17 +44,17 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
         snapshot: any ExportableClusterSnapshot, names: [(name: String, alias: String)]
     ) {
         let aliases = NameAnonymizer()
-        _ = try objects.renamed(aliases)
+        _ = try objects.anonymized(aliases)
         aliases.assignAliases()
         var snapshot = self
-        snapshot.objects = try objects.renamed(aliases)
+        snapshot.objects = try objects.anonymized(aliases)
         snapshot.missingImages = missingImages.reduce(into: [:]) { missing, node in
             missing[aliases.name(node.key)] = node.value.map(aliases.name)
         }
         snapshot.serverVersions = serverVersions.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
         snapshot.etcdVersions = etcdVersions.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
-        snapshot.evidence = evidence.renamed(aliases)
-        return (snapshot, aliases.all.sorted { $0.key < $1.key }.map { (name: $0.key, alias: $0.value) })
+        snapshot.preUpgradeFacts = preUpgradeFacts.renamed(aliases)
+        return (snapshot, aliases.allAliases.sorted { $0.key < $1.key }.map { (name: $0.key, alias: $0.value) })
     }
 
     /// Returns a gzip-compressed `List` of all objects.
@@ -82,10 +82,12 @@ extension KubernetesSnapshot {
             }
             members.append("\"serverVersion\":{\(fields.joined(separator: ","))}")
         }
-        if let namesReplacedAt { members.append("\"namesReplacedAt\":\"\(namesReplacedAt)\"") }
-        let used = evidence.deprecatedAPIs.map { "{\"name\":\(quoted($0.name)),\"removedIn\":\(quoted($0.removedIn))}" }
+        if let anonymizedAt { members.append("\"namesReplacedAt\":\"\(anonymizedAt)\"") }
+        let used = preUpgradeFacts.deprecatedAPIs.map {
+            "{\"name\":\(quoted($0.name)),\"removedIn\":\(quoted($0.removedIn))}"
+        }
         members.append("\"deprecatedAPIs\":[\(used.joined(separator: ","))]")
-        members.append("\"upgradeEvidence\":\(evidence.json)")
+        members.append("\"upgradeEvidence\":\(preUpgradeFacts.json)")
         members.append("\"notListed\":[\(notListed.joined(separator: ","))]")
         let images = missingImages.sorted { $0.key < $1.key }.map { node, images in
             "\(quoted(node)):[\(images.map(quoted).joined(separator: ","))]"

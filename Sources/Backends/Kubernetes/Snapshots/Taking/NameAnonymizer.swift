@@ -1,15 +1,12 @@
 import ClusterModel
 
-/// Replaces user-defined names with aliases. The same name gets the same alias everywhere.
+/// Replaces user-defined names with aliases. First pass it all names, then call `assignAliases`.
 ///
-/// Names are replaced word by word, because one name often contains another. For example, a static pod's name contains
-/// the node's name. Aliases sort in the same order as the names, because the planner orders otherwise equal choices by
-/// name.
-///
-/// First pass all names to this object, so that it collects them. Then call `assignAliases`.
+/// It works word by word, because one name often contains another, as in `etcd-NODE`. Aliases sort like the names,
+/// because the planner breaks ties by name.
 final class NameAnonymizer {
     /// A cache of the alias of each full name.
-    private var names: [String: String] = [:]
+    private var aliasCache: [String: String] = [:]
     private var words: [String: String] = [:]
     private var unknownWords: Set<String> = []
     private var numberedKeys: Set<String> = []
@@ -20,17 +17,15 @@ final class NameAnonymizer {
     /// or `Lt`.
     func keepNumbers(of key: String) { numberedKeys.insert(key) }
 
-    /// Marks an extended resource name, so that it is not anonymized as a taint key. Admission gives a pod that
-    /// requests the resource a toleration with this key. The taint must still match that toleration.
+    /// Keeps an extended resource name unchanged as a taint key. The taint must still match the toleration that
+    /// admission adds for the resource.
     func keepKey(ofResource name: String) { if name.contains("/") { resources.insert(name) } }
 
-    /// Excludes the ordinal in the name of a StatefulSet's pod from anonymization. The ordinal decides the pod's
-    /// eviction order and the revision of its replacement.
-    func keepNumber(ofPod name: String) { orderedPods.insert(name) }
+    /// Keeps the ordinal in a StatefulSet pod's name. It decides the eviction order and the replacement's revision.
+    func keepOrdinal(ofPod name: String) { orderedPods.insert(name) }
 
-    /// The aliases of all whole names, and of all single words in these names. The words are included because a message
-    /// may contain only part of a name.
-    var all: [String: String] { words.merging(names.filter { $0.key != $0.value }) { $1 } }
+    /// Includes the single words of each name, because a message may contain only part of a name.
+    var allAliases: [String: String] { words.merging(aliasCache.filter { $0.key != $0.value }) { $1 } }
 
     /// Assigns an alias to each collected word.
     func assignAliases() {
@@ -41,13 +36,13 @@ final class NameAnonymizer {
             width += 1
         } while !unknownWords.isDisjoint(with: words.values)
         unknownWords = []
-        names = [:]
+        aliasCache = [:]
     }
 
     func name(_ text: String) -> String {
-        if let known = names[text] { return known }
+        if let known = aliasCache[text] { return known }
         let alias = NamesExemptFromAnonymization.contains(text) ? text : translate(text)
-        names[text] = alias
+        aliasCache[text] = alias
         return alias
     }
 
@@ -94,7 +89,7 @@ extension NameAnonymizer {
 
     func value(_ text: String, of key: String) -> String {
         let isNumber = numberedKeys.contains(key) && Int(text) != nil
-        if isNumber || NamesExemptFromAnonymization.keysOfPlainValues.contains(key) { return text }
+        if isNumber || NamesExemptFromAnonymization.labelsWithStandardValues.contains(key) { return text }
         let end = NamesExemptFromAnonymization.keptSuffix(of: text, labelled: key)
         return end.isEmpty ? name(text) : name(String(text.dropLast(end.count))) + end
     }
@@ -102,14 +97,13 @@ extension NameAnonymizer {
     func annotation(_ text: String, of key: String) -> String {
         if key == JobFailureRules.failuresAnnotation { return text }
         if key == KuredLock.annotation { return AnnotationAllowlist.lock(on: KuredLock.nodes(in: text).map(name)) }
-        // The value of a hold annotation (`evenkeel.io/hold`, which delays maintenance) starts with an expiry time.
-        // That time is not a name, so it is not anonymized.
-        let moment = key == MaintenanceHoldAnnotation.annotation ? String(text.prefix { $0 != " " }) : ""
-        return Instant(deadline: moment) == nil ? name(text) : moment + name(String(text.dropFirst(moment.count)))
+        // The annotation `evenkeel.io/hold` starts with an expiry time, which is not anonymized.
+        let expiryText = key == MaintenanceHoldAnnotation.annotation ? String(text.prefix { $0 != " " }) : ""
+        return Instant(deadline: expiryText) == nil
+            ? name(text) : expiryText + name(String(text.dropFirst(expiryText.count)))
     }
 
-    /// Anonymizes the domain in a device attribute such as `gpu.example.com/model`, and keeps the name after the slash.
-    /// That name also appears in the code of CEL expressions, which is not anonymized.
+    /// Anonymizes only the domain in `gpu.example.com/model`. The rest also appears in CEL code, which stays unchanged.
     func attribute(_ text: String) -> String {
         guard let slash = text.lastIndex(of: "/") else { return text }
         return name(String(text[..<slash])) + text[slash...]
@@ -131,10 +125,9 @@ extension NameAnonymizer {
         return result
     }
 
-    /// Reads one string literal of a CEL expression, and returns it anonymized.
+    /// Reads and anonymizes one string literal of a CEL expression.
     ///
-    /// - Parameter code: the CEL code before the string literal. It shows whether the literal is a raw string, or a
-    ///   quantity as in `quantity("40Gi")`.
+    /// - Parameter code: the preceding code, which shows whether the literal is raw or a quantity.
     private func stringLiteral(
         _ rest: inout Substring.UnicodeScalarView,
         in quote: Unicode.Scalar,

@@ -13,18 +13,16 @@ enum NamesExemptFromAnonymization {
             "0.0.0.0", "127.0.0.1", "nodes", "guard", "fargate", "virtual-kubelet", Volume.longhorn,
             Workload.startFirst, EvictionRisk.gkeScheduler,
         ] + InTreeVolumes.drivers
-    ).union(ExternalMaintenance.knownValues).union(PersistentVolumeIndex.mountingDrivers)
+    ).union(ExternalMaintenance.knownValues).union(PersistentVolumeIndex.networkFileSystemDrivers)
 
-    /// The words that are never anonymized, in any position of a name. Examples are the words in `kube-system`,
-    /// `kube-apiserver-NODE`, `etcd-NODE`, `openshift-…` and `default/kubernetes`. Some words from the domains of
-    /// drivers and from annotation values are included too.
+    /// The words that are never anonymized, such as those in `kube-system` and `kube-apiserver-NODE`.
     static let words = WorkloadID.backgroundKeywords.union([
         "apiserver", "csi", "default", "etcd", "false", "kube", "kubernetes", "leader", "master", "openshift",
         "primary", "scheduler", "system", "true",
     ])
 
-    /// Returns the prefix of the name that anonymization must keep, such as `rook-ceph-`. Evenkeel's planner recognizes
-    /// certain objects by such prefixes. Empty if the name has no such prefix.
+    /// Returns a prefix that must stay, such as `rook-ceph-`, because the planner recognizes objects by it. Empty if
+    /// there is none.
     static func keptPrefix(of name: String) -> Substring {
         keptPrefixes.first(where: name.hasPrefix).map { name.prefix($0.count) } ?? name.prefix(0)
     }
@@ -34,23 +32,22 @@ enum NamesExemptFromAnonymization {
         PersistentVolumeClaim.firmwareClaimPrefix,
     ]
 
-    /// Returns the suffix of a label value that anonymization must keep, such as `-kafka` in a Strimzi label.
-    /// Evenkeel's planner recognizes certain pods by such suffixes. Empty if the value has no such suffix.
+    /// Returns a suffix that must stay, such as Strimzi's `-kafka`, because the planner recognizes pods by it. Empty if
+    /// there is none.
     static func keptSuffix(of value: String, labelled key: String) -> String {
         if key == VaultServerDetector.label, VaultServerDetector.programs[value] != nil { return value }
         return key == StrimziDrainCleaner.label ? StrimziDrainCleaner.suffix(of: value) : ""
     }
 
     /// The labels whose values Kubernetes defines.
-    static let keysOfPlainValues: Set<String> = [
+    static let labelsWithStandardValues: Set<String> = [
         "kubernetes.io/os", "kubernetes.io/arch", "beta.kubernetes.io/os", "beta.kubernetes.io/arch",
         Node.windowsBuildLabel, "kubernetes.io/role", "apiserver.kubernetes.io/identity",
         PodSecurityLevel.label,
     ]
 }
 
-/// Generates the aliases for anonymization. The aliases sort in the same order as the words that they replace. They
-/// also keep their order relative to the words that are not anonymized.
+/// Generates aliases that sort like the words that they replace.
 enum AnonymousNameGenerator {
     /// Returns an alias for each word. The aliases sort in the same order as the words.
     ///
@@ -67,9 +64,8 @@ enum AnonymousNameGenerator {
         return aliases
     }
 
-    /// The words that anonymization does not replace, in sorted order. Each word has an alias prefix, which sorts
-    /// between this word and the next one. For example, a name between `etcd` and `false` gets an alias that starts
-    /// with `eu`. So the alias sorts like the original name.
+    /// The words that stay unchanged, each with the alias prefix for the names after it. For example, names between
+    /// `etcd` and `false` get `eu…`, so the sort order stays.
     private static let aliasPrefixes: [(word: String, next: String)] = [
         ("", "aa"), ("apiserver", "b"), ("csi", "ct"), ("default", "df"), ("etcd", "eu"), ("false", "g"),
         ("kube", "kubec"), ("kubernetes", "l"), ("leader", "m"), ("master", "n"), ("openshift", "p"), ("primary", "q"),

@@ -1,9 +1,7 @@
 import ClusterModel
 
-/// Stores the data for upgrade checks in a snapshot. This data comes from command lines, images and ConfigMaps. The
-/// snapshot omits these sources, so it needs a separate copy of the data.
-///
-/// Data is not copied if it can be derived from the snapshot's objects.
+/// Stores the data for upgrade checks in a snapshot. It needs its own copy, because a snapshot omits command lines,
+/// images and ConfigMaps.
 extension PreUpgradeClusterFacts {
     var json: String {
         let arguments = arguments.map { argument in
@@ -15,9 +13,9 @@ extension PreUpgradeClusterFacts {
         let addOns = addOns.map {
             object([("name", $0.name), ("release", $0.release?.description), ("shippedBy", $0.shippedBy)])
         }
-        let reasons = object(ExtraAPIQuery.allCases.map { ($0.rawValue, unreadParts[$0]) })
-        let unread = unreadParts.isEmpty ? "" : ",\"unread\":\(reasons)"
-        let uses = uses.filter { $0.key.contains(" ") }.sorted { $0.key < $1.key }
+        let reasons = object(ExtraAPIQuery.allCases.map { ($0.rawValue, failedQueries[$0]) })
+        let unread = failedQueries.isEmpty ? "" : ",\"unread\":\(reasons)"
+        let uses = objectsByRemovedFeature.filter { $0.key.contains(" ") }.sorted { $0.key < $1.key }
             .map { "\(quoted($0.key)):\(list($0.value.sorted().map(quoted)))" }
         return """
             {"arguments":\(list(arguments)),"addOns":\(list(addOns)),"uses":{\(uses.joined(separator: ","))},\
@@ -53,8 +51,8 @@ extension PreUpgradeClusterFacts {
                 }
             case "unread":
                 let reasons = try cursor.map()
-                for part in ExtraAPIQuery.allCases { unreadParts[part] = reasons[part.rawValue] }
-            case "uses": try cursor.object { uses[$1.text] = Set(try $0.strings()) }
+                for part in ExtraAPIQuery.allCases { failedQueries[part] = reasons[part.rawValue] }
+            case "uses": try cursor.object { objectsByRemovedFeature[$1.text] = Set(try $0.strings()) }
             case "seenNodes": inspectedNodes = Set(try cursor.strings())
             case "isOfKubeadm": isKubeadm = try cursor.boolean()
             default: try cursor.skip()
@@ -71,10 +69,10 @@ extension PreUpgradeClusterFacts {
         }
         var other = self
         for index in arguments.indices { other.arguments[index].node = arguments[index].node.map(aliases.name) }
-        other.uses = uses.mapValues { Set($0.map(rename)) }
+        other.objectsByRemovedFeature = objectsByRemovedFeature.mapValues { Set($0.map(rename)) }
         other.inspectedNodes = Set(inspectedNodes.map(aliases.name))
         // Replace the error messages with a fixed text, because they contain the real names of the server and the user.
-        other.unreadParts = unreadParts.mapValues { _ in "it could not be read when the snapshot was taken" }
+        other.failedQueries = failedQueries.mapValues { _ in "it could not be read when the snapshot was taken" }
         return other
     }
 }

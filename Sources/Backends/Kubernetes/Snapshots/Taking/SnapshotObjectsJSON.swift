@@ -13,12 +13,11 @@ struct SnapshotObjectsJSON: Sendable {
 
     mutating func merge(_ other: SnapshotObjectsJSON) { append(other.json) }
 
-    /// Adds one Kubernetes object to the snapshot, reduced to the fields that Evenkeel reads.
+    /// Adds one Kubernetes object, reduced to the fields that Evenkeel reads.
     ///
     /// - Parameters:
-    ///   - version: the API version of the object's manifest; nil if unknown.
-    ///   - pod: the parsed pod, if the object is a pod. The snapshot omits most container fields, so facts derived from
-    ///     them are taken from this value.
+    ///   - version: the API version of the object's manifest, if known.
+    ///   - pod: the parsed pod, if the object is one. It supplies facts from omitted container fields.
     mutating func add(
         _ type: KubernetesObjectType,
         writtenAs version: String?,
@@ -32,7 +31,7 @@ struct SnapshotObjectsJSON: Sendable {
             guard try Self.isRelevant(type, cursor) else { return }
             let isIdle = try KubernetesObjectType.controllers.contains(type.kind) && Self.isScaledToZero(cursor)
             let other = old == type.apiVersion ? nil : old
-            let members = FieldAllowlist.members(of: type.kind, isIdle: isIdle)
+            let members = FieldAllowlist.members(of: type.kind, isScaledToZero: isIdle)
             let (duties, folder) = (pod?.components?.text, pod?.hostFolder)
             writer.keepsEmptyDirs = pod?.hasEmptyDir ?? true
             try writer.write(type, writtenAs: other, duties: duties, hostFolder: folder, members, &cursor)
@@ -82,7 +81,7 @@ extension SnapshotObjectsJSON {
     /// Returns the same objects with anonymized names.
     ///
     /// - Parameter aliases: collects the names in a first pass, and replaces them in a second pass.
-    func renamed(_ aliases: NameAnonymizer) throws -> SnapshotObjectsJSON {
+    func anonymized(_ aliases: NameAnonymizer) throws -> SnapshotObjectsJSON {
         var renamed = SnapshotObjectsJSON()
         try json.withUnsafeBufferPointer { buffer in
             var cursor = JSONCursor(buffer)
@@ -108,7 +107,7 @@ extension SnapshotObjectsJSON {
             var head = ObjectMetadata()
             var pod = cursor
             try pod.object(at: "metadata") { try head.read(&$0, annotations: .none) }
-            if head.owner?.kind == "StatefulSet" { aliases.keepNumber(ofPod: head.name) }
+            if head.owner?.kind == "StatefulSet" { aliases.keepOrdinal(ofPod: head.name) }
         }
         let members = type.isKnown ? FieldAllowlist.members(of: type.kind) : FieldAllowlist.nameOnly
         let (version, duties) = (fields[FilteredJSONWriter.writtenAs], fields[FilteredJSONWriter.duties])

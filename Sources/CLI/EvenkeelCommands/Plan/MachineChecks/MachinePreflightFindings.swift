@@ -8,10 +8,8 @@ struct MachinePreflightFindings: Sendable {
     private(set) var findings: [Finding] = []
     private(set) var requiredFiles: [RequiredPlaybookArtifact] = []
 
-    /// Converts the results of the preflight checks into findings, and collects the files and images that the nodes
+    /// Converts the preflight results (by node name) into findings. Also collects the files and images that the nodes
     /// need.
-    ///
-    /// - Parameter results: the preflight results, by node name.
     init(_ results: [String: PlaybookPreflightResult], of playbook: Playbook, in cluster: Cluster) {
         var required: [RequiredPlaybookArtifact: RequiredPlaybookArtifact] = [:]
         for (node, result) in results.sorted(by: { $0.key < $1.key }) {

@@ -84,9 +84,10 @@ struct PlaybookRequirementCheck {
         purposes.isEmpty || purposes.contains(purpose) || purpose == .replace && purposes.contains(.maintenance)
     }
 
-    /// True if the playbook supports the cluster's Kubernetes distribution. Evenkeel recognizes every supported
-    /// distribution except kubeadm from the Node objects. So it assumes that an unrecognized distribution is kubeadm.
-    /// If that is wrong, the preflight checks on the nodes detect it later.
+    /// True if the playbook supports the cluster's Kubernetes distribution.
+    ///
+    /// An unrecognized distribution counts as kubeadm, because only kubeadm cannot be recognized from the Node objects.
+    /// The preflight checks catch a wrong guess.
     private func allowsDistribution(_ distributions: [PlaybookRequirements.KubernetesDistributionName]) -> Bool {
         distributions.isEmpty || distributions.contains(distribution ?? .kubeadm)
     }

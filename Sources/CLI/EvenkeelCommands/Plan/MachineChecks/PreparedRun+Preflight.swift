@@ -5,13 +5,11 @@ import Planning
 import Support
 
 extension PreparedRun {
-    /// Runs the playbook's preflight checks on the nodes that still await maintenance, and prints the findings grouped
-    /// by cause.
+    /// Runs the playbook's preflight checks on the remaining nodes, and prints the findings.
     ///
-    /// - Parameter unreached: the nodes on which the SSH login or sudo failed.
-    /// - Returns: the nodes that the run must skip, each with the reason.
-    /// - Throws: ``CommandError`` if a new run must not start. That is the case if no node can be maintained, or if an
-    ///   upgrade would stop halfway.
+    /// - Parameter unreached: the nodes on which SSH or sudo failed.
+    /// - Returns: the nodes to skip, each with the reason.
+    /// - Throws: ``CommandError`` if a new run could maintain no node, or only part of an upgrade.
     func preflight(
         through shell: SSHNodeShell,
         in cluster: Cluster,
@@ -19,7 +17,7 @@ extension PreparedRun {
         isQuiet: Bool
     ) async throws -> [String: String] {
         let plan = choice.plan
-        let nodes = Set(plan.nodes).subtracting(startedNodes).subtracting(prepared).subtracting(unreached)
+        let nodes = Set(plan.nodes).subtracting(startedNodes).subtracting(preparedNodes).subtracting(unreached)
         let hasChecks = machines.jobs.jobsWithWork.contains { nodes.contains($0.target.node) && !$0.preflight.isEmpty }
         if hasChecks, !isQuiet {
             Console.printNote("evenkeel: checking \(nodes.count.counted("machine")), before any is cordoned")
@@ -43,8 +41,8 @@ extension PreparedRun {
         return obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }
     }
 
-    /// Returns the error that stops a run after failed preflight checks. A webhook or a log may receive only this one
-    /// line. So the message names the first cause of the failure.
+    /// Returns the error for failed preflight checks. It names the first cause, because a webhook or log may get only
+    /// this line.
     private static func preflightFailure(_ obstacles: [String: [Finding]]) -> CommandError {
         let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""
         return CommandError(

@@ -8,14 +8,9 @@ extension SSHAccessForPlan {
     /// The maximum number of nodes that are checked at the same time. Each node needs one SSH connection.
     private static let maxConcurrentChecks = 128
 
-    /// Runs the playbook's preflight checks on the nodes in parallel.
+    /// Runs the playbook's preflight checks on the nodes in parallel. Returns the results by node name.
     ///
-    /// - Parameters:
-    ///   - waves: the plan's waves. They show which versions each node gets during the upgrade.
-    ///   - asksNeeded: if true, first runs the playbook's `needed` script, and skips the checks on a node that needs no
-    ///     maintenance.
-    ///   - keepsUploads: see ``NodePreflightChecks/keepsUploads``.
-    /// - Returns: the results by node name.
+    /// - Parameter asksNeeded: true to skip nodes on which the playbook's `needed` script finds nothing to do.
     func preflight(
         of nodes: Set<String>,
         in waves: [Wave],
@@ -34,7 +29,7 @@ extension SSHAccessForPlan {
                 needed: asksNeeded ? job.needed : nil,
                 checks: job.preflight,
                 steps: job.preparations + job.steps,
-                variablesPerHop: Self.rounds(of: job, through: versions[job.target.node, default: []]),
+                variablesPerVersion: Self.variablesPerVersion(of: job, through: versions[job.target.node, default: []]),
                 keepsUploads: keepsUploads
             )
         }
@@ -45,10 +40,12 @@ extension SSHAccessForPlan {
         }
     }
 
-    /// Returns the environment variables for the preflight scripts: one set for each version that the node is upgraded
-    /// to. The scripts run once with each set. For example, an upgrade from 1.33 to 1.35 is checked as 1.33 to 1.34,
-    /// and then as 1.34 to 1.35.
-    private static func rounds(of job: NodePlaybookSteps, through versions: [Version]) -> [[String: String]] {
+    /// Returns the environment variables of the preflight scripts, one set for each version. An upgrade from 1.33 to
+    /// 1.35 has two sets: for 1.34 and for 1.35.
+    private static func variablesPerVersion(
+        of job: NodePlaybookSteps,
+        through versions: [Version]
+    ) -> [[String: String]] {
         if versions.isEmpty { return [job.variables] }
         return zip(versions, [nil] + versions.map(Optional.some)).map { job.variables(towards: $0, from: $1) }
     }

@@ -11,21 +11,18 @@ struct SSHPreflightChecks: Sendable {
     private let sudoPassword: String?
     private let asksNeeded: Bool
 
-    /// Creates the checks, without running them.
-    ///
     /// - Parameter asksNeeded: true to first run the playbook's `needed` script, which finds nodes that need no
-    ///   maintenance. False if that script has already run.
+    ///   maintenance.
     init(_ access: SSHAccessResolver, become: SSHSettings.PrivilegeEscalation, sudoPassword: String?, asksNeeded: Bool)
     {
         (self.access, self.become, self.sudoPassword, self.asksNeeded) = (access, become, sudoPassword, asksNeeded)
     }
 
-    /// Runs the preflight checks on the selected nodes. Also checks nodes that the plan leaves out because of other
-    /// problems, so that the user sees all problems at once.
+    /// Runs the preflight checks on all selected nodes, even blocked ones, so that the user sees all problems at once.
     ///
     /// - Parameters:
-    ///   - draft: a preliminary plan, made without these checks. It shows which control-plane node is maintained first.
-    ///   - playbook: if nil, only the SSH login and sudo are checked.
+    ///   - draft: a plan made without these checks. It shows which control-plane node is first.
+    ///   - playbook: nil to check only SSH and sudo.
     func check(_ draft: Plan, _ playbook: ChosenPlaybook?, in cluster: Cluster) async throws -> MachinePreflightFindings
     {
         var everything = draft
@@ -62,18 +59,17 @@ struct SSHPreflightChecks: Sendable {
         return MachinePreflightFindings(results, of: work.playbook, in: cluster)
     }
 
-    /// Returns the nodes that need the preflight checks. They are grouped into one wave for each version of the
-    /// upgrade. Every selected node that may be reachable is included, even if the preliminary plan `draft` omits it.
+    /// Returns the nodes to check, as one wave for each version of the upgrade. Includes selected nodes that the
+    /// `draft` plan omits.
     private static func waves(of draft: Plan, in cluster: Cluster) -> [Wave] {
         let planned = draft.nodes
         let rank = Dictionary(uniqueKeysWithValues: zip(planned, 0...))
         let hops =
-            UpgradePath(of: draft.request, in: cluster)?.hops.map { (Optional($0.version), $0.nodes) }
+            UpgradePath(of: draft.request, in: cluster)?.versionSteps.map { (Optional($0.version), $0.nodes) }
             ?? [(nil, cluster.nodes.filter(draft.request.includes).map(\.name))]
         return hops.enumerated().map { index, hop in
-            // Check every Ready node. Check a NotReady node only if the plan maintains it and returns it to service.
-            // Any other NotReady node needs no check. Either a finding already blocks its maintenance, or its machine
-            // is dead and is being replaced.
+            // Check a NotReady node only if the plan returns it to service. Any other NotReady node is already blocked,
+            // or is dead and being replaced.
             let nodes = hop.1.filter {
                 cluster.node($0)?.ready == true || rank[$0] != nil && draft.request.returnsNodes
             }

@@ -2,20 +2,19 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// Renders the obstacles: the findings that block the maintenance of nodes. Each cause appears once, with the affected
-/// objects, the advice on how to solve it, and the number of blocked nodes.
+/// Renders the findings that block nodes. Each cause appears once, with the affected objects and advice.
 struct DrainObstacleRenderer {
     private let causes: [BlockingCause]
     private let terms: OrchestratorWording
     /// The control-plane nodes whose upgrade is blocked. Other nodes must be upgraded after them, and so are blocked
     /// too.
-    private let awaited: Set<String>
+    private let blockedControlPlaneNodes: Set<String>
 
     /// The maximum number of causes to show without `--verbose`.
     private static let maxCauses = 12
     /// The maximum number of lines that list the affected objects of one cause.
     private static let maxNameLines = 4
-    /// The maximum number of detailed reasons, one for each affected object, to show under one group of findings.
+    /// The maximum number of detailed messages under one group of findings.
     private static let maxReasons = 3
 
     /// Creates the renderer for a plan's findings.
@@ -28,11 +27,11 @@ struct DrainObstacleRenderer {
                 rule: finding.rule,
                 severity: finding.severity,
                 fix: finding.genericFix,
-                subject: Self.subject(of: finding)
+                subject: Self.groupingKey(of: finding)
             )
         }
-        awaited = Set(findings.flatMap(\.waitsFor))
-        let reasons = Self.reasons(in: groups)
+        blockedControlPlaneNodes = Set(findings.flatMap(\.blockingControlPlaneNodes))
+        let reasons = Self.blockingGroupsByNode(in: groups)
         let all = groups.enumerated().map { index, cause in
             let blocked = reasons.filter { $0.value.contains(index) }
             let freed = blocked.filter { $0.value.count == 1 }.keys.sorted()
@@ -41,43 +40,39 @@ struct DrainObstacleRenderer {
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
 
-    /// Maps each node to the indices of the finding groups that block its maintenance. A worker may be blocked only
-    /// because the upgrade of a control-plane node is blocked. That worker is mapped to the control-plane node's groups
-    /// too.
-    private static func reasons(in groups: [FindingsWithSameCause]) -> [String: Set<Int>] {
+    /// Maps each node to the indices of the finding groups that block it. A worker that waits for a blocked
+    /// control-plane node also gets that node's groups.
+    private static func blockingGroupsByNode(in groups: [FindingsWithSameCause]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (index, group) in groups.enumerated() {
-            for finding in group.findings where finding.waitsFor.isEmpty {
+            for finding in group.findings where finding.blockingControlPlaneNodes.isEmpty {
                 if let node = finding.node { own[node, default: []].insert(index) }
             }
         }
         var all = own
         for finding in groups.flatMap(\.findings) {
             guard let node = finding.node else { continue }
-            for other in finding.waitsFor { all[node, default: []].formUnion(own[other] ?? []) }
+            for other in finding.blockingControlPlaneNodes { all[node, default: []].formUnion(own[other] ?? []) }
         }
         return all
     }
 
-    /// A group of findings with the same cause, and the nodes that cannot be maintained because of it. The property
-    /// `freed` lists the nodes that are blocked only by this group.
+    /// One cause that blocks nodes, with its findings. `freed` lists the nodes that nothing else blocks.
     private struct BlockingCause {
         var group: FindingsWithSameCause
-        /// The nodes whose maintenance these findings block. Includes nodes that are blocked indirectly, because they
-        /// can only be upgraded after a blocked node.
+        /// The blocked nodes, including those that only wait for another blocked node.
         var blocked: Set<String>
         var freed: [String]
         var index: Int
 
-        /// The sort key of this cause in the list of blocking problems. A cause comes earlier if solving it unblocks
-        /// more nodes. The cause "the control plane must be upgraded first" comes last.
+        /// The sort key: the cause whose fix unblocks the most nodes comes first. "Control plane must be upgraded
+        /// first" comes last.
         var rank: [Int] {
             [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -blocked.count, index]
         }
     }
 
-    /// Renders the most useful advice: following it unblocks the most nodes. Also lists those nodes. Empty if no
-    /// finding blocks the plan.
+    /// Renders the advice that unblocks the most nodes, and lists those nodes.
     func bestFixLines(_ style: TextLayoutOptions) -> [String] {
         guard let cause = causes.first else { return [] }
         let group = cause.group
@@ -97,16 +92,14 @@ struct DrainObstacleRenderer {
         return fix + TextWrapper.list(nodes, width: style.width, indent: start, maxLines: 1)
     }
 
-    /// Returns the key that groups blocking findings for display. All findings about one PDB get the same key, to show
-    /// how many nodes that PDB blocks. A finding about a node itself, or about no node, uses its message as the key.
-    private static func subject(of finding: Finding) -> LocalizableMessage {
+    /// All findings about one PDB get the same key, so that the output shows how many nodes the PDB blocks.
+    private static func groupingKey(of finding: Finding) -> LocalizableMessage {
         if Finding.Rule.machineRules.contains(finding.rule) { return finding.problem }
         if finding.budget != nil || Self.budgetRules.contains(finding.rule) { return "\(finding.name)" }
         return finding.node == nil || finding.name == finding.node ? finding.genericMessage : ""
     }
 
-    /// The kinds of findings that are about a disruption limit. The limit is either a PDB, or the limit that Evenkeel
-    /// applies to workloads without a PDB. So such a finding does not always name a PDB.
+    /// The kinds of findings about a PDB, or about Evenkeel's own eviction limit for workloads without a PDB.
     private static let budgetRules: Set<Finding.Rule> = [.impossibleBudget, .exhaustedBudget, .unhealthyPods]
 
     func lines(_ style: TextLayoutOptions) -> [String] {
@@ -147,8 +140,8 @@ struct DrainObstacleRenderer {
     ) -> [String] {
         let indent = "    "
         if cause.isAboutMachines { return cause.machineDetails(style) }
-        if cause.hasReasons {
-            return reasons(of: cause, style) + FixAdviceRenderer(cause.fix, style).lines(style, indent: indent)
+        if cause.needsDetails {
+            return detailLines(of: cause, style) + FixAdviceRenderer(cause.fix, style).lines(style, indent: indent)
         }
         let isOne = cause.subjects.count == 1
         let nodes = blocked.sorted()
@@ -167,10 +160,9 @@ struct DrainObstacleRenderer {
         return (names.isEmpty ? [] : list) + FixAdviceRenderer(cause.fix, style).lines(style, indent: indent)
     }
 
-    /// Renders the detailed message of each affected object in this group of findings. The advice to the user may refer
-    /// to numbers and names in these messages.
-    private func reasons(of cause: FindingsWithSameCause, _ style: TextLayoutOptions) -> [String] {
-        let groups = cause.byReason
+    /// Renders the full message for each affected object, because the advice may refer to numbers and names in it.
+    private func detailLines(of cause: FindingsWithSameCause, _ style: TextLayoutOptions) -> [String] {
+        let groups = cause.groupedByMessage
         let shownCount = style.isVerbose ? groups.count : Self.maxReasons
         func list(_ names: [String], _ indent: String) -> [String] {
             let maxLines = style.isVerbose ? nil : Self.maxNameLines
@@ -181,20 +173,21 @@ struct DrainObstacleRenderer {
         var lines: [String] = []
         for group in groups.prefix(shownCount) {
             lines += TextWrapper.lines(group.first.message, width: style.textWidth, first: "    ", rest: "        ")
-            let others = group.others.subjectsWithNodes(namingEachNode: style.isVerbose)
+            let others = group.withoutFirst.subjectsWithNodes(namingEachNode: style.isVerbose)
             if !others.isEmpty { lines += list(others, "        the same is true for ") }
         }
         let rest = groups.dropFirst(shownCount).flatMap { $0.subjectsWithNodes(namingEachNode: false) }
         return rest.isEmpty ? lines : lines + ["    others (--verbose says why):"] + list(rest, "        ")
     }
 
-    /// Renders an example of the `--waive` option, which accepts a blocking finding. If several findings block
-    /// control-plane nodes, renders one option for each of them. The user must accept them all, or only a part of the
-    /// control plane is upgraded.
+    /// Renders an example of `--waive`, the option that accepts a blocking finding.
+    ///
+    /// All findings that block control-plane nodes are listed, or the user would upgrade only part of the control
+    /// plane.
     private func waiverHint(_ style: TextLayoutOptions) -> [String] {
         let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
         guard let first = waivable.first else { return [] }
-        let ofControlPlane = waivable.filter { $0.node.map(awaited.contains) ?? false }
+        let ofControlPlane = waivable.filter { $0.node.map(blockedControlPlaneNodes.contains) ?? false }
         var seen: Set<String> = []
         let options = (ofControlPlane.isEmpty ? [first] : ofControlPlane)
             .map { "    --waive \"\($0.rule.rawValue) \($0.subject ?? "") until YYYY-MM-DD: REASON\"" }

@@ -40,7 +40,7 @@ struct FindingsWithSameCause {
 
     /// Returns the names of the affected objects, each with its downtime if that is known: `shop/db for 2 min to 13
     /// min`.
-    func timedSubjects(_ style: TextLayoutOptions) -> [String] {
+    func subjectsWithDowntime(_ style: TextLayoutOptions) -> [String] {
         var seen: Set<String> = []
         return zip(findings, names).filter { seen.insert($1).inserted }.map { finding, name in
             finding.outage.map { "\(name) \(style.localize($0))" } ?? name
@@ -58,7 +58,7 @@ struct FindingsWithSameCause {
 
     private var commonHeadline: FindingHeadline {
         if first.outage != nil { return .outage }
-        return first.leavesData ? .dataLeftBehind : FindingHeadline.of(first.rule, first.severity)
+        return first.isAboutHostPathData ? .dataLeftBehind : FindingHeadline.of(first.rule, first.severity)
     }
 
     /// Returns each affected object with its nodes: `shop/debug-ben on w-2`, `shop/web on 190 nodes`.
@@ -75,8 +75,7 @@ struct FindingsWithSameCause {
         }
     }
 
-    /// Returns the headline for this group of findings. For one affected object, the headline is the finding's own
-    /// message. For several objects, it is the general text for this kind of finding.
+    /// Returns the group's headline. If only one object is affected, this is the finding's own message.
     func headline(in terms: OrchestratorWording) -> LocalizableMessage {
         let count = subjects.count
         let others = count - 1
@@ -84,13 +83,13 @@ struct FindingsWithSameCause {
         if usesFirstMessage {
             return "\(first.problem); the same is true for \(others, "other node")"
         }
-        // Some headlines state a number of pods. One finding may name a whole workload with several pods, because users
-        // accept findings by workload name. So count the pods, and not only the named objects.
+        // Some headlines state a number of pods. Count the pods then, because one finding may stand for a whole
+        // workload.
         return commonHeadline.text(commonHeadline.countsPods ? max(count, podCount) : count, in: terms)
     }
 
-    /// True if the group's headline is simply the message of its first finding. This applies to findings about
-    /// Kubernetes versions. They differ too much to share a general headline.
+    /// True for findings about Kubernetes versions. They differ too much for a common headline, so the first message is
+    /// used.
     var usesFirstMessage: Bool {
         first.rule == .versionSkew || first.rule == .versionNote && first.severity == .warning
     }
@@ -103,20 +102,17 @@ struct FindingsWithSameCause {
         return counts.values.reduce(0, +)
     }
 
-    /// The findings, split into subgroups whose messages are identical apart from the node and pod names. The original
-    /// order is kept.
-    var byReason: [FindingsWithSameCause] {
+    /// The findings, grouped by message. Node and pod names in the messages are ignored.
+    var groupedByMessage: [FindingsWithSameCause] {
         Self.all(findings) { GroupingKey(rule: $0.rule, severity: $0.severity, subject: $0.reason) }
     }
 
-    /// True if the output must list a separate reason for each affected object. This is needed when the group's
-    /// headline alone does not explain the problem and its solution.
-    var hasReasons: Bool {
+    /// True if the headline alone does not explain the problem, so each affected object needs its own message.
+    var needsDetails: Bool {
         subjects.count > 1 && !usesFirstMessage && !FindingHeadline.selfExplanatoryRules.contains(first.rule)
     }
 
-    /// This group without its first finding.
-    var others: FindingsWithSameCause { FindingsWithSameCause(findings: Array(findings.dropFirst())) }
+    var withoutFirst: FindingsWithSameCause { FindingsWithSameCause(findings: Array(findings.dropFirst())) }
 
     /// The advice on how to solve the problem, worded so that it applies to all findings of the group.
     var fix: LocalizableMessage { subjects.count == 1 ? first.advice : first.genericFix }
@@ -126,8 +122,8 @@ extension Finding {
     /// The name of the object that the finding is about. The user needs this name to inspect or scale the object, or to
     /// accept the finding with `--waive`.
     var name: String {
-        // If the property `fact` is set, the finding is about a change in a Kubernetes release. The property `subject`
-        // may then name that change instead of a cluster object. So return the name of the affected node.
+        // For a finding about a change in a Kubernetes release, use the node's name. Its `subject` may not be a cluster
+        // object.
         if fact != nil, let node { return node }
         return subject ?? workload.map { "\($0.namespace)/\($0.name)" } ?? budget.map { "\($0)" } ?? pod.map { "\($0)" }
             ?? node
@@ -150,7 +146,6 @@ extension Finding {
         pod.map { genericMessage.replacing("\($0)", with: "NODE") } ?? genericMessage
     }
 
-    /// True if the user has accepted this finding, with `--waive` or in the settings. Otherwise the finding would block
-    /// the maintenance of its node.
+    /// True if this finding would block its node, but the user has accepted it (with `--waive` or in the settings).
     var isWaived: Bool { severity != .obstacle && subject != nil && rule.isWaivable }
 }

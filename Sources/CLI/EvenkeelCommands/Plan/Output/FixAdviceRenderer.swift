@@ -13,11 +13,9 @@ struct FixAdviceRenderer {
         command = fix.command.flatMap { text.hasSuffix($0) ? $0 : nil }
     }
 
-    /// Returns the advice for a finding, on one line if possible. Tries each of `prefixes` before the advice, and uses
-    /// the first line that fits the terminal. Longer advice is wrapped, never truncated.
+    /// Returns the advice on one line, after the first of `prefixes` that fits. Longer advice is wrapped.
     ///
-    /// - Parameter mayOmitExplanation: true if long advice may be shortened to its shell command. The command must be
-    ///   safe without the explanation.
+    /// - Parameter mayOmitExplanation: true if it is safe to show only the advice's shell command.
     func summary(_ prefixes: [String], _ style: TextLayoutOptions, mayOmitExplanation: Bool) -> [String] {
         if let line = prefixes.map({ $0 + fullText }).first(where: { TerminalText.width($0) <= style.width }) {
             return [line]

@@ -2,8 +2,8 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// Renders the results of the checks that run on the nodes' machines at the start of a run. Each cause appears once,
-/// with the affected nodes and the advice on how to solve it.
+/// Renders the problems that the SSH checks found at the start of a run. Each cause appears once, with its nodes and
+/// advice.
 struct MachineFindingsRenderer {
     private let findings: [Finding]
 
@@ -23,13 +23,10 @@ struct MachineFindingsRenderer {
 }
 
 extension FindingsWithSameCause {
-    /// True if the findings in this group come from checks of the nodes' machines. These checks test whether the
-    /// playbook can run on a machine. All findings of such a group have the same message.
+    /// True if these findings come from the checks of whether the playbook can run on a machine.
     var isAboutMachines: Bool { Finding.Rule.machineRules.contains(first.rule) }
 
-    /// The label of the findings in the output, such as `machine-check dpkg-interrupted`. The first word is the name of
-    /// the findings' rule. A check on a node's machine adds its own code as the second word. The user needs both words
-    /// to accept the finding with `--waive`.
+    /// The label of the findings, such as `machine-check dpkg-interrupted`. The user needs both words for `--waive`.
     var tag: String {
         [first.rule.rawValue, isAboutMachines ? first.subject : nil].compactMap(\.self).joined(separator: " ")
     }

@@ -5,9 +5,8 @@ import Planning
 enum NextCommandHint {
     /// Suggests running the plan, which was saved to this file.
     case run(file: String, options: [String])
-    /// This plan was not saved, so suggests planning again and saving the plan to a file. `arguments` are the
-    /// command-line arguments of the `plan` command. Nil if that command read standard input, because it cannot be
-    /// repeated then.
+    /// Suggests planning again with the same `arguments`, and saving the plan this time. They are nil if the command
+    /// read standard input, which cannot be repeated.
     case save(arguments: [String]?)
 
     func lines(_ plan: Plan, _ notes: PlanNotes, _ style: TextLayoutOptions) -> [String] {
@@ -27,7 +26,7 @@ enum NextCommandHint {
                 "Saved to \(file). It cannot run yet: plan again with --playbook \(playbook), the steps for your nodes."
             ]
         }
-        if let server = plan.missingServer {
+        if let server = plan.missingControlPlaneNode {
             return ["Saved to \(file). It cannot run yet: it needs the whole control plane, and \(server) is skipped."]
         }
         if plan.anonymizedAt != nil {
@@ -68,12 +67,11 @@ enum NextCommandHint {
 }
 
 extension Plan {
-    /// True if the plan needs a playbook but has none, so that it cannot be executed. A plan needs a playbook if it
-    /// uncordons its nodes again after their maintenance.
+    /// True if the plan cannot run because it has no playbook. Only a plan that returns its nodes to service needs one.
     fileprivate var lacksPlaybook: Bool { playbook == nil && request.returnsNodes }
 
-    /// The first NotReady node in a plan that replaces or removes nodes. Evenkeel removes the pods of such a node only
-    /// if the user declares that its machine is powered off.
+    /// The first NotReady node that the plan replaces or removes. To drain it, the user must confirm that it is powered
+    /// off.
     fileprivate var notReadyNode: String? {
         request.returnsNodes ? nil : findings.first { $0.rule == .nodeNotReady }?.node
     }

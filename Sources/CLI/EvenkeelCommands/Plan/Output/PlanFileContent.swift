@@ -32,21 +32,19 @@ struct PlanFileContent: Encodable {
 }
 
 extension PlanFileContent {
-    /// Encodes the plan file without the pod moves (which pod goes from which node to which). Each wave gets an empty
-    /// list of moves.
+    /// Encodes the plan file with an empty list of pod moves in each wave.
     private struct DocumentWithoutPodMoves: Encodable {
         var document: PlanFileContent
 
         func encode(to encoder: any Encoder) throws {
-            try PlanFile(document.plan, hasMoves: false).encode(to: encoder)
+            try PlanFile(document.plan, includingMoves: false).encode(to: encoder)
             try document.notes.encode(to: encoder)
         }
     }
 
     /// The document as JSON, exactly as ``Console/json(_:)`` would write it.
     ///
-    /// A big plan lists a hundred thousand pod moves from one node to another, and `JSONEncoder` is too slow for so
-    /// many. So the document is encoded without the moves, which are then inserted as text.
+    /// The pod moves are inserted as plain text, because `JSONEncoder` is too slow for a hundred thousand of them.
     var text: String {
         get throws {
             let lines = try Console.json(DocumentWithoutPodMoves(document: self)).utf8
@@ -75,7 +73,7 @@ extension PlanFileContent {
         }
     }
 
-    /// The approximate size of the JSON text for one pod move (a pod with its old and new node), in bytes.
+    /// The approximate size of one pod move in JSON, in bytes.
     private static let lengthOfMove = 160
 
     /// Appends the JSON text of the pod moves to `text`. The text is appended in small pieces, because string
@@ -108,8 +106,7 @@ extension String {
 
 /// Information for users in a plan file. Programs that read the plan ignore it. Keys without a value are omitted.
 struct PlanNotes: Codable {
-    /// How much of its error budget each service level objective (SLO) is expected to use during the run. Nil if there
-    /// are no objectives.
+    /// The share of each SLO's error budget that the run is expected to use. Nil without SLOs.
     var objectives: [ErrorBudgetForecast]?
     /// The maintenance windows that the plan's waves would use if the run started right after planning. Nil if
     /// maintenance is allowed at any time.
@@ -133,8 +130,7 @@ struct PlanNotes: Codable {
     var suggestedPlaybook: String?
     /// The nodes on which the playbook's `needed` script has found nothing to do.
     var upToDate: [String]?
-    /// A hash of the plan's waves, computed when the planner validated them. It reveals later edits of the waves. See
-    /// ``Planning/Plan/fingerprint``.
+    /// A hash of the waves as the planner validated them, to detect later edits.
     private var provenFingerprint: String?
 
     /// Creates empty notes.
@@ -157,12 +153,8 @@ struct PlannedMaintenanceWindow: Codable {
 }
 
 extension PlanNotes {
-    /// Creates the notes for a plan.
-    ///
-    /// - Parameters:
-    ///   - estimates: the expected durations, used to assign the waves to maintenance windows.
-    ///   - measured: the durations that earlier runs measured.
-    ///   - runOptions: the command-line options that `evenkeel run` needs, as the user typed them.
+    /// Creates the notes for a plan. `measured` are the durations of earlier runs, and `runOptions` are the options for
+    /// `evenkeel run`.
     init(
         on plan: Plan,
         _ settings: Settings,
@@ -173,7 +165,7 @@ extension PlanNotes {
     ) throws {
         let objectives = ErrorBudgetForecast.of(plan, settings, on: cluster, measured)
         self.objectives = objectives.isEmpty ? nil : objectives
-        windows = try PlannedMaintenanceWindow.all(plan, settings, on: cluster, estimates)
+        windows = try PlannedMaintenanceWindow.assignWaves(plan, settings, on: cluster, estimates)
         if case .replace(let name, let replacementNode?) = plan.request.purpose, !plan.waves.isEmpty {
             inherited = cluster.node(name).flatMap { node in
                 cluster.node(replacementNode).map { cluster.metadataToCopy(of: node).missing(on: $0).lines }
@@ -185,9 +177,8 @@ extension PlanNotes {
         provenFingerprint = plan.fingerprint
     }
 
-    /// True if the waves were edited after the planner validated them. False if the plan file has no fingerprint (a
-    /// hash of the waves).
-    func isOutdated(by plan: Plan) -> Bool { provenFingerprint.map { $0 != plan.fingerprint } ?? false }
+    /// True if the waves were edited after planning. False if the plan file has no hash to compare with.
+    func wereWavesEdited(in plan: Plan) -> Bool { provenFingerprint.map { $0 != plan.fingerprint } ?? false }
 }
 
 extension Plan {

@@ -8,13 +8,14 @@ struct PlanSummaryRenderer {
     private let terms: OrchestratorWording
     private let planned: Int
     private let blocked: Int
-    /// True if the plan's waves were edited after planning. The planner's safety checks then no longer apply to the
-    /// plan.
-    private let isChanged: Bool
+    /// If true, the planner's safety checks no longer apply to the plan.
+    private let wereWavesEdited: Bool
     private let areMachinesChecked: Bool
 
     init(_ plan: Plan, _ notes: PlanNotes) {
-        (self.plan, terms, isChanged) = (plan, notes.terms ?? OrchestratorWording(), notes.isOutdated(by: plan))
+        (self.plan, terms, wereWavesEdited) = (
+            plan, notes.terms ?? OrchestratorWording(), notes.wereWavesEdited(in: plan)
+        )
         areMachinesChecked = notes.machinesChecked == true
         let nodes = Set(plan.nodes)
         planned = nodes.count
@@ -46,14 +47,12 @@ struct PlanSummaryRenderer {
         return [first] + head.dropFirst() + (statistics.isEmpty ? [] : rest) + (checks ?? [])
     }
 
-    /// True if the snapshot contains the pods of only some namespaces. A node may then have unknown pods, so Evenkeel
-    /// cannot tell whether its drain is safe.
+    /// True if the snapshot has the pods of only some namespaces. Evenkeel then cannot tell whether a drain is safe.
     private var isSnapshotPartial: Bool {
         plan.findings.contains { $0.rule == .missingKind && $0.subject == Cluster.ObjectKind.pods.rawValue }
     }
 
-    /// True if Evenkeel had to skip one of its checks. False if the user has accepted the skipped check, with `--waive`
-    /// or in the settings.
+    /// True if Evenkeel had to skip a check, and the user has not accepted that.
     private var hasIncompleteChecks: Bool {
         plan.findings.contains {
             $0.rule == .notChecked && $0.severity != .note || $0.rule == .machineUnknown && !$0.isWaived
@@ -73,7 +72,7 @@ struct PlanSummaryRenderer {
     }
 
     private var verdict: (String, TextStyle) {
-        if isChanged { return ("UNKNOWN", .warning) }
+        if wereWavesEdited { return ("UNKNOWN", .warning) }
         if isSnapshotPartial || hasIncompleteChecks, plan.obstacles.isEmpty, !plan.waves.isEmpty {
             return ("UNKNOWN", .warning)
         }
@@ -82,29 +81,29 @@ struct PlanSummaryRenderer {
     }
 
     private var sentences: LocalizableMessage {
-        if isChanged { return "The waves have been changed since they were proven: check them with `evenkeel verify`." }
+        if wereWavesEdited {
+            return "The waves have been changed since they were proven: check them with `evenkeel verify`."
+        }
         if plan.waves.isEmpty { return emptyPlanMessage }
         if blocked > 0 {
             return "\(planned) of \(planned + blocked) nodes can be \(actionText). \(blocked) \(verb) blocked."
         }
         if isSnapshotPartial {
             return
-                "Only a part of the cluster's pods is in the snapshot: take it with -A. Judging by these pods, \(everyNode(isFirst: false)) can be \(actionText)."
+                "Only a part of the cluster's pods is in the snapshot: take it with -A. Judging by these pods, \(allNodesPhrase(isFirst: false)) can be \(actionText)."
         }
         if hasIncompleteChecks {
             return
-                "Some checks could not be made: see below. Judging by the others, \(everyNode(isFirst: false)) can be \(actionText)."
+                "Some checks could not be made: see below. Judging by the others, \(allNodesPhrase(isFirst: false)) can be \(actionText)."
         }
         return
-            "\(everyNode(isFirst: true)) can be \(actionText).\(plan.totals.evictions > 0 && overridden.isEmpty ? budgetGuarantee : LocalizableMessage())"
+            "\(allNodesPhrase(isFirst: true)) can be \(actionText).\(plan.totals.evictions > 0 && acceptedPDBFindings.isEmpty ? budgetGuarantee : LocalizableMessage())"
     }
 
-    /// The sentence that tells the user that the plan violates no PDB. Swarm and ECS have no PDBs. For them, the
-    /// sentence says that no service loses more replicas than allowed.
+    /// The sentence that says that the plan violates no PDB. For Swarm and ECS, it speaks of service replicas instead.
     private var budgetGuarantee: LocalizableMessage {
-        // Find out whether the plan's disruption limits belong to Swarm or ECS services, which have no PDBs. The name
-        // of such a limit begins with the service's kind. Compare only that prefix, because parsing each name is too
-        // slow for a big plan.
+        // Recognize Swarm and ECS services by the prefix of their names. Parsing each name would be too slow for a big
+        // plan.
         let kinds = [WorkloadID.serviceKind, WorkloadID.globalServiceKind].map { "\($0) " }
         let limited = plan.waves.lazy.flatMap(\.budgets)
         let hasServices =
@@ -115,10 +114,9 @@ struct PlanSummaryRenderer {
 
     private var verb: LocalizableMessage { blocked == 1 ? "is" : "are" }
 
-    /// Returns a phrase for all nodes of the plan, such as `all 5 selected nodes`, or the name of the only node.
-    ///
-    /// - Parameter isFirst: true if the phrase begins a sentence, and so needs a capital letter.
-    private func everyNode(isFirst: Bool) -> LocalizableMessage {
+    /// Returns a phrase such as `all 5 selected nodes`, or the name of the only node. With `isFirst`, the phrase is
+    /// capitalized.
+    private func allNodesPhrase(isFirst: Bool) -> LocalizableMessage {
         if planned == 1 { return "\(plan.nodes[0])" }
         let request = plan.request
         let isPart = !request.selector.isEmpty || request.nodeNames != nil || !request.skippedNodes.isEmpty
@@ -147,7 +145,7 @@ struct PlanSummaryRenderer {
     }
 
     /// The findings about blocking PDBs that the user has accepted. The run is allowed to violate these PDBs.
-    private var overridden: [Finding] {
+    private var acceptedPDBFindings: [Finding] {
         let rules: Set<Finding.Rule> = [
             .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .uncountedBudget,
         ]

@@ -12,11 +12,9 @@ struct PlanTextRenderer {
     private let listsMoves: Bool
     private let assumptions: String?
 
-    /// Creates the renderer for a plan.
-    ///
     /// - Parameters:
-    ///   - listsMoves: whether to list the node to which each evicted pod moves.
-    ///   - assumptions: a text that says what the plan's time estimate is based on. Nil if that is no longer known.
+    ///   - listsMoves: true to show the node to which each evicted pod moves.
+    ///   - assumptions: what the time estimate is based on; nil if unknown.
     init(
         plan: Plan,
         notes: PlanNotes,
@@ -37,12 +35,13 @@ struct PlanTextRenderer {
         let effects = PlanWarningsRenderer(plan.findings, in: plan.waves, isVerbose: style.isVerbose, terms)
         var parts = [answer.lines(style), obstacles.lines(style), notes.requiredFiles?.lines(style) ?? []]
         parts += effects.paragraphs(style)
-        parts += [waivers, copiedMetadata, WaveTableRenderer(plan, terms, style).lines]
+        parts += [acceptedFindingLines, copiedMetadata, WaveTableRenderer(plan, terms, style).lines]
         if listsMoves { parts += plan.waves.map { WavePodMovesRenderer($0, of: plan, terms).lines } }
-        parts += [rebalance, windows, objectives, boundsAndAssumptions, trialHints, next.lines(plan, notes, style)]
+        parts += [
+            rebalance, windows, errorBudgetLines, boundsAndAssumptions, trialHints, next.lines(plan, notes, style),
+        ]
         parts.removeAll(where: \.isEmpty)
-        // If the output is taller than the terminal, its first lines scroll away. So repeat at the end whether the plan
-        // can be executed, and the most important advice.
+        // The first lines of a long output scroll away. So repeat the result and the main advice at the end.
         if parts.reduce(parts.count - 1, { $0 + $1.count }) > style.height - 1 {
             let fix = plan.obstacles.isEmpty ? effects.worstImpactLines(style) : obstacles.bestFixLines(style)
             parts.append([answer.line(style)] + fix)
@@ -50,9 +49,8 @@ struct PlanTextRenderer {
         return parts.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
-    /// Lists the waivers that this plan uses. With a waiver, the user accepts a finding that would block the plan.
-    /// Unused waivers are not listed here, because the plan reports them as findings.
-    private var waivers: [String] {
+    /// Lists the blocking findings that the user has accepted for this plan.
+    private var acceptedFindingLines: [String] {
         let idle = Set(plan.findings.filter { $0.rule == .expiredWaiver }.compactMap(\.subject))
         let texts = plan.policy.waivers.map(\.text).filter { !idle.contains($0) }
         if texts.isEmpty { return [] }
@@ -101,16 +99,15 @@ struct PlanTextRenderer {
         return lines
     }
 
-    /// The output lines that show how much of each SLO's error budget the run is expected to use.
-    private var objectives: [String] {
+    /// Shows how much of each SLO's error budget the run is expected to use.
+    private var errorBudgetLines: [String] {
         guard let objectives = notes.objectives, !plan.waves.isEmpty else { return [] }
         let table = ErrorBudgetForecast.table(objectives).render(width: style.width, color: style.usesColor)
         return ["Expected effect on your objectives"] + table.split(separator: "\n").map(String.init)
     }
 
-    /// The hints for an upgrade with `--trial`, which upgrades the control plane so that a rollback stays possible. If
-    /// this plan starts such an upgrade, the hints show the commands to roll back or finish it. If this plan finishes
-    /// such an upgrade, they warn that a rollback is no longer possible.
+    /// Hints for a reversible upgrade (`--trial`): how to finish it or roll it back. The plan that finishes it gets a
+    /// warning instead.
     private var trialHints: [String] {
         guard let step = plan.request.trialPhase, !plan.waves.isEmpty else { return [] }
         switch step.kind {
@@ -125,9 +122,8 @@ struct PlanTextRenderer {
         }
     }
 
-    /// The extra lines for `--verbose`. They show three numbers of the plan: waves, rounds of evictions, and evictions.
-    /// Each number is shown with its theoretical minimum. The lines also list the durations that the time estimate
-    /// assumes.
+    /// Extra lines for `--verbose`: the plan's totals next to their theoretical minimums, and the durations behind the
+    /// time estimate.
     private var boundsAndAssumptions: [String] {
         if !style.isVerbose || plan.waves.isEmpty { return [] }
         let (totals, bounds) = (plan.totals, plan.bounds)

@@ -19,19 +19,14 @@ struct PlanWarningsRenderer {
     private static let maxDetailedFindings = 2
     /// The maximum number of lines that list the affected objects of a shortened group of findings.
     private static let maxNameLines = 2
-    /// The maximum number of output lines for the list of workloads that have an outage during the run. This limit is
-    /// higher than `maxNameLines`, because users must be able to find their own workload in the list.
+    /// The maximum number of lines that list workloads with an outage. It is high, because users must find their own
+    /// workload in the list.
     private static let maxOutageLines = 20
     /// The advice that is shown for a group of findings if each affected pod needs a different solution.
     private static let individualFixesHint: LocalizableMessage =
         "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks"
 
-    /// Selects the warnings and notes to show, and groups them.
-    ///
-    /// - Parameters:
-    ///   - planned: the plan's waves, to show when each pod is evicted.
-    ///   - isVerbose: whether purely informational notes are shown too.
-    ///   - terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
+    /// Selects the warnings and notes to show, and groups them. Purely informational notes need `isVerbose`.
     init(
         _ findings: [Finding],
         in planned: [Wave] = [],
@@ -51,25 +46,23 @@ struct PlanWarningsRenderer {
             }
         }
         let all = FindingsWithSameCause.all(findings) { finding in
-            // Some pods stay Pending until their own node is uncordoned. Put all findings about such pods into one
-            // group. The reasons differ, but the effect on users is the same.
+            // Put all pods that stay Pending until their node is uncordoned into one group. The reasons differ, but the
+            // effect is the same.
             let rule = finding.isWaitingForNode ? .pinnedPod : finding.rule
             let subject: LocalizableMessage =
-                finding.outage != nil ? "outage" : finding.leavesData ? "data" : finding.ungroupedMessage
-            // Do not merge findings about Kubernetes versions into one group, because each has its own advice. So make
-            // the advice part of the grouping key.
+                finding.outage != nil ? "outage" : finding.isAboutHostPathData ? "data" : finding.ungroupedMessage
+            // Group findings about Kubernetes versions by their advice, because each has its own.
             let fix = rule == .versionNote ? finding.advice : ""
             return FindingsWithSameCause.GroupingKey(rule: rule, severity: finding.severity, fix: fix, subject: subject)
         }
         groups = all.enumerated().sorted {
             (Self.rank($0.element.first), $0.offset) < (Self.rank($1.element.first), $1.offset)
         }.map(\.element)
-        waves = Self.departures(of: Set(findings.compactMap(\.pod)), in: planned)
+        waves = Self.evictionWaves(of: Set(findings.compactMap(\.pod)), in: planned)
     }
 
-    /// Returns the number of the wave that evicts a pod, by pod and node. A plan may evict a pod more than once. For
-    /// each pod and node, the first such wave is returned.
-    private static func departures(of pods: Set<PodID>, in planned: [Wave]) -> [EvictionKey: Int] {
+    /// Returns the number of the first wave that evicts each pod from each node.
+    private static func evictionWaves(of pods: Set<PodID>, in planned: [Wave]) -> [EvictionKey: Int] {
         var waves: [EvictionKey: Int] = [:]
         for wave in pods.isEmpty ? [] : planned {
             for move in wave.moves where pods.contains(move.pod) {
@@ -88,7 +81,7 @@ struct PlanWarningsRenderer {
 
     /// Returns the sort rank of a finding. Findings with the greatest impact on users come first.
     private static func rank(_ finding: Finding) -> Int {
-        if finding.outage != nil || finding.leavesData { return 0 }
+        if finding.outage != nil || finding.isAboutHostPathData { return 0 }
         if finding.isWaitingForNode { return 3 }
         switch finding.rule {
         case .singleReplica, .wideBudget: return 1
@@ -154,14 +147,14 @@ struct PlanWarningsRenderer {
         // If the user has accepted these findings (with `--waive` or in the settings), print the first finding in full.
         // This shows what was accepted.
         let isWaived = group.first.isWaived
-        let shown = isWaived ? group.others.timedSubjects(style) : group.timedSubjects(style)
+        let shown = isWaived ? group.withoutFirst.subjectsWithDowntime(style) : group.subjectsWithDowntime(style)
         let indent = isWaived ? "        \(style.localize("likewise")) " : "    "
         let names = TextWrapper.list(shown, width: style.textWidth, indent: indent, maxLines: maxLines) {
             style.localize("and \($0) more (--verbose)")
         }
         let fixes = Set(group.findings.map(\.genericFix))
         let fix =
-            group.first.isWaitingForNode && group.hasReasons
+            group.first.isWaitingForNode && group.needsDetails
             ? Self.individualFixesHint : fixes.count == 1 ? group.fix : nil
         let head = TextWrapper.lines(headline(of: group, style), width: style.textWidth, rest: "    ")
         let first =
@@ -178,8 +171,7 @@ struct PlanWarningsRenderer {
 }
 
 extension Finding {
-    /// Some kinds of findings may only be grouped if their messages are identical. For such a finding, this is its
-    /// message, which becomes part of the grouping key. Empty for all other findings.
+    /// The message, if this finding may only be grouped with findings that have the same message. Otherwise empty.
     fileprivate var ungroupedMessage: LocalizableMessage {
         [.inconsistentObject, .notChecked].contains(rule) || Rule.machineRules.contains(rule) ? problem : ""
     }

@@ -5,9 +5,11 @@ import Planning
 import Rollout
 
 extension PlannedMaintenanceWindow {
-    /// Assigns the waves to maintenance windows, assuming that the run starts now and each wave takes its maximum time.
-    /// Nil if maintenance is always allowed or the plan is empty.
-    static func all(
+    /// Assigns the waves to maintenance windows. Assumes that the run starts now, and that each wave takes its maximum
+    /// time.
+    ///
+    /// Nil if there are no windows or no waves.
+    static func assignWaves(
         _ plan: Plan,
         _ settings: Settings,
         on cluster: Cluster,
@@ -15,7 +17,7 @@ extension PlannedMaintenanceWindow {
     ) throws -> [PlannedMaintenanceWindow]? {
         let schedule = try MaintenanceWindowSchedule(settings.windows, from: plan.createdAt)
         if schedule.isAlwaysOpen || plan.waves.isEmpty { return nil }
-        let times = estimates.waves(of: plan, in: cluster)
+        let times = estimates.waveDurations(of: plan, in: cluster)
         let waves = zip(plan.waves, times).map { wave, time in
             let soak = wave.isCanary ? plan.policy.canary?.soak ?? .zero : .zero
             return (number: wave.number, time: Duration.seconds(time.high), soak: soak)

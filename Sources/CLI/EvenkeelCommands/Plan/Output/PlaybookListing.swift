@@ -6,10 +6,8 @@ struct PlaybookListing: Sendable {
     private let playbook: EmbeddedPlaybook
     private let hasFunctions: Bool
 
-    /// Creates the listing of a playbook.
-    ///
-    /// - Parameter hasFunctions: true to show the content of the playbook's included files of shell functions. These
-    ///   files are long, so with false only their names are listed.
+    /// - Parameter hasFunctions: true to print the included shell libraries in full. They are long, so false prints
+    ///   only their names.
     init(_ playbook: EmbeddedPlaybook, hasFunctions: Bool = true) {
         (self.playbook, self.hasFunctions) = (playbook, hasFunctions)
     }

@@ -6,8 +6,8 @@ import Reporting
 /// evictions.
 struct WavePodMovesRenderer {
     private let wave: Wave
-    /// The evicted pods that no controller recreates. The user has explicitly accepted that these pods are lost.
-    private let lost: Set<PodID>
+    /// These pods are not recreated after their eviction. The user has explicitly accepted that.
+    private let podsWithoutController: Set<PodID>
     private let terms: OrchestratorWording
 
     /// Creates the renderer for one wave.
@@ -15,7 +15,7 @@ struct WavePodMovesRenderer {
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ wave: Wave, of plan: Plan, _ terms: OrchestratorWording) {
         (self.wave, self.terms) = (wave, terms)
-        lost = Set(plan.findings.filter { $0.rule == .barePod }.compactMap(\.pod))
+        podsWithoutController = Set(plan.findings.filter { $0.rule == .barePod }.compactMap(\.pod))
     }
 
     var lines: [String] {
@@ -32,6 +32,7 @@ struct WavePodMovesRenderer {
 
     private func destination(_ move: PlannedPodMove) -> String {
         if move.to != move.from { return move.to }
-        return lost.contains(move.pod) ? "nowhere: nothing recreates it (waived)" : "waits for \(move.from)"
+        return podsWithoutController.contains(move.pod)
+            ? "nowhere: nothing recreates it (waived)" : "waits for \(move.from)"
     }
 }

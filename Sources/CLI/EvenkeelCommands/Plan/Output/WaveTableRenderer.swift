@@ -51,8 +51,7 @@ struct WaveTableRenderer {
         return table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
     }
 
-    /// The plan's waves, grouped into table rows. Usually each wave has its own row. Consecutive waves share a row if
-    /// each has one node, no evictions, and the same explanation text.
+    /// The waves of each table row. Consecutive similar waves share a row if each has one node and no evictions.
     private var waveGroups: [[Wave]] {
         var runs: [[Wave]] = []
         for wave in plan.waves {

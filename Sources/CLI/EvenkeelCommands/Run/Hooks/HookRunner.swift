@@ -5,8 +5,8 @@ import Foundation
 import Rollout
 import Support
 
-/// Sends the events of a run to the hooks (webhooks or commands) from the settings, without ever blocking the run.
-/// Messages that cannot be delivered in time are dropped and reported.
+/// Sends the events of a run to the user's hooks (webhooks or commands). Never blocks the run: a message that takes too
+/// long is dropped and reported.
 struct HookRunner: Sendable {
     struct Message: Encodable, Sendable {
         var event: String
@@ -24,14 +24,13 @@ struct HookRunner: Sendable {
         var secondsDown: Double?
         /// The command that the user has to run next. Nil if there is none.
         var next: String?
-        /// The name of the scheduled maintenance that the message is about (an entry under `maintenance` in the
-        /// settings).
+        /// The name of the `maintenance` entry in the settings that the message is about.
         var maintenance: String?
         /// The outcome of the maintenance window that the message is about.
         var outcome: String?
 
         /// The values that replace the placeholders in a hook's template for the request body.
-        var values: [String: String] {
+        var templateValues: [String: String] {
             let values = [
                 "event": event, "run": run, "cluster": cluster, "at": at, "text": text, "wave": wave.map { "\($0)" },
                 "node": node, "reason": reason, "next": next, "maintenance": maintenance, "outcome": outcome,
@@ -44,7 +43,7 @@ struct HookRunner: Sendable {
         /// Adds the result of the run to the message.
         fileprivate mutating func add(_ ending: RunResult) {
             (nodesDone, nodesTotal) = (ending.nodesDone, ending.nodesTotal)
-            (secondsDown, next) = (ending.secondsDown, ending.next)
+            (secondsDown, next) = (ending.secondsDown, ending.nextCommand)
             let down = DurationFormatter.text(.seconds(ending.secondsDown))
             text += "; \(ending.nodesDone) of \(ending.nodesTotal) nodes are done, and workloads were down for \(down)"
             if let next { text += "; next: `\(next)`" }
@@ -57,12 +56,12 @@ struct HookRunner: Sendable {
         var nodesTotal: Int
         /// The total downtime of all workloads, in seconds.
         var secondsDown: Double
-        /// The command that the user has to run next. Nil if there is none.
-        var next: String?
+        /// The command that the user should run next, if any.
+        var nextCommand: String?
     }
 
-    /// After the run has ended, Evenkeel keeps delivering queued messages to the hooks for at most this long. This is
-    /// long enough for a receiver that hangs for a minute.
+    /// How long queued messages are still delivered after the run has ended. Enough for a receiver that hangs for a
+    /// minute.
     private static let finalDeliveryTimeout: Duration = .seconds(120)
 
     private let run: RunMetadata
@@ -70,18 +69,14 @@ struct HookRunner: Sendable {
     private let time: any WallClock
     private let waitForStop: (@Sendable () async -> Void)?
     private let note: @Sendable (String) -> Void
-    /// One message queue for each hook (a webhook or a command), so that a hanging hook does not block the others.
-    /// `moments` are the events that the hook subscribes to.
+    /// One queue for each hook, so that a hanging hook does not block the others. `moments` are the events that the
+    /// hook subscribes to.
     private let outboxes: [(moments: Set<HookSettings.Trigger>, box: MessageOutbox<Message>)]
 
-    /// Creates the sender of one run's notifications.
-    ///
     /// - Parameters:
-    ///   - waves: tracks which waves of the plan have started and ended.
-    ///   - authorities: a file with CA certificates that are trusted for webhooks, in addition to the system's.
-    ///   - ending: returns the run's result when the run has ended or halted; nil if the result is unknown.
-    ///   - waitForStop: called after the run, while the last messages are being delivered. It returns when the user
-    ///     asks to stop waiting for that delivery.
+    ///   - authorities: a file with extra CA certificates for webhooks.
+    ///   - ending: returns the run's result, if known.
+    ///   - waitForStop: returns when the user no longer wants to wait for the last messages.
     init(
         _ hooks: [HookSettings],
         run: RunMetadata,
@@ -131,8 +126,7 @@ struct HookRunner: Sendable {
         for (moments, box) in outboxes where moments.contains(moment) { box.put(message) }
     }
 
-    /// Runs `body`, and meanwhile delivers the queued messages to the hooks. When `body` has ended, keeps delivering
-    /// the remaining messages for a limited time.
+    /// Delivers the queued messages while `body` runs, and for a limited time afterwards.
     func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         if outboxes.isEmpty { return try await body() }
         defer { for (_, box) in outboxes { reportUndelivered(box.undelivered) } }
@@ -166,8 +160,7 @@ extension HookRunner.Message {
 }
 
 extension RunEvent {
-    /// The name of this run event in the settings of hooks (webhooks or commands). A hook subscribes to the event by
-    /// this name. Nil if hooks are never notified of the event.
+    /// The name under which a hook (a webhook or a command) subscribes to this event. Nil if hooks never get the event.
     fileprivate var hookEvent: HookSettings.Trigger? {
         switch self {
         case .sessionStarted: .started

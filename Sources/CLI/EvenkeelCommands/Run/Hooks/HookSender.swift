@@ -15,7 +15,7 @@ struct HookSender: Sendable {
     /// has accepted the message.
     @discardableResult
     func deliver(_ message: HookRunner.Message, to hook: HookSettings) async -> Bool {
-        let body: any Encodable = hook.body?.filled(with: message.values) ?? message
+        let body: any Encodable = hook.body?.filled(with: message.templateValues) ?? message
         guard let json = tryOrLog({ try Console.json(body) }) else { return false }
         var problem = ""
         for attempt in 0...hook.retries {
@@ -61,8 +61,8 @@ struct HookSender: Sendable {
                 let proxy = URL(string: url).flatMap {
                     HTTPProxyResolver.proxyURL(for: $0, in: ProcessInfo.processInfo.environment)
                 }
-                let client = HTTPClient(.forQueries(trusting: authorities, proxy: proxy))
-                let answer = try await client.exchange(request)
+                let client = HTTPClient(.forQueries(extraCAFile: authorities, proxy: proxy))
+                let answer = try await client.send(request)
                 return answer.status < 300 ? nil : "\(url.urlWithoutPath) answers \(answer.status)"
             }
         } catch {

@@ -4,8 +4,8 @@ import Support
 
 /// Delivers the notifications of unattended maintenance to the hooks (webhooks or commands) from the settings.
 struct UnattendedMaintenanceNotifier: Sendable {
-    /// The hooks (webhooks or commands) from the settings, each with a key. A stored notification names its hook by
-    /// this key. The key is a hash, because a webhook's URL is often a secret and must not be stored.
+    /// The user's hooks (webhooks or commands), each with the key that stored notifications use. The key is a hash,
+    /// because a webhook's URL is often secret.
     private let hooks: [(key: String, settings: HookSettings)]
     private let cluster: String
     private let delivery: HookSender
@@ -23,7 +23,7 @@ struct UnattendedMaintenanceNotifier: Sendable {
             let earlier = settings.hooks[..<index].count { $0.target == hook.target }
             return ("\(PlanWithFileText.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
         }
-        delivery = HookSender(time: time, authorities: settings.ca, note: note)
+        delivery = HookSender(time: time, authorities: settings.caFile, note: note)
         self.cluster = cluster
     }
 

@@ -2,14 +2,13 @@ import Rollout
 
 /// Filters repeated eviction refusals. An eviction is retried many times, and only a changed reason is worth printing.
 struct EvictionErrorDeduplicator: Sendable {
-    /// The last refusal reason, by pod UID.
-    private var last: [String: String] = [:]
+    private var lastReasonByPodUID: [String: String] = [:]
 
     init() {}
 
     /// True if the event repeats an earlier eviction refusal: the same pod, and the same reason as last time.
     mutating func repeats(_ event: RunEvent) -> Bool {
         guard case .evictionRefused(_, _, let uid, let reason, _) = event else { return false }
-        return last.updateValue(reason, forKey: uid) == reason
+        return lastReasonByPodUID.updateValue(reason, forKey: uid) == reason
     }
 }

@@ -1,9 +1,8 @@
 import Reporting
 
-/// Draws log lines on a terminal, and below them a table. The log lines stay, and the table is replaced at each redraw.
+/// Draws log lines on a terminal, with a table below them that is redrawn in place.
 ///
-/// After each redraw, the cursor is at the start of the line below the table, and no special terminal mode is active.
-/// So the terminal stays usable if the program dies.
+/// No special terminal mode stays active between redraws, so the terminal is still usable if the program dies.
 struct LiveTableRenderer: Hashable, Sendable {
     private var drawn: [String] = []
 
@@ -19,8 +18,7 @@ struct LiveTableRenderer: Hashable, Sendable {
         return erase + (history + table).map { $0 + "\n" }.joined()
     }
 
-    /// Returns how many terminal rows a line takes. This can be more than one: a terminal that has become narrower
-    /// wraps the lines that were already drawn.
+    /// Returns how many terminal rows a line takes. A line that was already drawn wraps if the window gets narrower.
     private static func rows(of line: String, columns: Int) -> Int {
         max(1, (TerminalText.width(line) + columns - 1) / max(1, columns))
     }

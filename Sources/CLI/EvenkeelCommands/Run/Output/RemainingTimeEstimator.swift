@@ -7,12 +7,9 @@ struct RemainingTimeEstimator: Hashable, Sendable {
     private let estimate: EstimatedDurationRange?
     var start: RunStatus.SessionStart?
 
-    /// Creates the estimator for one run.
-    ///
     /// - Parameters:
-    ///   - estimate: the estimated duration of the whole plan. Nil if there is none.
-    ///   - start: how far the run had come when the current Evenkeel process started or resumed it. Nil if no process
-    ///     is executing the run.
+    ///   - estimate: the estimated duration of the whole plan.
+    ///   - start: the run's progress when the current process started or resumed it.
     init(estimate: EstimatedDurationRange?, start: RunStatus.SessionStart? = nil) {
         (self.estimate, self.start) = (estimate, start)
     }

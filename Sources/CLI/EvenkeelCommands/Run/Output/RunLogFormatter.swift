@@ -9,21 +9,17 @@ struct RunLogFormatter {
     private let isVerbose: Bool
     private let scope: DetailLevel
     private let clock: ZonedTimeFormatter
-    /// "trial" for an upgrade that can be rolled back (`--trial`), and "rollback" for the run that reverts such an
-    /// upgrade. Nil for other runs.
-    private let kind: String?
+    /// "trial" for a reversible upgrade (`--trial`), "rollback" for its rollback, and otherwise nil.
+    private let trialLabel: String?
 
-    /// Creates the formatter.
-    ///
-    /// - Parameter isVerbose: whether to also print a line for each pod that has left its node, and the output of each
-    ///   playbook step.
+    /// - Parameter isVerbose: true to also print each evicted pod and the output of each playbook step.
     init(
         isVerbose: Bool = false,
         scope: DetailLevel = .node,
         clock: ZonedTimeFormatter = ZonedTimeFormatter(),
-        kind: String? = nil
+        trialLabel: String? = nil
     ) {
-        (self.isVerbose, self.scope, self.clock, self.kind) = (isVerbose, scope, clock, kind)
+        (self.isVerbose, self.scope, self.clock, self.trialLabel) = (isVerbose, scope, clock, trialLabel)
     }
 
     /// How detailed the log lines are. This depends on the number of nodes, and on whether a live table is shown.
@@ -43,7 +39,7 @@ struct RunLogFormatter {
         case .waiting(.node, _) where scope == .nodesInTable && !isVerbose: return []
         case .waiting(let wait, let instant): return [timestamped(line(for: wait, at: instant), instant)]
         case .notice(let text): return [TerminalText.sanitized(text)]
-        case .status, .leaving, .conditions: return []
+        case .status, .evicting, .conditions: return []
         }
     }
 
@@ -67,7 +63,7 @@ struct RunLogFormatter {
         }
     }
 
-    private func named(_ outcome: String) -> String { kind.map { "\($0) \(outcome)" } ?? outcome }
+    private func named(_ outcome: String) -> String { trialLabel.map { "\($0) \(outcome)" } ?? outcome }
 
     private func timestamped(_ text: String, _ instant: Instant) -> String {
         "\(clock.time(instant))  \(TerminalText.sanitized(text))"
@@ -174,13 +170,13 @@ struct RunLogFormatter {
     /// Describes what the run waits for, and until when.
     func line(for wait: RunWaitReason, at instant: Instant) -> String {
         switch wait {
-        case .unproven(let wave, let reason, let deadline, let fix):
+        case .unsafeWave(let wave, let reason, let deadline, let fix):
             return "wave \(wave): cannot start yet: \(reason)\(deadlineText(deadline, at: instant))"
                 + (fix.map { "; fix: \($0)" } ?? "")
         case .gate(let name, let reason, let deadline):
             let left = DurationFormatter.text(deadline.since(instant))
             return "gate \u{201C}\(name)\u{201D} is closed: \(reason); waits another \(left), then halts safely"
-        case .unreadable(let reason):
+        case .watchLost(let reason):
             return "cannot reach the API: \(reason); no new node starts until it answers"
         case .window(let reason): return reason
         case .run(let reason, let deadline): return "waits: \(reason)\(deadlineText(deadline, at: instant))"
@@ -198,8 +194,7 @@ struct RunLogFormatter {
 }
 
 extension [PlaybookStepResult] {
-    /// The names of the playbook steps that were executed successfully, as a suffix for a log line: `: fetch, check`.
-    /// An upgrade repeats its preparation steps for every minor version, but each name is listed only once.
+    /// The names of the successful steps without duplicates, as a suffix for a log line: `: fetch, check`.
     fileprivate var namesOfDone: String {
         var seen: Set<String> = []
         let names = filter { $0.outcome == .done && seen.insert($0.name).inserted }.map(\.name)

@@ -27,12 +27,9 @@ actor RunProgressDisplay {
     private var refusals = EvictionErrorDeduplicator()
     private let items = AsyncStream<DisplayEvent>.makeStream()
 
-    /// Creates the progress display.
-    ///
     /// - Parameters:
-    ///   - plan: the plan that is executed. Nil for the drain of one node, where every pod is shown.
-    ///   - terminal: returns the size of the terminal for the live table. If this function is nil or returns nil, only
-    ///     log lines are printed.
+    ///   - plan: nil for the drain of one node.
+    ///   - terminal: returns the terminal's size. Without a size, there is no live table.
     init(
         _ verbosity: Verbosity,
         of plan: Plan? = nil,
@@ -50,7 +47,7 @@ actor RunProgressDisplay {
             isVerbose: verbosity == .verbose,
             scope: plan == nil ? .node : terminal == nil ? .nodes : .nodesInTable,
             clock: clock,
-            kind: plan?.request.trialOrRollback
+            trialLabel: plan?.request.trialOrRollback
         )
     }
 
@@ -109,7 +106,7 @@ actor RunProgressDisplay {
         case .status(let status):
             tracker.record(status)
             progressTable = RunProgressTable(status: status, title: plan?.request.title, estimate: plan?.estimate)
-        case .notice, .leaving, .conditions: break
+        case .notice, .evicting, .conditions: break
         }
         progressTable?.tracker = tracker
     }

@@ -13,16 +13,14 @@ struct RunProgressTracker: Hashable, Sendable {
     }
 
     private var currentWait: ActiveWait?
-    /// Identifies what the whole run is waiting for. The displayed waiting time restarts when this value changes. It
-    /// does not restart when only the text of the reason changes.
+    /// Identifies what the run is waiting for. The displayed waiting time restarts only when this value changes.
     private var awaitedObject = ""
     /// For each node: the highest number of pods that were waiting for eviction at the same time.
     private(set) var maxPodsByNode: [String: Int] = [:]
-    /// When each node was cordoned.
-    private var cordoned: [String: Instant] = [:]
+    /// When each node was cordoned, by node name.
+    private var cordonTimes: [String: Instant] = [:]
 
-    /// While a run waits, it reports the reason every minute. If no report comes for this long, the display no longer
-    /// shows the run as waiting.
+    /// The run no longer counts as waiting after this long without a report. A waiting run reports every minute.
     private static let waitExpiry: Duration = .seconds(90)
 
     /// Returns what the whole run is waiting for. Nil if the run has not reported waiting within `waitExpiry`.
@@ -31,7 +29,7 @@ struct RunProgressTracker: Hashable, Sendable {
     }
 
     /// Returns the time since the node's cordon. Nil if no cordon was seen.
-    func outOfServiceTime(of node: String, until now: Instant) -> Duration? { cordoned[node].map { now.since($0) } }
+    func outOfServiceTime(of node: String, until now: Instant) -> Duration? { cordonTimes[node].map { now.since($0) } }
 
     mutating func record(_ status: RunStatus) {
         for node in status.nodes {
@@ -40,8 +38,7 @@ struct RunProgressTracker: Hashable, Sendable {
     }
 
     mutating func record(_ wait: RunWaitReason, _ text: String, at instant: Instant) {
-        // The run has reported a reason for waiting. Ignore the reason here if it delays only one node. The live table
-        // shows such a reason in the row of that node.
+        // Ignore a wait that delays only one node, because the table shows it in that node's row.
         if wait.isOfOneNode { return }
         let present = wait.key == awaitedObject ? self.wait(at: instant) : nil
         awaitedObject = wait.key
@@ -50,7 +47,7 @@ struct RunProgressTracker: Hashable, Sendable {
 
     mutating func record(_ event: RunEvent, at instant: Instant) {
         switch event {
-        case .cordoned(let node): cordoned[node] = instant
+        case .cordoned(let node): cordonTimes[node] = instant
         case .waveAdmitted, .startedEarly, .gatePassed: currentWait = nil
         default: break
         }

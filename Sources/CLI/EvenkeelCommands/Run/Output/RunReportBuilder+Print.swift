@@ -6,7 +6,7 @@ extension RunReportBuilder {
     func show(as format: OutputFormat) throws {
         switch format {
         case .json: Console.printResult(try Console.json(jsonReport))
-        case .text: period(in: .current).show()
+        case .text: availabilityReport(in: .current).show()
         }
     }
 }

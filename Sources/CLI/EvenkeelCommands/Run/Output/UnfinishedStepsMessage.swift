@@ -1,8 +1,7 @@
 import ClusterModel
 import Execution
 
-/// When the user stops a run, the playbook steps in progress must finish first. This type lists these steps. For each
-/// step, it shows a command that ends the step immediately.
+/// Lists the playbook steps that a stopping run still waits for, each with a command that ends the step at once.
 enum UnfinishedStepsMessage {
     /// Returns one line for each node on which a playbook step is executing.
     ///

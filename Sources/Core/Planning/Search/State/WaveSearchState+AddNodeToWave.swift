@@ -5,7 +5,8 @@ extension WaveSearchState {
         guard let first = wave.nodes.first else { return true }
         if wave.nodes.count >= task.limits.maxOut { return false }
         if task.limits.oneZoneAtATime && indexed.zone[node] != indexed.zone[first] { return false }
-        for group in task.limits.groupsOf[node] where outOfGroup[group] >= task.limits.groups[group].limit {
+        for group in task.limits.groupsOf[node] where unavailableNodesByGroup[group] >= task.limits.groups[group].limit
+        {
             return false
         }
         for need in limitUsage[node]
@@ -16,7 +17,9 @@ extension WaveSearchState {
     }
 
     /// Adds `node` to the wave if all its pods can be placed.
-    mutating func join(_ node: Int, _ options: PlacementOptions) -> Bool { !isStuck(node) && join([node], options) }
+    mutating func join(_ node: Int, _ options: PlacementOptions) -> Bool {
+        !isStillUndrainable(node) && join([node], options)
+    }
 
     /// Adds several nodes to the current wave at once, if all their pods can be placed. Some nodes can only be drained
     /// together, for example because of pod affinity.
@@ -24,18 +27,18 @@ extension WaveSearchState {
         tries += 1
         let before = wave
         var unschedulable: Int?
-        if wave.nodes.isEmpty, !relaxed.contains(.rounds) {
+        if wave.nodes.isEmpty, !ignoredRules.contains(.rounds) {
             wave.rounds = max(wave.rounds, nodes.map { rounds(of: $0) }.max() ?? 1)
         }
         var log: [UndoEntry] = []
         var joining: [Int] = []
         for node in nodes {
-            for pod in incomingPods[node] { log.append(UndoEntry(pod: pod, before: node)) }
+            for pod in incomingPods[node] { log.append(UndoEntry(pod: pod, previousTarget: node)) }
             joining += podsOnNode[node].filter { indexed.evictionResult[$0] != .notRecreated }
         }
         let displaced = log.map(\.pod)
         for pod in displaced { unassign(pod) }
-        for node in nodes { takeOut(node) }
+        for node in nodes { markOutOfService(node) }
         if !wave.needsWholeWaveCheck {
             wave.needsWholeWaveCheck = joining.contains { relations.needsWholeWaveCheck($0) }
         }
@@ -48,7 +51,7 @@ extension WaveSearchState {
         let repacks = wave.repacks
         wave = before
         wave.repacks = repacks
-        if let unschedulable { recordStuck(nodeOfPod[unschedulable], for: unschedulable) }
+        if let unschedulable { recordUndrainable(nodeOfPod[unschedulable], blockedBy: unschedulable) }
         return false
     }
 
@@ -62,7 +65,7 @@ extension WaveSearchState {
             for group in task.limits.groupsOf[node] { groups[group, default: 0] += 1 }
             for need in limitUsage[node] { spending[need.limit, default: 0] += need.evictions }
         }
-        let rounds = relaxed.contains(.rounds) ? .max / 1_000_000 : nodes.map { self.rounds(of: $0) }.max() ?? 1
+        let rounds = ignoredRules.contains(.rounds) ? .max / 1_000_000 : nodes.map { self.rounds(of: $0) }.max() ?? 1
         return groups.allSatisfy { $0.value <= task.limits.groups[$0.key].limit }
             && spending.allSatisfy { $0.value <= ledger.maxEvictions($0.key, inRounds: rounds) }
     }
@@ -85,15 +88,14 @@ extension WaveSearchState {
         return repack(with: joining, options, &log)
     }
 
-    /// Discards the target nodes of all pods in the wave, and places the pods again. A node is being added to the wave,
-    /// and its pods (the parameter `joining`) are placed too. This is tried only for small waves, and only a limited
-    /// number of times.
+    /// Places all pods of the wave again, together with the new pods in `joining`. Tried only a few times, and only for
+    /// small waves.
     private mutating func repack(with joining: [Int], _ options: PlacementOptions, _ log: inout [UndoEntry]) -> Bool {
         if wave.pods.isEmpty || wave.pods.count > 200 || wave.repacks >= 24 { return false }
         wave.repacks += 1
         let mark = log.count
         for pod in wave.pods where target[pod] >= 0 {
-            log.append(UndoEntry(pod: pod, before: target[pod]))
+            log.append(UndoEntry(pod: pod, previousTarget: target[pod]))
             unassign(pod)
         }
         if place(wave.pods + joining, options, log: &log) == nil, passesWholeWaveChecks(with: joining) { return true }
@@ -104,7 +106,7 @@ extension WaveSearchState {
     /// Starts a wave with these nodes. The caller places their pods.
     mutating func begin(waveOf nodes: [Int], rounds: Int) {
         wave.rounds = rounds
-        for node in nodes { takeOut(node) }
+        for node in nodes { markOutOfService(node) }
         for node in nodes {
             addToWave(node)
             wave.pods += podsOnNode[node].filter { indexed.evictionResult[$0] != .notRecreated }
@@ -112,9 +114,9 @@ extension WaveSearchState {
         wave.needsWholeWaveCheck = true
     }
 
-    /// Marks the node as out of service, and removes its pods from the counts for inter-pod rules, such as affinity.
-    /// Does not change the target nodes that are already chosen for other pods.
-    mutating func takeOut(_ node: Int) {
+    /// Also removes the node's pods from the counts for inter-pod rules. Target nodes that are already chosen do not
+    /// change.
+    mutating func markOutOfService(_ node: Int) {
         phase[node] = .out
         updateCapacityIndex(node)
         if indexed.relations.isEmpty { return }
@@ -134,7 +136,7 @@ extension WaveSearchState {
     mutating func addToWave(_ node: Int) {
         wave.nodes.append(node)
         wave.notRecreated += podsOnNode[node].filter { indexed.evictionResult[$0] == .notRecreated }
-        for group in task.limits.groupsOf[node] { outOfGroup[group] += 1 }
+        for group in task.limits.groupsOf[node] { unavailableNodesByGroup[group] += 1 }
         for need in limitUsage[node] {
             evictionsByLimit[need.limit] += need.evictions
             wave.touchedLimits.insert(need.limit)

@@ -1,7 +1,7 @@
 extension WaveSearchState {
     /// Completes the current wave in the simulation: the evicted pods move to their target nodes, and the drained nodes
     /// come back empty.
-    mutating func finish(isControlPlane: Bool, isCanary: Bool = false) -> DraftWave {
+    mutating func completeWave(isControlPlane: Bool, isCanary: Bool = false) -> DraftWave {
         placeWaitingPods()
         var moves = wave.notRecreated.map { DraftWave.Move(pod: $0, from: nodeOfPod[$0], to: nodeOfPod[$0]) }
         var waiting: [Int] = []
@@ -37,10 +37,7 @@ extension WaveSearchState {
         return makeDraftWave(moves, isControlPlane: isControlPlane, isCanary: isCanary)
     }
 
-    /// Applies a wave of a candidate plan to the simulated cluster again, with exactly the same pod moves.
-    ///
-    /// A new search for the moves could choose other target nodes. That could break the later waves, which were tested
-    /// only with the original target nodes.
+    /// Simulates a planned wave again, with exactly the same pod moves. Other moves could break the later waves.
     ///
     /// - Parameter inspect: Called while the wave's nodes are out of service.
     mutating func replay(_ draft: DraftWave, _ inspect: (inout WaveSearchState) -> Void = { _ in }) {
@@ -49,12 +46,12 @@ extension WaveSearchState {
             assign(move.to, pod: move.pod)
         }
         inspect(&self)
-        _ = finish(isControlPlane: draft.isControlPlane, isCanary: draft.isCanary)
+        _ = completeWave(isControlPlane: draft.isControlPlane, isCanary: draft.isCanary)
     }
 
     private mutating func returnNode(_ node: Int) {
         phase[node] = task.returnsNodes ? .settled : .gone
-        if task.returnsNodes { stuck.returned.append(node) }
+        if task.returnsNodes { stuck.returnedNodes.append(node) }
         for column in 0..<free.width {
             free[node, column] = indexed.capacity[node, column] - indexed.nodeBoundLoad[node, column]
         }
@@ -68,7 +65,7 @@ extension WaveSearchState {
     private mutating func makeDraftWave(_ moves: [DraftWave.Move], isControlPlane: Bool, isCanary: Bool) -> DraftWave {
         let spending = wave.touchedLimits.sorted().map { (limit: $0, evictions: evictionsByLimit[$0]) }
         for limit in wave.touchedLimits { evictionsByLimit[limit] = 0 }
-        for group in outOfGroup.indices { outOfGroup[group] = 0 }
+        for group in unavailableNodesByGroup.indices { unavailableNodesByGroup[group] = 0 }
         let draft = DraftWave(
             nodes: wave.nodes.sorted(),
             rounds: wave.rounds,
@@ -77,7 +74,7 @@ extension WaveSearchState {
             waitingPodCount: moves.count { $0.from == $0.to && indexed.evictionResult[$0.pod] != .notRecreated },
             isControlPlane: isControlPlane,
             isCanary: isCanary,
-            primaryNodes: task.primaryNodes.isEmpty ? 0 : wave.nodes.count(where: task.primaryNodes.contains),
+            primaryNodeCount: task.primaryNodes.isEmpty ? 0 : wave.nodes.count(where: task.primaryNodes.contains),
             extraRounds: max(0, wave.rounds - (wave.nodes.map { initialRounds[$0] }.max() ?? 1))
         )
         wave = WaveBeingBuilt()
@@ -89,7 +86,7 @@ extension WaveSearchState {
         for pod in wave.pods { unassign(pod) }
         for node in wave.nodes { putBack(node) }
         for limit in wave.touchedLimits { evictionsByLimit[limit] = 0 }
-        for group in outOfGroup.indices { outOfGroup[group] = 0 }
+        for group in unavailableNodesByGroup.indices { unavailableNodesByGroup[group] = 0 }
         wave = WaveBeingBuilt()
     }
 }

@@ -1,8 +1,6 @@
-/// Handles a group of pods with affinity to each other. All of the pods move to other nodes, but stay in the same
-/// topology domain, such as a zone.
+/// Handles pods that have affinity to each other and move within one topology domain, such as a zone.
 ///
-/// Their PDB may let only some of the pods move at once. At least one pod then runs in the domain at every moment. So
-/// the affinity stays satisfied during the whole wave.
+/// If their PDB keeps one of them running, the affinity stays satisfied during the whole wave.
 extension WaveSearchState {
     private struct TopologyDomainKey: Hashable {
         var limit: Int
@@ -10,13 +8,12 @@ extension WaveSearchState {
         var countIndex: Int
     }
 
-    /// The topology domains, such as zones, that keep at least one running pod of `pods` at every moment of the wave.
-    /// The pod affinity of the moving pods stays satisfied in these domains.
+    /// The topology domains, such as zones, in which one of the `pods` runs at every moment of the wave.
     func keptDomains(by pods: [Int]) -> [(tally: Int, place: Int)] {
-        if relaxed.contains(.rounds) { return [] }
+        if ignoredRules.contains(.rounds) { return [] }
         var relays: [TopologyDomainKey: Int] = [:]
         for pod in pods {
-            for tally in relations.ruleSet(of: pod).satisfies {
+            for tally in relations.ruleSet(of: pod).satisfiedAffinityCounters {
                 let countIndex = indexed.relations.countIndex(tally, target[pod])
                 if countIndex < 0 || indexed.relations.countIndex(tally, nodeOfPod[pod]) != countIndex { continue }
                 ledger.forEachLimit(of: pod) {
@@ -30,10 +27,10 @@ extension WaveSearchState {
         return kept.keys.map { ($0.counter, $0.countIndex) }
     }
 
-    /// Whether the pod can be evicted while pods that satisfy its affinity still run on its node. This is possible if
-    /// their disruption limit, such as a PDB, does not allow evicting them all at once.
+    /// Whether pods that satisfy this pod's affinity still run on its node when it is evicted. That happens if a PDB
+    /// forbids evicting them all at once.
     func leavesBeforeMatchingPods(_ pod: Int) -> Bool {
-        if relaxed.contains(.rounds) || !relations.ruleSet(of: pod).matchesOwnAffinity { return false }
+        if ignoredRules.contains(.rounds) || !relations.ruleSet(of: pod).matchesOwnAffinity { return false }
         let kinds = indexed.relations.ruleSetOfPod
         let matchingPods = podsOnNode[nodeOfPod[pod]].filter { kinds[$0] == kinds[pod] }
         return countLimitUsage(matchingPods).contains { need in

@@ -1,22 +1,19 @@
 extension WaveSearchState {
     /// Options for choosing a pod's target node.
     struct PlacementOptions {
-        /// If true, a pod may move only to nodes that the plan does not drain later. The pod then does not have to move
-        /// again.
-        var settledOnly = false
-        /// If true, a pod may move to a node that is drained later, even if that later drain becomes slower. The drain
-        /// becomes slower if the pod's PDB then needs an extra round of evictions.
+        /// If true, a pod may move only to nodes that the plan does not drain later.
+        var forbidsSecondMove = false
+        /// If true, a pod may move to a node even if that slows down the node's later drain.
         var allowsExtraRounds = false
         /// The amount of randomness in the order of pods and the choice of nodes. 0 means none.
         var noise = 0.0
         var seed: UInt64 = 0
     }
 
-    /// An entry of the undo log for pod placements. `before` is the pod's previous target node, or -1 if the pod had
-    /// none.
+    /// An entry of the undo log for pod placements. `previousTarget` is -1 if the pod had no target node.
     struct UndoEntry {
         var pod: Int
-        var before: Int
+        var previousTarget: Int
     }
 
     /// The number of candidate nodes that are compared for each pod.
@@ -32,9 +29,8 @@ extension WaveSearchState {
         while true {
             var deferred: [Int] = []
             for pod in remaining where !placePod(pod, options, &log) {
-                // The pod could not be placed. It gets a second try after the other pods in two cases: it has pod
-                // affinity, or it may stay Pending until its own node is back. For any other pod, fail now.
-                if relations.ruleSet(of: pod).needs.isEmpty, !mayWaitForNode(pod) { return pod }
+                // The pod fits nowhere. Retry it later only if it has pod affinity, or may wait for its own node.
+                if relations.ruleSet(of: pod).affinityCounters.isEmpty, !mayWaitForNode(pod) { return pod }
                 deferred.append(pod)
             }
             if deferred.isEmpty { return nil }
@@ -44,7 +40,7 @@ extension WaveSearchState {
                 deferred.remove(at: first)
             } else if deferred.count == remaining.count {
                 for pod in deferred where mayWaitForNode(pod) && mayReturn(pod) {
-                    log.append(UndoEntry(pod: pod, before: -1))
+                    log.append(UndoEntry(pod: pod, previousTarget: -1))
                     assign(nodeOfPod[pod], pod: pod)
                 }
                 deferred.removeAll { target[$0] >= 0 }
@@ -55,8 +51,7 @@ extension WaveSearchState {
         }
     }
 
-    /// Finds a target node for one pod. Leaving the pod Pending until its own node is back is the last choice. Any
-    /// other node is preferred, even if a later drain then needs an extra round of evictions.
+    /// Finds a target node for one pod. Only as a last resort, the pod stays Pending until its own node is uncordoned.
     private mutating func placePod(_ pod: Int, _ options: PlacementOptions, _ log: inout [UndoEntry]) -> Bool {
         let options =
             mayWaitForNode(pod)
@@ -65,15 +60,15 @@ extension WaveSearchState {
             if !lastTarget.isEmpty, phase[node] == .settled {
                 lastTarget[Int(indexed.equivalenceClass[pod])] = Int32(node)
             }
-            log.append(UndoEntry(pod: pod, before: -1))
+            log.append(UndoEntry(pod: pod, previousTarget: -1))
             assign(node, pod: pod)
             return true
         }
         return freeCapacity(for: pod, options, log: &log)
     }
 
-    /// Places a pod with pod affinity in the topology domain of its old node. The pods that satisfy the affinity are
-    /// evicted later than this pod, so they still run in that domain.
+    /// Places a pod in the topology domain of its old node. The pods that satisfy its affinity still run there, because
+    /// they are evicted later.
     private mutating func placeNearMatchingPods(
         _ pod: Int,
         _ options: PlacementOptions,
@@ -84,12 +79,12 @@ extension WaveSearchState {
             pod,
             relations,
             mayBeFirst: false,
-            loose: false,
-            relaxed: relaxed,
+            defersSpread: false,
+            relaxed: ignoredRules,
             origin: nodeOfPod[pod]
         )
         guard let node = bestTarget(for: pod, options, check) else { return false }
-        log.append(UndoEntry(pod: pod, before: -1))
+        log.append(UndoEntry(pod: pod, previousTarget: -1))
         assign(node, pod: pod)
         return true
     }
@@ -105,16 +100,18 @@ extension WaveSearchState {
     mutating func rollBack(_ log: [UndoEntry], after: (inout WaveSearchState) -> Void) {
         for entry in log.reversed() where target[entry.pod] >= 0 { unassign(entry.pod) }
         after(&self)
-        for entry in log where entry.before >= 0 && target[entry.pod] < 0 { assign(entry.before, pod: entry.pod) }
+        for entry in log where entry.previousTarget >= 0 && target[entry.pod] < 0 {
+            assign(entry.previousTarget, pod: entry.pod)
+        }
     }
 
     private mutating func undo(_ entry: UndoEntry) {
         unassign(entry.pod)
-        if entry.before >= 0 { assign(entry.before, pod: entry.pod) }
+        if entry.previousTarget >= 0 { assign(entry.previousTarget, pod: entry.pod) }
     }
 
-    /// The best target node for the pod. Nodes that need no further drain are preferred. Among those nodes, the one
-    /// with the least capacity left over wins. If the pod fits on none of them, chooses the node that is drained last.
+    /// The best target node for the pod: the fullest fitting node that needs no further drain. If there is none, the
+    /// node that is drained last.
     func bestTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         guard relations.hasNoRules(pod) else { return bestTargetWithRules(for: pod, options) }
         return bestTarget(for: pod, options, nil)
@@ -124,10 +121,16 @@ extension WaveSearchState {
     /// Otherwise accepts a node where the spread may be satisfied once all pods of the wave are placed.
     private func bestTargetWithRules(for pod: Int, _ options: PlacementOptions) -> Int? {
         let mayBeFirst = wave.rounds == 1
-        let strict = InterPodRuleCheck(pod, relations, mayBeFirst: mayBeFirst, loose: false, relaxed: relaxed)
+        let strict = InterPodRuleCheck(
+            pod,
+            relations,
+            mayBeFirst: mayBeFirst,
+            defersSpread: false,
+            relaxed: ignoredRules
+        )
         if let node = bestTarget(for: pod, options, strict) { return node }
         if relations.ruleSet(of: pod).spreads.isEmpty || phase.count > 64 || mayWaitForNode(pod) { return nil }
-        let loose = InterPodRuleCheck(pod, relations, mayBeFirst: mayBeFirst, loose: true, relaxed: relaxed)
+        let loose = InterPodRuleCheck(pod, relations, mayBeFirst: mayBeFirst, defersSpread: true, relaxed: ignoredRules)
         return bestTarget(for: pod, options, loose)
     }
 
@@ -136,17 +139,15 @@ extension WaveSearchState {
         if let node = tightestFit(candidates(for: pod, in: settledCapacity, .settled, check), for: pod, options) {
             return node
         }
-        if options.settledOnly { return nil }
+        if options.forbidsSecondMove { return nil }
         return drainedLast(candidates(for: pod, in: pendingCapacity, .pending, check), for: pod, options)
     }
 
-    /// Reuses the target node of the previous pod with the same requests and node requirements. Nil if `pod` does not
-    /// fit there.
+    /// Reuses the target node of the previous equal pod. Nil if `pod` does not fit there.
     ///
-    /// The search prefers the node with the least capacity left over. That node won last time, and has even less
-    /// capacity now. So it is still the best choice.
+    /// That node is still the best choice, because the search prefers the fullest node.
     private func cachedTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
-        if lastTarget.isEmpty || options.noise > 0 || !relaxed.isEmpty { return nil }
+        if lastTarget.isEmpty || options.noise > 0 || !ignoredRules.isEmpty { return nil }
         let node = Int(lastTarget[Int(indexed.equivalenceClass[pod])])
         return node >= 0 && phase[node] == .settled && hasCapacity(node, for: pod) ? node : nil
     }
@@ -157,10 +158,11 @@ extension WaveSearchState {
         _ wanted: DrainPhase,
         _ check: InterPodRuleCheck?
     ) -> [Int] {
-        let allowed = relaxed.contains(.node) ? relaxedTargets(for: pod) : indexed.nodeFilters.nodes(for: pod)
+        let allowed =
+            ignoredRules.contains(.nodeRequirements) ? relaxedTargets(for: pod) : indexed.nodeFilters.nodes(for: pod)
         var found: [Int] = []
         found.reserveCapacity(Self.maxCandidates)
-        let (isRelaxed, isFew) = (!relaxed.isEmpty, allowed.count * 8 < phase.count)
+        let (isRelaxed, isFew) = (!ignoredRules.isEmpty, allowed.count * 8 < phase.count)
         if !index.isUsed || isRelaxed || isFew {
             for node in allowed where phase[node] == wanted {
                 guard hasCapacity(node, for: pod) else { continue }
@@ -190,9 +192,8 @@ extension WaveSearchState {
         return found
     }
 
-    /// Returns the candidate nodes for a pod, in a test that ignores node requirements such as the node selector. The
-    /// test shows whether the requirements block a drain. If the requirements allow only the pod's current node,
-    /// returns all schedulable nodes. Otherwise returns the nodes that the requirements allow.
+    /// The candidate nodes for a pod. A pod that is pinned to its node gets all schedulable nodes, to test whether the
+    /// pinning blocks the drain.
     private func relaxedTargets(for pod: Int) -> [Int] {
         let allowed = indexed.nodeFilters.nodes(for: pod)
         let isPinned = allowed.allSatisfy { $0 == nodeOfPod[pod] }
@@ -202,7 +203,7 @@ extension WaveSearchState {
     /// Whether the node has enough free capacity for the pod. For speed, the code avoids `&&` and `||`: their
     /// autoclosures capture `self`, which may copy the whole search state.
     private func hasCapacity(_ node: Int, for pod: Int) -> Bool {
-        if relaxed.contains(.capacity) { return true }
+        if ignoredRules.contains(.capacity) { return true }
         guard free.covers(indexed.requests, pod, at: node) else { return false }
         return indexed.respectsReservations(pod, on: node, in: free)
     }
@@ -212,7 +213,7 @@ extension WaveSearchState {
         for node in nodes {
             var waste = 0.0
             for column in 0..<free.width {
-                waste += Double(free[node, column] - indexed.requests[pod, column]) * indexed.scale[column]
+                waste += Double(free[node, column] - indexed.requests[pod, column]) * indexed.resourceWeights[column]
             }
             if options.noise > 0 { waste *= 1 + options.noise * Self.jitter(pod, node, options.seed) }
             if best == nil || waste < best?.waste ?? 0 { best = (node, waste) }
@@ -246,7 +247,7 @@ extension WaveSearchState {
     private mutating func freeCapacity(for pod: Int, _ options: PlacementOptions, log: inout [UndoEntry]) -> Bool {
         var tries = 0
         for node in indexed.nodeFilters.nodes(for: pod) where phase[node] == .settled || phase[node] == .pending {
-            if incomingPods[node].isEmpty || options.settledOnly && phase[node] != .settled { continue }
+            if incomingPods[node].isEmpty || options.forbidsSecondMove && phase[node] != .settled { continue }
             if phase[node] == .pending, !options.allowsExtraRounds, wouldAddRound(node, with: pod) { continue }
             for other in incomingPods[node] {
                 tries += 1
@@ -269,8 +270,8 @@ extension WaveSearchState {
             assign(node, pod: pod)
             if let otherNode = bestTarget(for: other, options) {
                 assign(otherNode, pod: other)
-                log.append(UndoEntry(pod: other, before: node))
-                log.append(UndoEntry(pod: pod, before: -1))
+                log.append(UndoEntry(pod: other, previousTarget: node))
+                log.append(UndoEntry(pod: pod, previousTarget: -1))
                 return true
             }
             unassign(pod)
@@ -287,8 +288,8 @@ extension WaveSearchState {
             pod,
             relations,
             mayBeFirst: wave.rounds == 1,
-            loose: !mayWaitForNode(pod),
-            relaxed: relaxed
+            defersSpread: !mayWaitForNode(pod),
+            relaxed: ignoredRules
         )
         return check.allows(node, relations)
     }

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Handles evicted pods that fit on no other node, and so stay Pending until their own node is back.
 extension WaveSearchState {
-    /// Whether the pod may stay Pending until its own node is back. Either the user has accepted that with a waiver, or
-    /// the search found no other way to drain the node.
+    /// Whether the pod may stay Pending until its own node is back. True if the user has accepted that, or if the drain
+    /// is otherwise impossible.
     func mayWaitForNode(_ pod: Int) -> Bool {
         if podsWaitingForNode.isEmpty { return indexed.evictionResult[pod] == .mayWaitForNode }
         return podsWaitingForNode.contains(pod) ? true : indexed.evictionResult[pod] == .mayWaitForNode
@@ -16,8 +16,8 @@ extension WaveSearchState {
         // started.
         let home = indexed.cluster.nodes[nodeOfPod[pod]]
         guard indexed.nodeFilters.admits(pod, onReturnOf: home), hasCapacityToReturn(pod) else { return false }
-        let rules = relaxed.union(.affinity)
-        return InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: true, relaxed: rules).allows(
+        let rules = ignoredRules.union(.affinity)
+        return InterPodRuleCheck(pod, relations, mayBeFirst: true, defersSpread: true, relaxed: rules).allows(
             nodeOfPod[pod],
             relations
         )
@@ -28,21 +28,17 @@ extension WaveSearchState {
     private func hasCapacityToReturn(_ pod: Int) -> Bool {
         let node = nodeOfPod[pod]
         let waiting = podsOnNode[node].filter { target[$0] == node } + [pod]
-        // Other pods were already Pending before the drain, and may take the node's free capacity first. An evicted pod
-        // could then not return to the node. Skip this check for pods with a waiver, because the user has accepted the
-        // risk for them.
+        // Pods that were Pending before the drain may fill the node first, so that an evicted pod cannot return. Skip
+        // this check where the user has accepted that risk.
         let unwaived = waiting.filter { indexed.evictionResult[$0] == .moves }
         let pending = Set(unwaived.flatMap { indexed.pendingPods(aheadOf: $0, on: node) })
         return indexed.fitsWhenEmpty(node, waiting + pending)
     }
 
-    /// Whether the disruption limits, such as PDBs, allow pods to stay Pending until their own node is back.
+    /// Whether the PDBs and other disruption limits allow pods to stay Pending until their node is back.
     ///
-    /// While such a pod is Pending, two rules apply. First, on other nodes, the wave must not evict pods with the same
-    /// workload or the same limit. Second, the evictions on the pod's own node must stay within the limit.
-    ///
-    /// The second rule has two exceptions: the Pending pod is evicted last, or the limit lets all pods of one node be
-    /// down together.
+    /// Meanwhile, no pod of the same workload or limit may be evicted from another node. Evictions on the same node
+    /// must stay within the limit, unless the Pending pod goes last or the limit tolerates a node outage.
     func budgetsAllowWaiting(among pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] && podsWaitingForNode.contains($0) }
         if waiting.isEmpty { return true }
@@ -68,9 +64,8 @@ extension WaveSearchState {
         }
     }
 
-    /// Whether all of the pods can be evicted. The user has accepted that some of them stay Pending until their node is
-    /// back. But a Pending pod uses up an allowed disruption of its PDB. The PDB may then block the eviction of other
-    /// pods on the same node.
+    /// Whether all `pods` can be evicted, although some of them then stay Pending. A Pending pod uses up its PDB, which
+    /// may block the other evictions.
     func allowsOtherEvictions(_ pods: [Int]) -> Bool {
         pods.allSatisfy { pod in
             guard target[pod] == nodeOfPod[pod], indexed.evictionResult[pod] == .mayWaitForNode else { return true }
@@ -78,8 +73,7 @@ extension WaveSearchState {
         }
     }
 
-    /// Finds a disruption limit, such as a PDB, that would be exceeded if its pods on this node were all down together.
-    /// Only the limits of `pod` are checked. Nil if there is none.
+    /// Finds a disruption limit of `pod` that is exceeded if all its pods on this node are down.
     func exceededLimit(by pod: Int, among pods: [Int]) -> Int? {
         limits(of: pod).first { limit in
             !ledger.perNodeLimits.contains(limit) && !ledger.limits[limit].toleratesNodeOutage
@@ -88,11 +82,10 @@ extension WaveSearchState {
         }
     }
 
-    /// Whether the pod can be treated as the last pod evicted from its node. The pod stays Pending until that node is
-    /// back. If it goes last, it blocks no other eviction.
+    /// Whether a pod that will stay Pending can be evicted last, so that it blocks no other eviction.
     ///
-    /// There are two conditions. The pod's disruption limit, such as a PDB, must allow exactly one eviction at a time.
-    /// The limit's other pods must be interchangeable with this pod, and must move to other nodes.
+    /// Its PDB or default limit must allow exactly one eviction at a time. The other pods must be interchangeable with
+    /// it, and move to other nodes.
     func isLastEviction(_ pod: Int, among pods: [Int]) -> Bool {
         guard let limit = limits(of: pod).first, ledger.allowed[limit] == 1, !ledger.perNodeLimits.contains(limit)
         else {
@@ -110,16 +103,18 @@ extension WaveSearchState {
     private func areInterchangeable(_ one: Int, _ other: Int) -> Bool {
         let cluster = indexed.cluster
         let (pod, otherPod) = (cluster.pods[one], cluster.pods[other])
-        guard pod.owner == otherPod.owner, indexed.nodeFilters.rules[one] == indexed.nodeFilters.rules[other] else {
+        guard pod.owner == otherPod.owner,
+            indexed.nodeFilters.requirementSetOfPod[one] == indexed.nodeFilters.requirementSetOfPod[other]
+        else {
             return false
         }
         if pod.claims.isEmpty, otherPod.claims.isEmpty { return true }
-        return relations.ruleSet(of: one).sharedVolumes.isEmpty && relations.ruleSet(of: other).sharedVolumes.isEmpty
+        return relations.ruleSet(of: one).sharedVolumeCounters.isEmpty
+            && relations.ruleSet(of: other).sharedVolumeCounters.isEmpty
             && cluster.volumes(of: pod).map(\.driver) == cluster.volumes(of: otherPod).map(\.driver)
     }
 
-    /// Tries to find another node for one of the `pods`, so that it need not stay Pending until its own node is back.
-    /// Returns true if the wave passes its checks with that move.
+    /// Tries to move one of these Pending pods to another node. Returns true if the wave then passes its checks.
     mutating func placeOneWaitingPod(of pods: [Int]) -> Bool {
         for pod in pods where target[pod] == nodeOfPod[pod] && podsWaitingForNode.contains(pod) {
             unassign(pod)
@@ -142,7 +137,13 @@ extension WaveSearchState {
     /// All other nodes on which the pod fits now. Ignores the rules that are checked only after all pods of the wave
     /// are placed, such as topology spread.
     func feasibleNodes(for pod: Int) -> [Int] {
-        let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: true, relaxed: relaxed.union(.affinity))
+        let check = InterPodRuleCheck(
+            pod,
+            relations,
+            mayBeFirst: true,
+            defersSpread: true,
+            relaxed: ignoredRules.union(.affinity)
+        )
         return indexed.nodeFilters.nodes(for: pod).filter { node in
             (phase[node] == .settled || phase[node] == .pending) && free.covers(indexed.requests, pod, at: node)
                 && indexed.respectsReservations(pod, on: node, in: free) && check.allows(node, relations)
@@ -179,9 +180,8 @@ extension WaveSearchState {
         return podsLackingOnlyCapacity(among: unschedulable, of: node).isEmpty ? Set(unschedulable) : []
     }
 
-    /// Returns the pods of single-replica workloads that cannot move only because the other nodes are too full. The
-    /// user can solve this by adding capacity. So the planner does not let these pods stay Pending until their node is
-    /// back.
+    /// The pods of single-replica workloads that cannot move only because the other nodes are full. The planner does
+    /// not leave them Pending, because the user can add capacity.
     mutating func podsLackingOnlyCapacity(among unschedulable: [Int], of node: Int) -> Set<Int> {
         // Leave out pods with a negative priority. They are placeholders that exist to be preempted, so their downtime
         // does not matter.
@@ -193,11 +193,10 @@ extension WaveSearchState {
 }
 
 extension IndexedCluster {
-    /// Whether the pod may stay Pending until its own node is back. There are three conditions. The pod's controller
-    /// must recreate it. Its node must accept it after the maintenance. Meanwhile, the scheduler must not be able to
-    /// put it on a node where it cannot start.
+    /// Whether the pod may stay Pending until its own node is back. The pod must be recreated, and the node must accept
+    /// it again. No other node may take the pod and then fail to start it.
     ///
-    /// - Parameter isUncordoned: If true, a cordon that another user or tool has set is ignored.
+    /// - Parameter isUncordoned: If true, a cordon of another user or tool is ignored.
     func mayWaitForNode(_ pod: Int, for node: Int, isUncordoned: Bool = false) -> Bool {
         letsPodsWait && cluster.pods[pod].mayWaitForNode && !soleNodeWebhookPods.contains(cluster.pods[pod].id)
             && nodeFilters.misschedulingNode(for: pod) == nil
@@ -223,13 +222,12 @@ extension IndexedCluster {
     func mayFindCapacity(_ pod: Int, besides node: Int) -> Bool {
         let others = cluster.nodes.indices.filter { $0 != node }
         return resources.indices.allSatisfy { column in
-            requests[pod, column] <= 0 || others.contains { has(column, on: $0) }
+            requests[pod, column] <= 0 || others.contains { offersResource(column, on: $0) }
         }
     }
 
-    /// Whether the node offers the resource at all, even if none of it is free. For example, true for a storage pool
-    /// that is full.
-    private func has(_ resource: Int, on node: Int) -> Bool {
+    /// True even if none of the resource is free, as in a full storage pool.
+    private func offersResource(_ resource: Int, on node: Int) -> Bool {
         capacity[node, resource] > 0 || cluster.storageCapacity[cluster.nodes[node].name]?[resources[resource]] != nil
     }
 

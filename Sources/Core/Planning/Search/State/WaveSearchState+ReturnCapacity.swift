@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Checks the capacity for pods that stay Pending until their own node is back. When the first drained node returns,
-/// the scheduler may put any of these pods on it. Pods from other nodes may then take the room of that node's own pods.
+/// Checks that evicted pods that wait for their own node still find room on it. Pending pods from other drained nodes
+/// may take that room first.
 extension WaveSearchState {
     /// Whether every pod that stays Pending during the wave finds room in the end. This must be true for every order in
     /// which the drained nodes may return.

@@ -6,10 +6,10 @@ extension WaveSearchState {
     mutating func canDrain(_ node: Int, ignoring rules: PlacementRuleKinds) -> Bool {
         let before = phase[node]
         setPhase(node, to: .pending)
-        relaxed = rules
+        ignoredRules = rules
         let isFree = join(node, PlacementOptions(allowsExtraRounds: true))
         if isFree { cancelWave() }
-        relaxed = []
+        ignoredRules = []
         setPhase(node, to: before)
         return isFree
     }
@@ -29,20 +29,19 @@ extension WaveSearchState {
         violatedRules(for: node, ignoring: rules).keys.sorted()
     }
 
-    /// Returns the pods of `node` that fit on no other node. For each pod, finds the node that comes closest to
-    /// fitting. The result lists the scheduling rules that the pod violates on that node.
+    /// For each pod of `node` that fits nowhere else: the scheduling rules that it violates on the closest match.
     mutating func violatedRules(for node: Int, ignoring rules: PlacementRuleKinds = []) -> [Int: PlacementRuleKinds] {
         let before = (phase: phase[node], podsWaitingForNode: podsWaitingForNode)
         podsWaitingForNode = []
         setPhase(node, to: .pending)
-        relaxed = rules
-        takeOut(node)
+        ignoredRules = rules
+        markOutOfService(node)
         wave.rounds = rules.contains(.rounds) ? 1 : rounds(of: node)
         var log: [UndoEntry] = []
         let broken = placePods(of: node, &log)
         rollBack(log) { $0.putBack(node) }
         wave = WaveBeingBuilt()
-        relaxed = []
+        ignoredRules = []
         setPhase(node, to: before.phase)
         podsWaitingForNode = before.podsWaitingForNode
         return broken
@@ -66,12 +65,13 @@ extension WaveSearchState {
         for pod in left { broken[pod] = fewestViolations(for: pod) }
         // Now that the pods are placed, check the rules that depend on all placements together: topology spread and pod
         // affinity.
-        while let odd = pods.first(where: { target[$0] >= 0 && !relaxed.contains(.spread) && !satisfiesSpread($0) }) {
+        while let odd = pods.first(where: { target[$0] >= 0 && !ignoredRules.contains(.spread) && !satisfiesSpread($0) }
+        ) {
             unassign(odd)
             broken[odd] = .spread
         }
-        if !relaxed.contains(.affinity), !satisfiesAffinity(pods) {
-            for pod in pods where target[pod] >= 0 && !relations.ruleSet(of: pod).needs.isEmpty {
+        if !ignoredRules.contains(.affinity), !satisfiesAffinity(pods) {
+            for pod in pods where target[pod] >= 0 && !relations.ruleSet(of: pod).affinityCounters.isEmpty {
                 broken[pod] = .affinity
             }
         }
@@ -80,26 +80,32 @@ extension WaveSearchState {
 
     /// Finds the node where an unplaced pod violates the fewest scheduling rules, and returns those rules.
     private func fewestViolations(for pod: Int) -> PlacementRuleKinds {
-        let check = InterPodRuleCheck(pod, relations, mayBeFirst: wave.rounds == 1, loose: false, relaxed: relaxed)
+        let check = InterPodRuleCheck(
+            pod,
+            relations,
+            mayBeFirst: wave.rounds == 1,
+            defersSpread: false,
+            relaxed: ignoredRules
+        )
         let nodes = indexed.nodeFilters.nodes(for: pod).filter { phase[$0] == .settled || phase[$0] == .pending }
         let broken = nodes.map { node in
             let hasFreeCapacity =
                 free.covers(indexed.requests, pod, at: node) && indexed.respectsReservations(pod, on: node, in: free)
             return check.violations(on: node, relations).union(hasFreeCapacity ? [] : .capacity)
         }
-        return broken.min { ($0.count, $0.rank) < ($1.count, $1.rank) } ?? .node
+        return broken.min { ($0.count, $0.reportingPosition) < ($1.count, $1.reportingPosition) } ?? .nodeRequirements
     }
 
-    /// Finds a pod that keeps `pod` out of the topology domain of `node`, for example because of anti-affinity. Returns
-    /// the found pod and its node. The parameter `leaving` is the drained node; its pods are ignored.
+    /// Finds a pod that keeps `pod` out of the topology domain of `node`, for example by anti-affinity. Ignores pods on
+    /// the drained node `leaving`.
     func conflictingPod(of pod: Int, near node: Int, leaving: Int) -> (pod: Int, node: Int)? {
         let rules = indexed.relations
-        for counter in relations.ruleSet(of: pod).avoids {
+        for counter in relations.ruleSet(of: pod).antiAffinityCounters {
             let countIndex = rules.countIndex(counter, node)
             if countIndex < 0 { continue }
             for other in nodeOfPod.indices where other != pod && nodeOfPod[other] >= 0 && nodeOfPod[other] != leaving {
                 let isNear = rules.countIndex(counter, nodeOfPod[other]) == countIndex
-                if isNear, relations.ruleSet(of: other).increments.contains(counter) {
+                if isNear, relations.ruleSet(of: other).incrementedCounters.contains(counter) {
                     return (other, nodeOfPod[other])
                 }
             }

@@ -3,21 +3,25 @@ extension WaveSearchState {
     /// rules for pods that stay Pending until their own node is back.
     func passesWholeWaveChecks(with joining: [Int]) -> Bool {
         if !podsWaitingForNode.isEmpty, !budgetsAllowWaiting(among: wave.pods + joining) { return false }
-        if indexed.hasWaivedWaits, !allowsOtherEvictions(wave.pods + joining) { return false }
-        if !podsWaitingForNode.isEmpty || indexed.hasWaivedWaits, !keepsCapacityForReturns(of: wave.pods + joining) {
+        if indexed.hasAcceptedPendingPods, !allowsOtherEvictions(wave.pods + joining) { return false }
+        if !podsWaitingForNode.isEmpty || indexed.hasAcceptedPendingPods,
+            !keepsCapacityForReturns(of: wave.pods + joining)
+        {
             return false
         }
         if !wave.needsWholeWaveCheck { return true }
-        if !podsWaitingForNode.isEmpty || indexed.hasWaivedWaits, !satisfiesRules(onReturnOf: wave.pods + joining) {
+        if !podsWaitingForNode.isEmpty || indexed.hasAcceptedPendingPods,
+            !satisfiesRules(onReturnOf: wave.pods + joining)
+        {
             return false
         }
         let judged = (wave.pods + joining).filter(relations.needsWholeWaveCheck)
-        if !relaxed.contains(.rounds), !sharedVolumesCanMove(judged) { return false }
-        if !relaxed.contains(.spread) {
-            let counts = countsBeforeLast(of: wave.pods + joining)
+        if !ignoredRules.contains(.rounds), !sharedVolumesCanMove(judged) { return false }
+        if !ignoredRules.contains(.spread) {
+            let counts = countsBeforeLastEvictions(of: wave.pods + joining)
             for pod in judged where !satisfiesSpread(pod, counts) { return false }
         }
-        return relaxed.contains(.affinity) || satisfiesAffinity(judged)
+        return ignoredRules.contains(.affinity) || satisfiesAffinity(judged)
     }
 
     /// Whether the disruption limits allow evicting all pods that share a `ReadWriteOnce` volume at once. That is
@@ -25,7 +29,7 @@ extension WaveSearchState {
     private func sharedVolumesCanMove(_ pods: [Int]) -> Bool {
         var sharing: [Int: [Int: Int]] = [:]
         for pod in pods where target[pod] != nodeOfPod[pod] {
-            for counter in relations.ruleSet(of: pod).sharedVolumes {
+            for counter in relations.ruleSet(of: pod).sharedVolumeCounters {
                 ledger.forEachLimit(of: pod) { sharing[counter, default: [:]][$0, default: 0] += 1 }
             }
         }
@@ -34,9 +38,8 @@ extension WaveSearchState {
         }
     }
 
-    /// The pod counts for inter-pod rules, such as topology spread, just before the wave's last evictions. At that
-    /// moment, the pods that are evicted last still run on their old nodes.
-    private func countsBeforeLast(of pods: [Int]) -> InterPodRuleCounts {
+    /// The pod counts for inter-pod rules while the pods that are evicted last still run on their old nodes.
+    private func countsBeforeLastEvictions(of pods: [Int]) -> InterPodRuleCounts {
         var counts = relations
         if podsWaitingForNode.isEmpty { return counts }
         for pod in pods
@@ -58,12 +61,12 @@ extension WaveSearchState {
     func satisfiesAffinity(_ pods: [Int]) -> Bool {
         let open = pods.filter { pod in
             let node = target[pod]
-            return node >= 0 && phase[node] != .out && !relations.ruleSet(of: pod).needs.isEmpty
+            return node >= 0 && phase[node] != .out && !relations.ruleSet(of: pod).affinityCounters.isEmpty
         }
         if open.isEmpty { return true }
         var trial = relations
         for pod in open { trial.countForAffinity(pod, on: target[pod], by: -1) }
-        for kept in keptDomains(by: open) { trial.keepOne(of: kept.tally, at: kept.place) }
+        for kept in keptDomains(by: open) { trial.addAlwaysRunningPod(to: kept.tally, at: kept.place) }
         return trial.canStartInSomeOrder(open.map { ($0, target[$0]) }, mayBeFirst: wave.rounds == 1)
     }
 
@@ -72,34 +75,31 @@ extension WaveSearchState {
     private func satisfiesRules(onReturnOf pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] }
         if !waiting.contains(where: relations.needsWholeWaveCheck) { return true }
-        var back = relations
+        var countsAfterReturn = relations
         for node in phase.indices where phase[node] == .out {
-            back.countNode(node, remaining: indexed.initial.nodeBoundPods[node], by: 1)
+            countsAfterReturn.countNode(node, remaining: indexed.initial.nodeBoundPods[node], by: 1)
         }
         for pod in waiting {
-            back.countWaitingPod(pod, on: nodeOfPod[pod], by: -1)
-            back.countPod(pod, on: nodeOfPod[pod], by: 1)
+            countsAfterReturn.countWaitingPod(pod, on: nodeOfPod[pod], by: -1)
+            countsAfterReturn.countPod(pod, on: nodeOfPod[pod], by: 1)
         }
-        return back.rulesAgainstReturn(of: waiting.map { ($0, nodeOfPod[$0]) }).subtracting(relaxed).isEmpty
-            && (relaxed.contains(.affinity) || !blocksReturn(of: waiting, back))
+        return countsAfterReturn.rulesAgainstReturn(of: waiting.map { ($0, nodeOfPod[$0]) }).subtracting(ignoredRules)
+            .isEmpty
+            && (ignoredRules.contains(.affinity) || !blocksReturn(of: waiting, countsAfterReturn))
     }
 
-    /// Whether one Pending pod could start on another node, and so break the pod affinity of a second Pending pod. For
-    /// example, pod B must return to its own node, and needs pod A on that node. The scheduler places A on the first
-    /// node that fits, and B can then never start.
-    ///
-    /// - Parameter back: The pod counts for inter-pod rules. They assume that all Pending pods have returned to their
-    ///   own nodes.
-    private func blocksReturn(of waiting: [Int], _ back: InterPodRuleCounts) -> Bool {
-        let seeking = waiting.filter { !relations.ruleSet(of: $0).needs.isEmpty }
+    /// Whether one Pending pod could break the affinity of another. For example, B must return to its own node and
+    /// needs A there, but the scheduler places A elsewhere.
+    private func blocksReturn(of waiting: [Int], _ countsAfterReturn: InterPodRuleCounts) -> Bool {
+        let seeking = waiting.filter { !relations.ruleSet(of: $0).affinityCounters.isEmpty }
         if seeking.isEmpty { return false }
         return waiting.contains { pod in
-            if relations.ruleSet(of: pod).satisfies.isEmpty { return false }
+            if relations.ruleSet(of: pod).satisfiedAffinityCounters.isEmpty { return false }
             let others = seeking.filter { $0 != pod }.map { ($0, nodeOfPod[$0]) }
-            let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: relaxed)
+            let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, defersSpread: false, relaxed: ignoredRules)
             return feasibleNodes(for: pod).contains { node in
                 guard check.allows(node, relations) else { return false }
-                var counts = back
+                var counts = countsAfterReturn
                 counts.countPod(pod, on: nodeOfPod[pod], by: -1)
                 counts.countPod(pod, on: node, by: 1)
                 return counts.rulesAgainstReturn(of: others).contains(.affinity)
@@ -132,12 +132,12 @@ extension InterPodRuleCounts {
         return true
     }
 
-    /// Assumes that all of the pods were down together. Returns the scheduling rules that would keep them from starting
-    /// on their own nodes again. Before the call, the pod counts must already include each pod on its own node.
+    /// The scheduling rules that would keep these pods from restarting on their own nodes, after all were down
+    /// together. The pod counts must already include them.
     func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRuleKinds {
         var rules: PlacementRuleKinds = []
         if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }
-        let seeking = pods.filter { !ruleSet(of: $0.pod).needs.isEmpty }
+        let seeking = pods.filter { !ruleSet(of: $0.pod).affinityCounters.isEmpty }
         if seeking.isEmpty { return rules }
         var counts = self
         for (pod, node) in seeking { counts.countForAffinity(pod, on: node, by: -1) }
@@ -156,17 +156,17 @@ extension InterPodRuleCounts {
     }
 
     func satisfiesAffinity(_ pod: Int, on node: Int) -> Bool {
-        ruleSet(of: pod).needs.allSatisfy { count($0, at: node) > 0 }
+        ruleSet(of: pod).affinityCounters.allSatisfy { count($0, at: node) > 0 }
     }
 
     /// Whether the scheduler lets the pod start although its affinity is unmet. It does so if no pod matches the
     /// affinity terms yet, and the pod matches its own terms.
     func mayBeFirst(_ pod: Int) -> Bool {
         let kind = ruleSet(of: pod)
-        return kind.matchesOwnAffinity && kind.needs.allSatisfy { totals[$0] == 0 }
+        return kind.matchesOwnAffinity && kind.affinityCounters.allSatisfy { totals[$0] == 0 }
     }
 
     func mayBeFirst(_ pod: Int, on node: Int) -> Bool {
-        mayBeFirst(pod) && ruleSet(of: pod).needs.allSatisfy { hasDomain($0, node) }
+        mayBeFirst(pod) && ruleSet(of: pod).affinityCounters.allSatisfy { hasDomain($0, node) }
     }
 }

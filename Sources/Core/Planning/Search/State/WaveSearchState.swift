@@ -33,8 +33,7 @@ struct WaveSearchState {
     /// For each node that still has to be drained: its evictions under each disruption limit, such as a PDB. Sorted by
     /// the index of the limit.
     var limitUsage: [[DisruptionLimitUsage]]
-    /// For each node that still has to be drained: in how many batches the PDBs let its pods be evicted. Only the pods
-    /// that are on the node before the first wave count.
+    /// For each node that awaits its drain: how many batches of evictions its original pods need under their PDBs.
     private(set) var initialRounds: [Int]
     /// For each node that still has to be drained: its expected position in the drain order. Higher means later.
     var drainPosition: [Int]
@@ -43,12 +42,10 @@ struct WaveSearchState {
     var relations: InterPodRuleCounts
     /// The pods that fit on no other node, and so may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
-    /// The scheduling rules, such as anti-affinity, that the search currently ignores. Ignoring a rule shows whether
-    /// that rule is what blocks a drain.
-    var relaxed: PlacementRuleKinds = []
+    /// The scheduling rules, such as anti-affinity, that the search ignores to find out whether they block a drain.
+    var ignoredRules: PlacementRuleKinds = []
     var stuck: UndrainableNodeCache
-    /// For each class of pods with equal requirements: the node that was last chosen as their target, or -1. Only nodes
-    /// that need no further drain are stored.
+    /// For each class of equal pods: their last target node that needs no further drain, or -1.
     var lastTarget: [Int32]
     /// How often the search has tried to add nodes to a wave. Used to limit the search time.
     var tries = 0
@@ -60,9 +57,8 @@ struct WaveSearchState {
     var incomingPods: [[Int]]
     /// For each disruption limit, such as a PDB: the number of evictions in the current wave.
     var evictionsByLimit: [Int]
-    /// For each group of nodes, such as a zone or pool: how many of its nodes are out of service. The policy limits
-    /// this number.
-    var outOfGroup: [Int]
+    /// A group is a set of nodes, such as a zone or pool. The policy limits how many may be out of service.
+    var unavailableNodesByGroup: [Int]
 
     init(indexed: IndexedCluster, ledger: DisruptionLimitTable, task: WaveSearchInput) {
         self.indexed = indexed
@@ -81,7 +77,7 @@ struct WaveSearchState {
         target = Array(repeating: -1, count: indexed.cluster.pods.count)
         incomingPods = Array(repeating: [], count: count)
         evictionsByLimit = Array(repeating: 0, count: ledger.limits.count)
-        outOfGroup = Array(repeating: 0, count: task.limits.groups.count)
+        unavailableNodesByGroup = Array(repeating: 0, count: task.limits.groups.count)
         limitUsage = Array(repeating: [], count: count)
         stuck = UndrainableNodeCache(count: count)
         lastTarget = Array(repeating: -1, count: Int(indexed.equivalenceClass.max() ?? -1) + 1)
@@ -94,7 +90,7 @@ struct WaveSearchState {
         self.task = task
         for node in phase.indices where phase[node] != .gone { phase[node] = .settled }
         for node in task.nodes { phase[node] = .pending }
-        outOfGroup = Array(repeating: 0, count: task.limits.groups.count)
+        unavailableNodesByGroup = Array(repeating: 0, count: task.limits.groups.count)
         stuck = UndrainableNodeCache(count: phase.count)
         for node in phase.indices {
             limitUsage[node] = phase[node] == .pending ? countLimitUsage(podsOnNode[node]) : []
@@ -122,8 +118,7 @@ struct WaveSearchState {
         return result
     }
 
-    /// The number of rounds of evictions that the node needs if it is drained alone. In one round, as many pods are
-    /// evicted as the PDBs allow.
+    /// How many batches of evictions the node needs if it is drained alone. A batch is as large as the PDBs allow.
     func rounds(of node: Int) -> Int {
         var rounds = 1
         for need in limitUsage[node] {
@@ -133,8 +128,7 @@ struct WaveSearchState {
         return rounds
     }
 
-    /// Updates the node's free capacity in a `FreeCapacityIndex`. There are two such indexes. One has the nodes that
-    /// still have to be drained, and the other has the nodes that need no further drain.
+    /// Updates the node's free capacity in `pendingCapacity` or `settledCapacity`.
     mutating func updateCapacityIndex(_ node: Int) {
         guard settledCapacity.isUsed, indexed.isSchedulable[node] else { return }
         switch phase[node] {

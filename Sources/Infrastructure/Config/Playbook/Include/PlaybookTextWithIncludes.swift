@@ -1,6 +1,7 @@
-/// The text of a playbook, followed by the text of each file that it includes. A plan stores this complete text, and so
-/// does a signed instruction for `evenkeel agent`. A run therefore needs no local files, and does not depend on the
-/// built-in files of one Evenkeel version.
+/// The text of a playbook, followed by the text of each file that it includes.
+///
+/// Plans and signed instructions store this text. So a run depends neither on local files nor on one Evenkeel version's
+/// built-in files.
 package struct PlaybookTextWithIncludes: Hashable, Sendable {
     package struct File: Hashable, Sendable {
         /// The path relative to the playbook's folder.

@@ -1,15 +1,11 @@
-/// A lock on a node that lets only one Evenkeel script run there at a time, even from different runs.
+/// A lock that lets only one Evenkeel script run on a node at a time.
 ///
-/// A script can outlive its SSH connection and the Evenkeel process, so the lock is a file on the node. The lock
-/// normally uses `flock`; the kernel then releases it when the holding process ends. If the node has no `flock`
-/// command, the lock is a hard link to a file. That file has the holder's process ID, start time and boot ID.
+/// The lock is a file on the node, because a script can outlive its SSH connection and the Evenkeel process. It uses
+/// `flock`, or hard links if the node has no `flock` command.
 package struct NodeScriptLock: Hashable, Sendable {
-    /// The name of the lock file, without its folder.
-    let file: String
+    let fileName: String
 
-    /// Creates the lock for one node. The name of the lock file is derived from the node's name.
-    ///
-    /// - Parameter node: the node's name in the cluster.
+    /// Creates the lock for the node with this name.
     package init(node: String) {
         let isPlain = { (byte: UInt8) in
             (byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7A || (byte >= 0x30 && byte <= 0x39) || byte == 0x2D
@@ -17,7 +13,7 @@ package struct NodeScriptLock: Hashable, Sendable {
         }
         let name = node.utf8.map { isPlain($0) ? String(UnicodeScalar($0)) : "_\(String($0, radix: 16))" }.joined()
         // Shorten the node's name, because a file name is limited to 255 bytes.
-        file = "lock-" + name.prefix(200)
+        fileName = "lock-" + name.prefix(200)
     }
 
     /// Shell lines that set `_evenkeel_lock` to the lock file's path. The variable is empty if no folder is writable.
@@ -26,8 +22,8 @@ package struct NodeScriptLock: Hashable, Sendable {
             "_evenkeel_lock=",
             "for _evenkeel_folder in \"${HOME:-/run}/.evenkeel-locks\" /run/evenkeel-locks; do",
             "if mkdir -p -m 700 \"$_evenkeel_folder\" 2>/dev/null"
-                + " && ( : >>\"$_evenkeel_folder/\(file)\" ) 2>/dev/null; then",
-            "_evenkeel_lock=$_evenkeel_folder/\(file)",
+                + " && ( : >>\"$_evenkeel_folder/\(fileName)\" ) 2>/dev/null; then",
+            "_evenkeel_lock=$_evenkeel_folder/\(fileName)",
             "break",
             "fi",
             "done",
@@ -46,12 +42,10 @@ package struct NodeScriptLock: Hashable, Sendable {
             "else",
         ] + acquireByLinkLines + ["fi"]
 
-    /// Shell lines that take the lock on a node without the `flock` command, by creating numbered hard links.
+    /// Shell lines that take the lock with numbered hard links, on a node without `flock`.
     ///
-    /// The link with the highest number names the process that holds the lock. If that process has ended, a script
-    /// takes the lock by creating the link with the next number. `ln` fails if the link exists, so only one script
-    /// succeeds. Recent links are not deleted. Otherwise a slow script could create an old number again, and wrongly
-    /// believe that it holds the lock.
+    /// The highest link names the holder. When the holder has ended, the next script creates the next link; `ln` lets
+    /// only one succeed. Recent links are kept, because a slow script could otherwise create an old number again.
     private static let acquireByLinkLines = [
         #"_evenkeel_start() { sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }"#,
         "_evenkeel_boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)",
@@ -84,14 +78,13 @@ package struct NodeScriptLock: Hashable, Sendable {
         #"rm -f "$_evenkeel_mine""#,
     ]
 
-    /// Shell code that runs the command in `$@`, and writes its process ID to a file next to the lock file. If the
-    /// command is `timeout`, that ID is also the ID of the script's process group.
+    /// Shell code that runs the command in `$@`, and saves its process ID next to the lock file. For `timeout`, this is
+    /// also the script's process group ID.
     static let runRecordingPID =
         #"sh -c '{ echo $$ >"$0"; } 2>/dev/null; exec "$@"' "${_evenkeel_lock:+$_evenkeel_lock.process}" "$@""#
 
-    /// Shell lines that report which script holds the node's lock. They must run right after an attempt to take the
-    /// lock. If another script holds the lock, the lines print its process ID and exit with 0. If the attempt got the
-    /// lock, the lines release it again.
+    /// Shell lines that print the process ID of the script that holds the lock, and exit with 0. They must directly
+    /// follow an attempt to take the lock. If that attempt succeeded, they release the lock instead.
     static func reportHolderLines(terminate: Bool) -> [String] {
         let kill =
             #"kill -s TERM -- "-$_evenkeel_process" 2>/dev/null || kill -s TERM "$_evenkeel_process" 2>/dev/null"#
@@ -108,7 +101,6 @@ package struct NodeScriptLock: Hashable, Sendable {
         ]
     }
 
-    /// A shell line that releases the lock on a node without `flock`, by emptying the file that names the holder. A
-    /// `flock` needs no such line, because the kernel releases it.
+    /// A shell line that releases the lock on a node without `flock`. The kernel releases a `flock` by itself.
     static let releaseLine = #"[ -z "${_evenkeel_held-}" ] || printf '' >"$_evenkeel_held""#
 }

@@ -17,15 +17,12 @@ package enum RemoteScriptRenderer {
         case sudoWithPassword(String)
     }
 
-    /// Returns the command that starts a shell on the node, with or without sudo. That shell executes the text from
-    /// `render`. The result also has a `preamble`, which must be sent on standard input before that text.
+    /// Returns the command that starts a shell on the node, with or without sudo. Send the `preamble` to its standard
+    /// input, then the text from `render`.
     ///
-    /// The text sets its own variables, so sudo need not preserve the environment.
-    ///
-    /// With a sudo password, the preamble is the password line and a marker line. If sudo does not ask for the
-    /// password, the shell would read the password as a command. To prevent that, the command discards all input up to
-    /// the marker line.
-    package static func invocation(_ become: SudoMode) -> (command: String, preamble: String) {
+    /// The preamble holds the sudo password, if any, and a marker line. The command discards all input up to the
+    /// marker, so that an unused password is never run as a command.
+    package static func shellCommand(_ become: SudoMode) -> (command: String, preamble: String) {
         switch become {
         case .no: ("sh -s", "")
         case .sudo: ("sudo -n sh -s", "")
@@ -40,26 +37,22 @@ package enum RemoteScriptRenderer {
 
     private static let scriptStartMarker = "# the script begins"
 
-    /// Returns the shell text that runs one script on a node. Send the text to the standard input of `sh -s`.
+    /// Returns the shell text that runs one script on a node. Send it to the standard input of `sh -s`.
     ///
-    /// Values are single-quoted and reach the script as environment variables, never as code or process arguments. The
-    /// script runs with its ``ScriptInterpreter`` and empty standard input.
-    ///
-    /// The text is one compound command. So if a lost connection truncates the text, nothing runs. The script's stdout
-    /// and stderr go to a relay process that keeps reading after a disconnect. So the script does not die of SIGPIPE.
+    /// Values reach the script only as environment variables. The text is one compound command, so nothing runs if a
+    /// lost connection truncates it. A relay process reads the script's output, so a disconnect causes no SIGPIPE.
     ///
     /// - Parameters:
-    ///   - timeout: Enforced on the node if it has a `timeout` command. Otherwise only the caller's timeout applies.
-    ///   - lock: Held while the script runs. If another script holds the lock, nothing runs.
-    ///   - ticket: The fencing token. With it, the node rejects the script if another Evenkeel process has taken over
-    ///     the run. The node checks the token after it takes the lock. Nil outside a run.
-    ///   - isYesNoScript: If true, exit code 1 means "no" and is reported as ``answerNoExitCode``.
+    ///   - timeout: Enforced on the node only if it has a `timeout` command.
+    ///   - lock: If another script holds it, nothing runs.
+    ///   - fencingToken: Lets the node reject the script after another Evenkeel process has taken over the run.
+    ///   - isYesNoScript: If true, exit code 1 is reported as ``answerNoExitCode``.
     package static func render(
         _ script: String,
         environment: [String: String],
         timeout: Duration,
         lock: NodeScriptLock? = nil,
-        ticket: ScriptFencingToken? = nil,
+        fencingToken: ScriptFencingToken? = nil,
         isYesNoScript: Bool = false
     ) throws(PlaybookScriptError) -> String {
         var lines = ["{"]
@@ -75,16 +68,15 @@ package enum RemoteScriptRenderer {
         let loading = interpreter.isShell ? loadFunctions(in: environment) : ""
         lines.append("set -- \(interpreter.command(running: loading + script))")
         if isYesNoScript { lines.append(mapAnswerExitCode) }
-        return (lines + timeoutLines(timeout) + launchLines(lock, ticket)).joined(separator: "\n") + "\n"
+        return (lines + timeoutLines(timeout) + launchLines(lock, fencingToken)).joined(separator: "\n") + "\n"
     }
 
-    /// Some scripts answer a question by their exit code: 0 for yes, 1 for no. Evenkeel reports the answer "no" with
-    /// this code instead of 1, because sudo also exits with 1 when it refuses a command.
+    /// The exit code that is reported when a yes/no script answers "no". It replaces 1, because sudo also exits with 1
+    /// when it refuses a command.
     package static let answerNoExitCode = 81
 
-    /// Shell code for scripts that answer "no" with exit code 1. It changes exit code 1 to ``answerNoExitCode``. A
-    /// script could also exit with ``answerNoExitCode`` itself. That exit code is changed to 2, so that it means a
-    /// failure and not "no".
+    /// Shell code that changes exit code 1 to ``answerNoExitCode``. A script's own ``answerNoExitCode`` becomes 2, so
+    /// that it counts as a failure.
     private static let mapAnswerExitCode =
         #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNoExitCode) ;; \#(answerNoExitCode)) exit 2 ;; esac; exit $code' sh "$@""#
 
@@ -110,18 +102,18 @@ package enum RemoteScriptRenderer {
         ]
     }
 
-    /// Shell lines that run the command in `$@` while holding the node's script lock, and exit with the command's exit
-    /// code. The command inherits neither the lock's file descriptor nor the pipe that carries the exit code. Otherwise
-    /// a background process that the script starts would keep the lock and the pipe open.
-    private static func launchLines(_ lock: NodeScriptLock?, _ ticket: ScriptFencingToken?) -> [String] {
+    /// Shell lines that run the command in `$@` under the node's script lock, and exit with its exit code.
+    ///
+    /// The command inherits neither the lock nor the exit code pipe, because a background process would keep them open.
+    private static func launchLines(_ lock: NodeScriptLock?, _ fencingToken: ScriptFencingToken?) -> [String] {
         let streams = "</dev/null 2>&1 3>&- 4>&- 9>&-"
         let guarded =
             lock == nil
             ? ["\"$@\" \(streams)", "echo $? >&3"]
-            : NodeScriptLock.acquireLines + ticketCheckLines(ticket) + rejectionLines + [
+            : NodeScriptLock.acquireLines + fencingTokenCheckLines(fencingToken) + rejectionLines + [
                 "\(NodeScriptLock.runRecordingPID) \(streams)", "_evenkeel_code=$?",
             ]
-                + (ticket?.recordExitLines ?? []) + [
+                + (fencingToken?.recordExitLines ?? []) + [
                     NodeScriptLock.releaseLine, "echo $_evenkeel_code >&3", "fi",
                 ]
         let relay = "{ cat >&4; cat >/dev/null; } 3>&- 2>/dev/null"
@@ -129,14 +121,11 @@ package enum RemoteScriptRenderer {
             + ["} | \(relay); } 3>&1 )", "exit \"${_evenkeel_end:-137}\"", "}"]
     }
 
-    /// Returns shell text for `sh -s` that looks for a running Evenkeel script on the node. A running script holds
-    /// `lock`.
+    /// Returns shell text that checks whether an Evenkeel script is running on the node. It prints the script's process
+    /// ID, if known, or exits with ``noScriptExitCode`` if none runs.
     ///
-    /// If there is such a script, the shell text prints its process ID, if known, and exits with 0. Otherwise it exits
-    /// with ``noScriptExitCode``.
-    ///
-    /// - Parameter terminate: if true, the script and its child processes get SIGTERM. If the node has the `timeout`
-    ///   command, SIGKILL follows after ``killDelay``.
+    /// - Parameter terminate: if true, the script and its children get SIGTERM. SIGKILL follows after ``killDelay`` if
+    ///   the node has `timeout`.
     package static func findRunningScript(under lock: NodeScriptLock, terminate: Bool) -> String {
         (["{"] + lock.findFileLines + NodeScriptLock.acquireLines
             + NodeScriptLock.reportHolderLines(terminate: terminate) + ["exit \(noScriptExitCode)", "}"])
@@ -146,17 +135,15 @@ package enum RemoteScriptRenderer {
     /// The exit code for "no script is running". Neither a shell nor sudo uses this code.
     package static let noScriptExitCode = 78
 
-    /// Shell lines that check the script's fencing token on the node. If another Evenkeel process has taken over the
-    /// run, the node rejects the scripts of the old process. The check happens only if the script got the node's script
-    /// lock.
-    private static func ticketCheckLines(_ ticket: ScriptFencingToken?) -> [String] {
-        guard let ticket else { return [] }
-        return [#"if [ -z "$_evenkeel_refusal" ] && [ -n "$_evenkeel_lock" ]; then"#] + ticket.checkLines + ["fi"]
+    /// Shell lines that reject the script if another Evenkeel process has taken over the run. They apply only if the
+    /// script got the node's lock.
+    private static func fencingTokenCheckLines(_ fencingToken: ScriptFencingToken?) -> [String] {
+        guard let fencingToken else { return [] }
+        return [#"if [ -z "$_evenkeel_refusal" ] && [ -n "$_evenkeel_lock" ]; then"#] + fencingToken.checkLines + ["fi"]
     }
 
-    /// Shell lines that print the reason if the node rejects the script, for example because another script is running.
-    /// The last line opens an `if` block, which runs only if the script was not rejected. The caller must close that
-    /// block.
+    /// Shell lines that print why the node rejects the script. They end by opening an `if` block for an accepted
+    /// script, which the caller must close.
     private static let rejectionLines =
         [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
         + ScriptFencingToken.RejectionReason.allCases.map { rejection in

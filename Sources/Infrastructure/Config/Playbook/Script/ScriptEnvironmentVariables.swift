@@ -7,9 +7,8 @@ package struct ScriptEnvironmentVariables: Hashable, Sendable {
     /// The node's target version. Empty if the plan is not an upgrade.
     package var targetVersion: String
     package var runID: String
-    /// The phase of a reversible upgrade that this run performs. `trial` upgrades the node but keeps a rollback
-    /// possible. `back` performs the rollback. `confirm` makes the upgrade final. Empty if the plan is not a reversible
-    /// upgrade.
+    /// The phase of a reversible upgrade: `trial` (can be rolled back), `back` (the rollback) or `confirm` (final).
+    /// Empty for other plans.
     package var upgradeStep = ""
 
     package init(
@@ -43,8 +42,8 @@ package struct ScriptEnvironmentVariables: Hashable, Sendable {
     package static let fromVersionName = "FROM_VERSION"
     package static let targetVersionName = "TARGET_VERSION"
 
-    /// Environment variables that the shell or the dynamic loader uses. A playbook's inputs (parameters) become
-    /// environment variables, so an input with such a name would change how scripts run.
+    /// Environment variables that the shell or the dynamic loader uses. A playbook input with such a name would change
+    /// how scripts run.
     private static let reservedNames: Set<String> = [
         "BASHOPTS", "BASH_ENV", "CDPATH", "ENV", "EUID", "HOME", "IFS", "LINENO", "OLDPWD", "OPTARG", "OPTIND",
         "PATH", "PPID", "PS1", "PS2", "PS4", "PWD", "SHELL", "SHELLOPTS", "UID", "_",

@@ -6,11 +6,8 @@ package enum ScriptExitResult: Hashable, Sendable {
 
     /// Determines from an exit code how the script ended.
     ///
-    /// After a timeout, the `timeout` command of coreutils exits with 124, or with 137 after SIGKILL. The `timeout`
-    /// command of BusyBox passes on the script's status, 143 or 137. A script can also exit with these codes itself. So
-    /// they mean a timeout only if `elapsed` has reached `timeout`.
-    ///
-    /// - Parameter elapsed: The time from sending the script until its exit was known.
+    /// The `timeout` command exits with 124 (coreutils), 143 (BusyBox) or 137 (after SIGKILL). A script can use these
+    /// codes too, so they mean a timeout only if `elapsed` has reached `timeout`.
     package init(exitCode: Int32, elapsed: Duration, timeout: Duration) {
         switch exitCode {
         case 0: self = .succeeded

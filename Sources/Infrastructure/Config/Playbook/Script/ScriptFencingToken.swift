@@ -1,19 +1,15 @@
-/// Identifies the run and the step of a script, so that a node can reject outdated and repeated scripts.
+/// A token that lets a node reject outdated and repeated scripts.
 ///
-/// The node stores the largest token that it has seen. When another Evenkeel process takes over a run, it gets a larger
-/// token. The node then rejects the scripts of the old process.
-///
-/// Checking Evenkeel's Lease in the cluster is not enough. The old process could stall after that check, and send its
-/// script after the takeover.
+/// A process that takes over a run gets a larger token, and the node then rejects smaller ones. Checking Evenkeel's
+/// Lease is not enough, because the old process could stall between that check and sending its script.
 package struct ScriptFencingToken: Hashable, Sendable {
     /// A number that increases each time another process acquires Evenkeel's Lease in the cluster.
     package var token: Int64
     /// Identifies the playbook step and the run to which the script belongs. The ID stays the same when the run is
     /// resumed. Nil for a read-only script.
     package var stepID: String?
-    /// If true, the node skips a script that has already succeeded there, for example just before the connection was
-    /// lost. The node remembers only the last script that changed it. So the skip works only if no other script has
-    /// changed the node since.
+    /// If true, the node skips a script that has already succeeded, for example just before a disconnect. The node
+    /// remembers only the last script that changed it.
     package var skipsIfSucceeded: Bool
     private var isQuery = false
 
@@ -24,8 +20,8 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// A copy of this token without the step's ID, for scripts that change nothing on the node.
     package var forReadOnlyScript: ScriptFencingToken { ScriptFencingToken(token: token) }
 
-    /// A copy of this token for a status query. The query asks the node whether the step's script has already
-    /// succeeded. The node does not record the query as a new start of the script.
+    /// A copy of this token for asking the node whether the step's script has succeeded. The query is not recorded as a
+    /// start of the script.
     package var forStatusQuery: ScriptFencingToken {
         var query = self
         (query.skipsIfSucceeded, query.isQuery) = (true, true)
@@ -35,8 +31,8 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// The token for the step's undo script. After the undo, the step counts as not done.
     package var forUndo: ScriptFencingToken { ScriptFencingToken(token: token, stepID: stepID.map { "\($0)/undo" }) }
 
-    /// The reason why a node did not run a script. The node prints the reason on standard error. The script's own error
-    /// output is redirected to standard output, so it cannot be mistaken for such a reason.
+    /// Why a node did not run a script. The node prints the reason on standard error; the script's own errors go to
+    /// standard output.
     package enum RejectionReason: String, CaseIterable, Sendable {
         /// Another script is running on the node.
         case busy
@@ -56,8 +52,8 @@ package struct ScriptFencingToken: Hashable, Sendable {
         package var marker: String { "\u{1}evenkeel: \(rawValue)" }
     }
 
-    /// Shell lines that check the token on the node. They set `_evenkeel_refusal` if the script must not run, and
-    /// otherwise record that the script has started. The node's script lock must be held while they run.
+    /// Shell lines that check the token, and set `_evenkeel_refusal` if the script must not run. Otherwise they record
+    /// the script's start. They need the node's script lock.
     var checkLines: [String] {
         let own = stepID.map { RemoteScriptRenderer.quoted($0.filter { !$0.isWhitespace }) } ?? ""
         return [

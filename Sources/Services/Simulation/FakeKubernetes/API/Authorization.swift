@@ -1,6 +1,4 @@
-/// Authentication and authorization in the fake API server. One bearer token has admin rights, and another has no
-/// rights. The fake can also simulate a server that has just started: it has not loaded its RBAC roles yet, and denies
-/// every request.
+/// Authentication and authorization in the fake API server. One bearer token has admin rights, and another has none.
 extension FakeKubernetes {
     func authorize(_ request: FakeAPIRequest, _ route: FakeAPIEndpoint) throws(FakeAPIStatusError) {
         if let token = options.bearerToken {
@@ -14,7 +12,7 @@ extension FakeKubernetes {
         if faults.forbidsPodCreation, request.method == "POST", case .collection(.pod, _) = route {
             try throwForbidden("practice", request, route)
         }
-        if let start = faults.rolesKnownFrom, now < start { try throwForbidden("practice", request, route) }
+        if let start = faults.rbacLoadedAt, now < start { try throwForbidden("practice", request, route) }
     }
 
     private func throwForbidden(

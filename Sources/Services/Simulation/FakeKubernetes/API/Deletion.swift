@@ -40,7 +40,7 @@ extension FakeKubernetes {
         throws(FakeAPIStatusError)
     {
         if let uid = preconditions?["uid"]?.string, let real = object["metadata", "uid"]?.string, uid != real {
-            throw .precondition(
+            throw .preconditionFailed(
                 kind,
                 key.name,
                 "the UID in the precondition (\(uid)) does not match the UID in record (\(real)). "
@@ -50,7 +50,7 @@ extension FakeKubernetes {
         if let revision = preconditions?["resourceVersion"]?.string,
             let real = object["metadata", "resourceVersion"]?.string, revision != real
         {
-            throw .precondition(
+            throw .preconditionFailed(
                 kind,
                 key.name,
                 "the ResourceVersion in the precondition (\(revision)) does not match the ResourceVersion in record "

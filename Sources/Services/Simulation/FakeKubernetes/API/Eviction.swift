@@ -50,7 +50,7 @@ extension FakeKubernetes {
     }
 
     private mutating func spendBudget(_ pod: FakePodState, dryRun: Bool) throws(FakeAPIStatusError) {
-        let found = (budgets[pod.key.namespace] ?? [:]).filter { $0.value.matches(pod.labels) }.keys.sorted()
+        let found = (budgetSelectors[pod.key.namespace] ?? [:]).filter { $0.value.matches(pod.labels) }.keys.sorted()
         guard found.count <= 1 else {
             throw FakeAPIStatusError(
                 500,
@@ -77,12 +77,12 @@ extension FakeKubernetes {
         let name = budget["metadata", "name"]?.string ?? ""
         let observed = budget["status", "observedGeneration"]?.integer ?? 0
         guard observed >= budget["metadata", "generation"]?.integer ?? 1 else {
-            throw .budget("The disruption budget \(name) is still being processed by the server.", retryAfter: 10)
+            throw .blockedByPDB("The disruption budget \(name) is still being processed by the server.", retryAfter: 10)
         }
         guard budget["status", "disruptionsAllowed"]?.integer ?? 0 <= 0 else { return }
         let healthy = budget["status", "currentHealthy"]?.integer ?? 0
         let desired = budget["status", "desiredHealthy"]?.integer ?? 0
-        throw .budget(
+        throw .blockedByPDB(
             healthy > desired
                 ? "The disruption budget \(name) does not allow evicting pods currently"
                 : "The disruption budget \(name) needs \(desired) healthy pods and has \(healthy) currently"

@@ -95,7 +95,7 @@ extension FakeAPIStatusError {
     }
 
     /// The error for a failed precondition of a deletion or an eviction.
-    static func precondition(_ kind: ResourceKind, _ name: String, _ text: String) -> FakeAPIStatusError {
+    static func preconditionFailed(_ kind: ResourceKind, _ name: String, _ text: String) -> FakeAPIStatusError {
         FakeAPIStatusError(
             409,
             "Conflict",
@@ -136,8 +136,8 @@ extension FakeAPIStatusError {
     )
     static let expiredList = FakeAPIStatusError(410, "Expired", "The resourceVersion for the provided list is too old.")
 
-    /// The error for a paged list whose continue token has expired. The error contains a new token, so the client can
-    /// list the remaining objects. These objects may be inconsistent with the earlier pages.
+    /// The error for an expired continue token. It contains the new token `fresh`, whose pages may be inconsistent with
+    /// the earlier ones.
     static func expiredContinue(fresh: String) -> FakeAPIStatusError {
         var statusError = FakeAPIStatusError(
             410,
@@ -166,9 +166,8 @@ extension FakeAPIStatusError {
         return statusError
     }
 
-    /// The 429 error for an eviction that a PDB forbids. The API server has three variants of this error, which differ
-    /// only in `message` and `retryAfter`.
-    static func budget(_ message: String, retryAfter: Int? = nil) -> FakeAPIStatusError {
+    /// The 429 error for an eviction that a PDB forbids.
+    static func blockedByPDB(_ message: String, retryAfter: Int? = nil) -> FakeAPIStatusError {
         var details: FakeAPIJSONValue = ["causes": [["reason": "DisruptionBudget", "message": .string(message)]]]
         if let retryAfter { details["retryAfterSeconds"] = FakeAPIJSONValue(retryAfter) }
         var statusError = FakeAPIStatusError(

@@ -26,8 +26,7 @@ struct ListWatchFilter: Sendable {
     private static func labels(_ text: String) throws(FakeAPIStatusError) -> LabelSelector? {
         guard !text.isEmpty else { return nil }
         let selector = LabelSelector(text: text)
-        // Reject a label selector in which a value contains an equals sign, as in `a=b=c`. The real API server cannot
-        // parse such a selector either.
+        // Reject a selector such as `a=b=c`, as the real API server does.
         let isValid = selector?.matchExpressions.allSatisfy { $0.values.allSatisfy { !$0.contains("=") } } ?? false
         guard let selector, isValid else {
             throw .badRequest("unable to parse requirement: found '\(text.prefix(1))', expected: identifier")

@@ -44,8 +44,8 @@ extension FakeKubernetes {
         ])
     }
 
-    /// Returns the store revision to list the objects from. A continue token's revision is used first. Without a token,
-    /// the request may ask for an exact resourceVersion. Otherwise the latest revision is used.
+    /// Returns the revision to list: that of the continue token, or else the requested exact resourceVersion, or else
+    /// the latest.
     private func listRevision(_ request: FakeAPIRequest, _ token: ContinueToken?) throws(FakeAPIStatusError) -> Int {
         if let token { return token.revision < 0 ? store.revision : token.revision }
         guard let text = request.parameter("resourceVersion"), !text.isEmpty, text != "0" else { return store.revision }
@@ -66,8 +66,7 @@ extension FakeKubernetes {
     }
 }
 
-/// The position at which a paged list continues. Contains the last object that was returned, and the revision of the
-/// first page. Revision -1 means the latest revision.
+/// Where a paged list continues: the last returned object, and the revision of the first page (-1 for the latest).
 struct ContinueToken {
     let revision: Int
     let last: ObjectKey

@@ -1,10 +1,8 @@
 import ClusterModel
 
-/// Maintains `metadata.managedFields`, but only for two fields of a Node. The managers of these two fields show which
-/// client has cordoned the node.
+/// Maintains `metadata.managedFields` for the two Node fields that show which client has cordoned the node.
 extension FakeKubernetes {
-    /// Records in `managedFields` which client (field manager) has changed a field, as the API server does for updates.
-    /// A changed field gets the request's manager, and a removed field has no manager.
+    /// Records in `managedFields` which client has changed a field, as the API server does.
     func updateManagedFields(
         _ request: FakeAPIRequest,
         of kind: ResourceKind,

@@ -26,7 +26,7 @@ extension FakeKubernetes {
         guard revision == nil || revision == old["metadata", "resourceVersion"] else {
             throw .staleResourceVersion(kind, key.name)
         }
-        return try finish(kind, key, subresource, old: old, new: new, request)
+        return try completeUpdate(kind, key, subresource, old: old, new: new, request)
     }
 }
 
@@ -58,10 +58,10 @@ enum MergePatch {
     }
 }
 
-/// Applies a Kubernetes strategic merge patch. Unlike a merge patch, it merges the elements of some lists by a key.
+/// Applies a Kubernetes strategic merge patch.
 ///
-/// The merge keys come from the `patchMergeKey` tags of the Kubernetes API types. `taints` and `tolerations` have no
-/// merge key, so these lists are replaced as a whole.
+/// The keys for merging lists come from the API's `patchMergeKey` tags. `taints` and `tolerations` have none, so they
+/// are replaced as a whole.
 enum StrategicMergePatch {
     private static let mergeKeys = [
         "conditions": "type", "addresses": "type", "containers": "name", "initContainers": "name", "env": "name",
@@ -81,11 +81,14 @@ enum StrategicMergePatch {
                 result[key] = apply(value, to: result[key])
             }
         }
-        return removing(patch, from: result)
+        return applyPrimitiveListDeletions(patch, to: result)
     }
 
     /// Applies `$deleteFromPrimitiveList/FIELD`, which removes elements from a list of strings.
-    private static func removing(_ patch: FakeAPIJSONValue, from result: JSONObject) -> FakeAPIJSONValue {
+    private static func applyPrimitiveListDeletions(
+        _ patch: FakeAPIJSONValue,
+        to result: JSONObject
+    ) -> FakeAPIJSONValue {
         var result = result
         let prefix = "$deleteFromPrimitiveList/"
         for (key, value) in patch.object?.members ?? [] where key.hasPrefix(prefix) {

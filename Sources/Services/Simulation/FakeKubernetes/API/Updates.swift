@@ -22,7 +22,7 @@ extension FakeKubernetes {
         guard let old = store[kind, key] else { throw .notFound(kind, key.name) }
         try Self.validateTimes(kind, object)
         try Self.requireCurrentVersion(kind, key, old: old, new: object)
-        return try finish(kind, key, subresource, old: old, new: object, request)
+        return try completeUpdate(kind, key, subresource, old: old, new: object, request)
     }
 
     /// Throws unless the resourceVersion and UID in the request match the stored object. The request may omit the
@@ -45,13 +45,11 @@ extension FakeKubernetes {
             return
         }
         let text = "Precondition failed: UID in precondition: \(uid), UID in object meta: \(real)"
-        throw .precondition(kind, key.name, text)
+        throw .preconditionFailed(kind, key.name, text)
     }
 
-    /// Completes an update request: combines the old and the new object, then validates and stores the result. The
-    /// immutable metadata stays unchanged. Depending on the subresource, either the spec or the status is taken from
-    /// the new object.
-    mutating func finish(
+    /// Validates and stores an update. Takes either the spec or the status from `new`, depending on the subresource.
+    mutating func completeUpdate(
         _ kind: ResourceKind,
         _ key: ObjectKey,
         _ subresource: String?,

@@ -44,7 +44,7 @@ extension FakeKubernetes {
                 poll.isEnded = true
                 return poll
             }
-            for change in changes where change.kind == watch.filter.kind { report(change, watch, &poll) }
+            for change in changes where change.kind == watch.filter.kind { appendWatchEvent(change, watch, &poll) }
             watch.revision = store.revision
         }
         sendBookmarks(&watch, &poll)
@@ -63,9 +63,10 @@ extension FakeKubernetes {
         }
     }
 
-    /// Adds the watch event for one change of an object. If the change makes the object match the watch's filter, the
-    /// event is ADDED. If the object no longer matches, the event is DELETED.
-    private func report(_ change: FakeStoreChange, _ watch: WatchSubscription, _ poll: inout WatchEventBatch) {
+    /// Adds the event for one change. An object that starts to match the watch's filter is ADDED, and one that stops
+    /// matching is DELETED.
+    private func appendWatchEvent(_ change: FakeStoreChange, _ watch: WatchSubscription, _ poll: inout WatchEventBatch)
+    {
         let matched = change.previous.map { watch.filter.matches(change.key, $0) } ?? false
         let matches = change.verb != .deleted && watch.filter.matches(change.key, change.object)
         let object = watchObject(change.object, watch)

@@ -4,8 +4,8 @@ import ClusterModel
 extension FakeKubernetes {
     mutating func reconcileBudget(_ key: ObjectKey) {
         guard var budget = store[.budget, key] else { return }
-        let selected = budgets[key.namespace]?[key].map { pods.selected(by: $0, in: key.namespace) } ?? []
-        switch expectation(budget, selected) {
+        let selected = budgetSelectors[key.namespace]?[key].map { pods.selected(by: $0, in: key.namespace) } ?? []
+        switch expectedPodCounts(budget, selected) {
         case .failed(let message):
             budget["status", "disruptionsAllowed"] = 0
             budget.setCondition(
@@ -27,9 +27,9 @@ extension FakeKubernetes {
         case failed(String)
     }
 
-    /// Computes `expectedPods` and `desiredHealthy` for the PDB's status. `expectedPods` is derived from the replica
-    /// counts of the controllers that own the selected pods.
-    private func expectation(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> PDBExpectedPodCounts {
+    /// Computes `expectedPods` and `desiredHealthy` for the PDB's status, from the replica counts of the pods'
+    /// controllers.
+    private func expectedPodCounts(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> PDBExpectedPodCounts {
         if let value = budget["spec", "maxUnavailable"].flatMap(CountOrPercent.init(json:)) {
             return scale(of: selected).map { expected in
                 .counted(expected: expected, desired: max(0, expected - value.roundedUp(of: expected)))

@@ -59,7 +59,7 @@ struct FakeDeviceAllocator: Sendable {
         return free
     }
 
-    func obstacle(on node: String) -> String? { allocation(on: node) == nil ? "cannot allocate all claims" : nil }
+    func failureMessage(on node: String) -> String? { allocation(on: node) == nil ? "cannot allocate all claims" : nil }
 
     /// Returns the devices that each ResourceClaim would get on the node. Nil if the node has too few matching free
     /// devices.

@@ -24,7 +24,7 @@ package struct FakeKubernetes: Sendable {
     var pods = FakePodIndex()
     var nodes: [String: FakeNodeState] = [:]
     /// The selector of each PDB, by namespace.
-    var budgets: [String: [ObjectKey: LabelSelector]] = [:]
+    var budgetSelectors: [String: [ObjectKey: LabelSelector]] = [:]
     var queue = SchedulingQueue()
     var hosts: [String: FakeMachineState] = [:]
     /// The time at which each terminating pod stops, by pod UID.

@@ -28,8 +28,8 @@ package struct FakeKubernetesOptions: Sendable {
     package var serverVersion = Version(major: 1, minor: 36, patch: 2)
     /// If set, the API server behaves like this older Kubernetes version (its emulated version).
     package var emulatedVersion: Version?
-    /// How many simulated seconds pass in one real second. Watch timeouts and bookmark intervals are multiplied by this
-    /// factor, because clients measure them in real time.
+    /// Simulated seconds per real second. Watch timeouts and bookmark intervals are multiplied by it, because clients
+    /// measure them in real time.
     package var timeScale = 1.0
     /// The interval between bookmarks, for a watch that requests them.
     package var bookmarkInterval: Duration = .seconds(60)
@@ -85,9 +85,8 @@ package struct FakeAPIFaults: Sendable {
     /// How many more requests get the 429 response of an overloaded server. If nil, all requests get it until
     /// `overloadRetryAfter` is cleared.
     package var overloadedRequests: Int?
-    /// Until this time, the server answers 403 to all users. This simulates a server that has just started and has not
-    /// loaded its RBAC roles yet.
-    package var rolesKnownFrom: Instant?
+    /// Until this time, every user gets a 403, as from a server that has just started.
+    package var rbacLoadedAt: Instant?
     /// True if clients are not allowed to create pods.
     package var forbidsPodCreation = false
     /// If set, every write request fails with a 500 and this message.

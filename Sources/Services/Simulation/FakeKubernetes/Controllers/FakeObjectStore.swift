@@ -22,8 +22,8 @@ struct FakeObjectStore: Sendable {
     private var objects: [ResourceKind: [ObjectKey: FakeAPIJSONValue]] = [:]
     private(set) var history: Deque<FakeStoreChange> = []
     private(set) var revision = 1000
-    /// The revision of the last compaction. The writes up to this revision are no longer in the history.
-    private(set) var compacted = 1000
+    /// The history no longer has the writes up to this revision.
+    private(set) var compactedRevision = 1000
     private let historyLimit: Int
 
     init(historyLimit: Int) { self.historyLimit = max(1, historyLimit) }
@@ -71,22 +71,22 @@ struct FakeObjectStore: Sendable {
             previous: previous
         )
         history.append(change)
-        while history.count > historyLimit, let first = history.popFirst() { compacted = first.revision }
+        while history.count > historyLimit, let first = history.popFirst() { compactedRevision = first.revision }
         return change
     }
 
     /// Forgets every write so far, as an etcd compaction does.
     mutating func compact() {
         history.removeAll()
-        compacted = revision
+        compactedRevision = revision
     }
 
     /// Returns the writes after `revision`. Nil if some of them are no longer in the history.
     func changes(after revision: Int) -> Deque<FakeStoreChange>.SubSequence? {
-        guard revision >= compacted else { return nil }
+        guard revision >= compactedRevision else { return nil }
         // Each write increases the revision by exactly one. So the position in the history can be computed from the
         // revision.
-        return history.dropFirst(revision - compacted)
+        return history.dropFirst(revision - compactedRevision)
     }
 
     /// Returns the objects of a kind as they were at `revision`. Nil if the history does not reach back that far.

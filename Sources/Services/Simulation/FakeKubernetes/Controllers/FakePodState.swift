@@ -23,14 +23,13 @@ struct FakePodSchedulingConstraints: Sendable {
             priority: spec["priority"]?.integer ?? 0,
             podAffinity: Self.terms(spec["affinity", "podAffinity", required], namespace),
             podAntiAffinity: Self.terms(spec["affinity", "podAntiAffinity", required], namespace),
-            topologySpread: Self.spread(spec),
+            topologySpread: Self.hardSpreadConstraints(spec),
             hostPorts: Self.hostPorts(spec),
             claims: (spec["volumes"]?.array ?? []).compactMap { $0["persistentVolumeClaim", "claimName"]?.string }
         )
     }
 
-    /// Returns the hard topology spread constraints.
-    private static func spread(_ spec: FakeAPIJSONValue) -> [TopologySpread] {
+    private static func hardSpreadConstraints(_ spec: FakeAPIJSONValue) -> [TopologySpread] {
         (spec["topologySpreadConstraints"]?.array ?? []).compactMap { rule in
             guard rule["whenUnsatisfiable"]?.string != "ScheduleAnyway", let key = rule["topologyKey"]?.string else {
                 return nil
@@ -89,8 +88,8 @@ struct FakePodState: Sendable {
     var isFinished: Bool { phase == .succeeded || phase == .failed }
     var isActive: Bool { !isFinished && !isTerminating }
 
-    /// The pod as Evenkeel's own `Pod` type, with its current labels and termination state. The scheduler uses this
-    /// value to check whether the affinity or topology spread rules of another pod select this pod.
+    /// The pod with its current labels and termination state, for matching against the affinity and spread rules of
+    /// other pods.
     var model: Pod {
         var pod = rules.pod
         (pod.labels, pod.terminating) = (labels, isTerminating)
@@ -158,9 +157,9 @@ struct FakePodIndex: Sendable {
         (byNode[node] ?? []).count { facts[$0]?.owner?.uid == uid }
     }
 
-    /// Returns the other pods that can affect where `pod` is scheduled. If `pod` has inter-pod rules, such as pod
-    /// affinity, all pods are returned. Otherwise only the pods with required anti-affinity are returned.
-    func neighbours(of pod: FakePodState) -> [FakePodState] {
+    /// Returns all other pods if `pod` has inter-pod rules, such as pod affinity. Otherwise returns only the pods with
+    /// required anti-affinity.
+    func podsAffectingScheduling(of pod: FakePodState) -> [FakePodState] {
         let candidates =
             pod.rules.pod.hasInterPodRules ? Array(facts.values) : withAntiAffinity.compactMap { facts[$0] }
         return candidates.filter { $0.node != nil && !$0.isFinished && $0.uid != pod.uid }

@@ -18,14 +18,14 @@ struct FakeSchedulerPlugins {
     ) {
         (self.pod, self.pods, self.volumes, self.devices) = (pod, pods, volumes, devices)
         requirements = SchedulingRequirements(of: pod.rules.pod)
-        let others = pods.neighbours(of: pod).compactMap { other in
+        let others = pods.podsAffectingScheduling(of: pod).compactMap { other in
             other.node.flatMap { nodes[$0] }.map { (pod: other.model, node: $0.node) }
         }
         neighbours = InterPodFilters(of: pod.model, beside: others, among: nodes.values.map(\.node), namespaces: [:])
     }
 
     /// Returns the scheduler's message if the pod does not fit on the node, otherwise nil.
-    func obstacle(on node: Node) -> String? {
+    func failureMessage(on node: Node) -> String? {
         let cordon = Taint(key: Taint.unschedulableKey, effect: .noSchedule)
         if node.unschedulable, !pod.rules.pod.tolerations.contains(where: { $0.tolerates(cordon) }) {
             return "node(s) were unschedulable"
@@ -40,12 +40,12 @@ struct FakeSchedulerPlugins {
         if let shortage = free.firstShortage(of: pod.rules.pod.requests) {
             return shortage.resource == "pods" ? "Too many pods" : "Insufficient \(shortage.resource)"
         }
-        return volumes.obstacle(on: node, beside: pods) ?? devices.obstacle(on: node.name)
+        return volumes.failureMessage(on: node, beside: pods) ?? devices.failureMessage(on: node.name)
             ?? neighbours.failure(on: node)?.rawValue
     }
 
-    /// Scores the node for the pod. The node with the highest score wins. The score is the share of the node's capacity
-    /// that would stay free, in thousandths. The score is lower if the node already runs pods of the same controller.
+    /// Scores the node by the capacity that would stay free, in thousandths. Pods of the same controller lower the
+    /// score. The highest score wins.
     func score(_ node: Node) -> Int64 {
         let used = pods.used(on: node.name) + pod.rules.pod.requests
         let cpu = share(of: node.allocatable.cpu, less: used.cpu)

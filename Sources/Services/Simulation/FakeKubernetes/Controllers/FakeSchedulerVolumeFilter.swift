@@ -5,8 +5,7 @@ struct FakeSchedulerVolumeFilter: Sendable {
     private let store: FakeObjectStore
     /// The scheduler's message if a claim is missing or unbound. The pod then fits on no node.
     private var claimProblem: String?
-    /// The node affinity of each volume of the pod. Volumes without node affinity are left out. For every listed
-    /// volume, a node must match at least one `NodeSelectorTerm`.
+    /// The node affinity of each volume that has one. A node must match at least one term of every volume.
     private var nodeAffinities: [[NodeSelectorTerm]] = []
     /// The CSI driver of each volume, by volume name.
     private let drivers: [String: String]
@@ -43,7 +42,7 @@ struct FakeSchedulerVolumeFilter: Sendable {
         return drivers
     }
 
-    func obstacle(on node: Node, beside pods: FakePodIndex) -> String? {
+    func failureMessage(on node: Node, beside pods: FakePodIndex) -> String? {
         if let claimProblem { return claimProblem }
         let isInReach = nodeAffinities.allSatisfy { terms in terms.contains { $0.matches(node) } }
         if !isInReach { return "node(s) had volume node affinity conflict" }

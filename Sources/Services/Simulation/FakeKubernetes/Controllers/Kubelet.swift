@@ -69,8 +69,8 @@ extension FakeKubernetes {
         }
     }
 
-    /// Schedules the end of a terminating pod. The pod ends after the time that it needs to stop, but at the latest
-    /// when its grace period ends.
+    /// Schedules the end of a terminating pod: after the time it needs to stop, or after `grace` seconds if that is
+    /// sooner.
     mutating func stopContainers(_ key: ObjectKey, grace: Int) {
         guard let facts = pods[key] else { return }
         let text = store[.pod, key]?["metadata", "annotations", PodTimingAnnotation.stopSeconds]?.string
@@ -109,8 +109,7 @@ extension FakeAPIJSONValue {
         setCondition("ContainersReady", status, at: time, ready ? [:] : ["reason": "ContainersNotReady"])
     }
 
-    /// Writes the pod's container statuses. `running` is the time when the containers started. If `running` is nil,
-    /// each container keeps its previous `state`.
+    /// Writes the pod's container statuses. `running` is their start time, and nil keeps their previous `state`.
     mutating func setContainers(running: Instant?, ready: Bool, restarted: Bool = false) {
         let old = self["status", "containerStatuses"]?.array ?? []
         let containers = self["spec", "containers"]?.array ?? []

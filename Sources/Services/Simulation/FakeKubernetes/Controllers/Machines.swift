@@ -41,17 +41,19 @@ extension FakeKubernetes {
         }
     }
 
-    /// Reboots the machine so fast that the control plane does not notice. The node stays Ready with its old boot ID,
-    /// until the kubelet reports again or `nodeMonitorGracePeriod` ends.
+    /// Reboots the machine so fast that the control plane does not notice.
     ///
-    /// - Parameters:
-    ///   - silence: the time until the kubelet reports again. Nil if the kubelet never starts.
-    ///   - bootID: the machine's new boot ID. Nil for a random one.
-    package mutating func rebootUnnoticed(node name: String, kubeletAfter silence: Duration?, bootID: String? = nil) {
+    /// The node stays Ready with its old boot ID, until the kubelet reports again or `nodeMonitorGracePeriod` ends. If
+    /// `kubeletDelay` is nil, the kubelet never starts.
+    package mutating func rebootUnnoticed(
+        node name: String,
+        kubeletAfter kubeletDelay: Duration?,
+        bootID: String? = nil
+    ) {
         guard let outageCount = takeHostDown(name) else { return }
         hosts[name]?.nextBootID = bootID
         scheduleAfter(options.nodeMonitorGracePeriod, .hostHeartbeatExpires(name, boot: outageCount))
-        if let silence { scheduleAfter(silence, .hostReturns(name, boot: outageCount)) }
+        if let kubeletDelay { scheduleAfter(kubeletDelay, .hostReturns(name, boot: outageCount)) }
     }
 
     /// Updates the heartbeat of every running kubelet, once per ``FakeKubernetesOptions/heartbeatInterval``. No

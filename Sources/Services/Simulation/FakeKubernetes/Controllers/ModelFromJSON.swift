@@ -60,8 +60,8 @@ extension ResourceAmounts {
         }
     }
 
-    /// Computes a pod's resource requests as the scheduler does. The result is the sum of the containers and the
-    /// sidecars, unless an init container needs more than that sum.
+    /// Computes a pod's requests as the scheduler does: the sum of its containers and sidecars, unless an init
+    /// container needs more.
     init(podSpec spec: FakeAPIJSONValue) {
         var total = ResourceAmounts()
         for container in spec["containers"]?.array ?? [] {

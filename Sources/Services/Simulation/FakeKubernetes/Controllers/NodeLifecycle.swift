@@ -16,7 +16,7 @@ extension FakeKubernetes {
             if change.previous?.condition("Ready") != change.object.condition("Ready") { readinessSince[name] = now }
             scheduleAfter(random.duration(in: options.taintDelay), .taintNode(name))
             scheduleAfter(.zero, .evictUntoleratingPods(node: name))
-            removeLostPods(node: name)
+            forceDeleteTerminatingPods(node: name)
         }
         let relevant = ["spec", "metadata"].contains { change.previous?[$0] != change.object[$0] }
         guard relevant else { return }
@@ -32,8 +32,8 @@ extension FakeKubernetes {
             && previous["metadata", "labels"] == change.object["metadata", "labels"]
     }
 
-    /// Adds and removes the taints that follow from the node's state, such as the not-ready taint. As in a real
-    /// cluster, the taints are written in a separate update, after the state has changed.
+    /// Updates the taints that follow from the node's state, such as not-ready. As in a real cluster, this is a
+    /// separate, later write.
     mutating func updateTaints(node name: String) {
         let key = ObjectKey(name: name)
         guard var object = store[.node, key], let facts = nodes[name] else { return }
@@ -63,9 +63,9 @@ extension FakeKubernetes {
         write(.node, key, object)
     }
 
-    /// Force-deletes the terminating pods of a node that is not Ready and has the out-of-service taint. The kubelet
-    /// need not confirm that the pods have stopped. Kubernetes does this since 1.26.
-    mutating func removeLostPods(node name: String) {
+    /// Force-deletes the terminating pods of a NotReady node with the out-of-service taint, as Kubernetes does since
+    /// 1.26.
+    mutating func forceDeleteTerminatingPods(node name: String) {
         guard options.serverVersion >= Version(major: 1, minor: 26), let facts = nodes[name],
             facts.node.taints.contains(where: { $0.key == Self.outOfServiceKey }),
             store[.node, ObjectKey(name: name)]?.condition("Ready") != "True"
@@ -90,7 +90,7 @@ extension FakeKubernetes {
             guard let stay = noExecuteTaints.compactMap({ pod.rules.tolerationTime(for: $0) }).min() else { continue }
             if now >= since + stay {
                 deletePod(key, grace: nil)
-                removeLostPods(node: name)
+                forceDeleteTerminatingPods(node: name)
             } else {
                 eventQueue.add(.evictUntoleratingPods(node: name), at: since + stay)
             }

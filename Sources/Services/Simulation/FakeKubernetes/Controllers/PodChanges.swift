@@ -17,7 +17,7 @@ extension FakeKubernetes {
         }
         let current = pods[change.key]
         wakeOwner(of: change)
-        wakeBudgets(change.key.namespace, before?.labels, current?.labels)
+        scheduleBudgetReconcile(change.key.namespace, before?.labels, current?.labels)
         wakeScheduler(before: before, current: current)
         wakeKubelet(before: before, current: current)
         if change.verb == .deleted,
@@ -32,11 +32,11 @@ extension FakeKubernetes {
         reconcile(kind, ObjectKey(namespace: change.key.namespace, name: owner.name))
     }
 
-    /// Schedules a reconcile of the first PDB that selects the changed pod. If several PDBs select the pod, the real
-    /// disruption controller also reconciles only one.
-    private mutating func wakeBudgets(_ namespace: String, _ before: Labels?, _ current: Labels?) {
+    /// Schedules a reconcile of the first PDB that selects the changed pod. The real disruption controller also
+    /// reconciles only one.
+    private mutating func scheduleBudgetReconcile(_ namespace: String, _ before: Labels?, _ current: Labels?) {
         for labels in [before, current].compactMap({ $0 }) {
-            let found = budgets[namespace]?.filter { $0.value.matches(labels) }.keys.min()
+            let found = budgetSelectors[namespace]?.filter { $0.value.matches(labels) }.keys.min()
             if let found { reconcile(.budget, found) }
         }
     }

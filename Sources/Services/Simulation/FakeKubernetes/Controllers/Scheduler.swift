@@ -29,7 +29,7 @@ extension FakeKubernetes {
         var best: (name: String, score: Int64)?
         for name in nodes.keys.sorted() {
             guard let facts = nodes[name] else { continue }
-            if let obstacle = placement.obstacle(on: facts.node) {
+            if let obstacle = placement.failureMessage(on: facts.node) {
                 obstacles[obstacle, default: 0] += 1
                 continue
             }

@@ -13,34 +13,33 @@ struct SchedulingQueue: Sendable {
     }
 
     private var heap = Heap<Entry>()
-    /// For each queued pod, the sequence number of its current entry in the heap. Entries of the pod with another
-    /// number are stale.
-    private var current: [ObjectKey: Int] = [:]
+    /// The sequence number of each queued pod's valid heap entry. The pod's other entries are stale.
+    private var currentSequence: [ObjectKey: Int] = [:]
     private var unschedulable: [ObjectKey: Int] = [:]
     private var sequence = 0
 
-    var isEmpty: Bool { current.isEmpty }
+    var isEmpty: Bool { currentSequence.isEmpty }
     var hasUnschedulable: Bool { !unschedulable.isEmpty }
 
     mutating func add(_ key: ObjectKey, priority: Int) {
         unschedulable[key] = nil
-        guard current[key] == nil else { return }
+        guard currentSequence[key] == nil else { return }
         sequence += 1
-        current[key] = sequence
+        currentSequence[key] = sequence
         heap.insert(Entry(priority: priority, sequence: sequence, key: key))
     }
 
     mutating func markUnschedulable(_ key: ObjectKey, priority: Int) { unschedulable[key] = priority }
 
     mutating func forget(_ key: ObjectKey) {
-        current[key] = nil
+        currentSequence[key] = nil
         unschedulable[key] = nil
     }
 
     mutating func next() -> ObjectKey? {
         while let entry = heap.popMin() {
-            guard current[entry.key] == entry.sequence else { continue }
-            current[entry.key] = nil
+            guard currentSequence[entry.key] == entry.sequence else { continue }
+            currentSequence[entry.key] = nil
             return entry.key
         }
         return nil

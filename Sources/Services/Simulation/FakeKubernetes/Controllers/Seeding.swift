@@ -1,15 +1,15 @@
 /// Adds objects to the fake cluster directly, without an API request.
 extension FakeKubernetes {
-    /// Creates an object, and its namespace if necessary. Fields that the object already has, such as the UID or the
-    /// status, are kept. Missing fields are filled in. Nodes become Ready, and pods are scheduled and started.
+    /// Creates an object, and its namespace if necessary, and fills in missing fields. Nodes become Ready, and pods are
+    /// scheduled and started.
     @discardableResult
     package mutating func create(_ object: FakeAPIObject) -> ObjectKey {
         var value = object.value
         if object.kind.isNamespaced { ensureNamespace(value["metadata", "namespace"]?.string ?? "default") }
         if object.kind == .node { completeNode(&value) }
         if object.kind == .pod { value = defaulted(pod: value) }
-        // Keep `insert` in a separate statement. If it were an argument of the following `key(of:_:)` call, Swift would
-        // copy the whole cluster value.
+        // Keep `insert` in its own statement. As an argument of `key(of:_:)`, it would make Swift copy the whole
+        // cluster.
         let stored = insert(object.kind, value)
         let objectKey = key(of: object.kind, stored)
         if object.kind == .pod, pods[objectKey]?.isTerminating == true {
@@ -60,8 +60,8 @@ extension FakeKubernetes {
         insert(.pod, pod)
     }
 
-    /// Fills in the node's machine ID, system UUID and boot ID, if they are missing. If the node has its own IP
-    /// address, the machine ID and boot ID are derived from that address. Otherwise they are random.
+    /// Fills in a missing machine ID, system UUID or boot ID. A node with its own IP address gets its machine ID and
+    /// boot ID from that address.
     private mutating func completeIdentity(_ node: inout FakeAPIJSONValue) {
         let drawn = (machineID: random.uuid().filter { $0 != "-" }, systemUUID: random.uuid(), bootID: random.uuid())
         let address = node.internalAddress.flatMap { $0 == FakeAPIObject.sharedAddress ? nil : $0 }

@@ -50,8 +50,7 @@ extension FakeKubernetes {
         let owned = pods.owned(by: set["metadata", "uid"]?.string ?? "")
         let template = FakePodSchedulingConstraints(defaultedTemplate(of: set)).pod
         var requirements = SchedulingRequirements(of: template)
-        // Ignore the node labels that topology spread constraints require. Only the scheduler checks these labels, not
-        // the DaemonSet controller.
+        // Ignore topology spread constraints: only the scheduler checks them, not the DaemonSet controller.
         requirements.topologyKeys = []
         var desired = 0
         for name in nodes.keys.sorted() {
@@ -60,11 +59,10 @@ extension FakeKubernetes {
             let here = owned.filter { daemonNode($0) == name && !$0.isFinished }
             if runs { desired += 1 }
             if runs, here.isEmpty { makePod(from: set, .daemonSet, name: nil, node: name) }
-            // Check running pods against a copy of the node that has only its NoExecute taints. Other taints do not
-            // remove a pod that is already running.
-            var lenient = node
-            lenient.taints.removeAll { $0.effect != .noExecute }
-            let misplaced = !requirements.areMet(by: lenient)
+            // Only NoExecute taints remove a pod that is already running.
+            var nodeWithNoExecuteTaintsOnly = node
+            nodeWithNoExecuteTaintsOnly.taints.removeAll { $0.effect != .noExecute }
+            let misplaced = !requirements.areMet(by: nodeWithNoExecuteTaintsOnly)
             if misplaced { for pod in here where !pod.isTerminating { deletePod(pod.key, grace: nil) } }
         }
         let present = pods.owned(by: set["metadata", "uid"]?.string ?? "").filter(\.isActive)

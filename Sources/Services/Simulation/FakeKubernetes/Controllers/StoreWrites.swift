@@ -102,10 +102,12 @@ extension FakeKubernetes {
 
     private mutating func budgetChanged(_ change: FakeStoreChange) {
         guard change.verb != .deleted else {
-            budgets[change.key.namespace]?[change.key] = nil
+            budgetSelectors[change.key.namespace]?[change.key] = nil
             return
         }
-        budgets[change.key.namespace, default: [:]][change.key] = LabelSelector(json: change.object["spec", "selector"])
+        budgetSelectors[change.key.namespace, default: [:]][change.key] = LabelSelector(
+            json: change.object["spec", "selector"]
+        )
         if change.previous?["spec"] != change.object["spec"] { reconcile(.budget, change.key) }
     }
 
@@ -119,7 +121,7 @@ extension FakeKubernetes {
             reconcile(kind, ObjectKey(namespace: change.key.namespace, name: owner.name))
         }
         guard change.previous?["spec", "replicas"] != change.object["spec", "replicas"] else { return }
-        for budget in (budgets[change.key.namespace] ?? [:]).keys.sorted() { reconcile(.budget, budget) }
+        for budget in (budgetSelectors[change.key.namespace] ?? [:]).keys.sorted() { reconcile(.budget, budget) }
     }
 
     /// Deletes the objects whose controller was the deleted object `uid`, as the Kubernetes garbage collector does.

@@ -14,8 +14,7 @@ package struct FakeClusterRandomGenerator: Sendable {
         return mixed ^ (mixed >> 31)
     }
 
-    /// Returns a random number below `bound`. The number is the high 64 bits of a random 64-bit value times `bound`.
-    /// For the small bounds that the simulation uses, the bias is under 2⁻³².
+    /// Returns a random number below `bound`. For the small bounds of the simulation, the bias is under 2⁻³².
     package mutating func below(_ bound: UInt64) -> UInt64 {
         bound == 0 ? 0 : next().multipliedFullWidth(by: bound).high
     }

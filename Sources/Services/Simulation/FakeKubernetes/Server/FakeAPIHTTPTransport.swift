@@ -34,9 +34,10 @@ struct FakeAPIHTTPTransport: Sendable {
         }
     }
 
-    /// Wraps an accepted connection in async streams. Call this just before serving the connection, because only the
-    /// serving code closes the streams. A connection that arrives during shutdown is never served. If its streams were
-    /// created earlier, they would stay open.
+    /// Wraps an accepted connection in async streams.
+    ///
+    /// Call it just before serving, because only the serving code closes the streams. Otherwise a connection that
+    /// arrives during shutdown would stay open.
     private static func open(_ channel: any Channel) async throws -> Connection {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)
@@ -113,7 +114,7 @@ struct FakeAPIHTTPTransport: Sendable {
         let watch = await server.open(subscription)
         do {
             while true {
-                let poll = await server.next(watch)
+                let poll = await server.nextEvents(watch)
                 // Write only if there are events: in chunked HTTP encoding, an empty chunk would end the response.
                 if !poll.bytes.isEmpty { try await outbound.write(.body(.byteBuffer(ByteBuffer(bytes: poll.bytes)))) }
                 if poll.isEnded { break }

@@ -118,7 +118,7 @@ extension FakeAPIServer {
     func close(_ watch: Int) { watches[watch] = nil }
 
     /// Waits for the watch's next events. If the task is cancelled, returns a batch that marks the end of the watch.
-    func next(_ watch: Int) async -> WatchEventBatch {
+    func nextEvents(_ watch: Int) async -> WatchEventBatch {
         while !Task.isCancelled, let open = watches[watch] {
             var subscription = open.subscription
             cluster.advance(to: now)
@@ -158,8 +158,8 @@ extension FakeAPIServer {
     /// Sleeps until the next simulation event or watch deadline, or until something changes.
     private func sleepUntilNextEvent() async {
         let current = now
-        // Compute how long to sleep from the future watch deadlines only. A watch with a past deadline was already
-        // woken. When that watch gets a new deadline, it interrupts this sleep.
+        // Ignore past deadlines, because those watches were already woken. A watch interrupts this sleep when it gets a
+        // new deadline.
         let watchesDue = watches.values.compactMap(\.subscription.nextDue).filter { $0 > current }
         let due = watchesDue + [cluster.nextEventTime].compactMap { $0 }
         let wait = due.min().map { max(.milliseconds(1), $0.since(current) / speed) } ?? .seconds(3600)

@@ -30,8 +30,8 @@ struct CumulativeJobBackoffLimitCheck: PreflightCheck {
             + "needs \(moves.count, "eviction") of its pods"
         let fix = context.backoffLimitFix(for: job, failures, evictions: moves.count)
         if let move = moves.first, moves.allSatisfy({ isWaived(pod: $0.pod) }) {
-            // The user has accepted these evictions with a waiver. Report a blocking finding anyway. A later step
-            // matches the finding with the waiver, and turns it into a warning that names the waiver.
+            // Report a blocking finding even if the user has accepted these evictions. `PreflightReport` then turns it
+            // into a warning.
             let subjects = context.jobWaiverSubjects(of: move.pod)
             let outcome: LocalizableMessage = "\(message): it would end for good"
             return result.add(

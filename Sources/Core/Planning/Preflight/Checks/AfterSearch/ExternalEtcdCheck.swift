@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Reports that Evenkeel cannot check the quorum of an external etcd. The addresses of the etcd hosts match no node.
-/// But a node may have further addresses, so a drained node might still be an etcd host.
+/// Reports that the quorum of an external etcd cannot be checked. A drained node might be an etcd host under an address
+/// that Evenkeel does not know.
 struct ExternalEtcdCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -1,7 +1,6 @@
 import ClusterModel
 
-/// With `--jobs wait`, a drain waits a limited time for Jobs to finish. A Job may run longer than that. This check
-/// warns if the Job would then fail, or block the drain.
+/// Warns about Jobs that would fail or block the drain if they run longer than `--jobs wait` allows.
 struct JobTimeoutCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -7,10 +7,11 @@ struct NodeIPDependencyCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        if cluster.dependents.isEmpty { return result }
+        if cluster.dependentsByAddress.isEmpty { return result }
         for index in nodes {
             let node = context.indexed.node(index)
-            let dependents = Set(node.names.flatMap { cluster.dependents[$0, default: []] }).sorted()
+            let dependents = Set(node.namesAndAddresses.flatMap { cluster.dependentsByAddress[$0, default: []] })
+                .sorted()
             guard let first = dependents.first else { continue }
             let others: LocalizableMessage = dependents.count == 1 ? "" : " and \(dependents.count - 1, "other")"
             result.add(

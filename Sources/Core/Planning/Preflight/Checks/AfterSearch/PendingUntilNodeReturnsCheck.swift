@@ -13,9 +13,7 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         var end = search.end
         let healthy = context.countHealthyPods()
         let members = context.replicatedMembers(among: singlePods(waitingIn: waves))
-        // Collect the pods that already have a warning because they fit on no other node. These pods need no second
-        // warning. Other findings, such as `single-replica`, are not enough: they do not say that the pod stays
-        // Pending.
+        // Collect the pods that already have a warning that they fit on no other node, to avoid a second one.
         var reportedPods = Set(
             earlierFindings.filter { $0.severity == .warning && ActiveWaivers.placementRules.contains($0.rule) }
                 .compactMap(\.pod)
@@ -32,9 +30,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
                 }
                 reportWaived(waived, on: node, down, except: reportedPods, into: &result)
                 reportedPods.formUnion(waived.map(\.id))
-                // Select the pods that need a warning. Some orchestrators, unlike Kubernetes, never move pods to other
-                // nodes. With such an orchestrator, every pod is down until its node is back. So warn only if the whole
-                // workload is down.
+                // If the orchestrator never moves pods, every pod is down with its node. In that case, warn only if the
+                // whole workload is down.
                 let unwaived = pods.filter { pod in
                     context.indexed.evictionResult[pod] == .moves
                         && (wording.movesPods || context.indexed.pod(pod).workload.map(down.contains) ?? true)
@@ -48,11 +45,10 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         return result
     }
 
-    /// Returns the workloads that are completely down while `pods` stay Pending. That happens if `pods` contains the
-    /// workload's only pod, or all its healthy pods.
+    /// Returns the workloads that are completely down while `pods` stay Pending.
     ///
-    /// - Parameter members: Single-pod workloads that together form a replicated system, such as the instances of a
-    ///   database. Such a workload is returned only if the whole system is down.
+    /// - Parameter members: Single-pod workloads that replicate each other, such as database instances. They count only
+    ///   if all instances are down.
     private func workloadsDown(
         without pods: [Int],
         _ members: Set<WorkloadID>,
@@ -67,7 +63,7 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
             if pod.isHealthy { waitingCounts[id, default: 0] += 1 }
         }
         down.formUnion(waitingCounts.filter { $0.value == healthy[$0.key] }.keys)
-        return members.isEmpty ? down : down.subtracting(members.subtracting(systemsDown(without: pods)))
+        return members.isEmpty ? down : down.subtracting(members.subtracting(replicatedWorkloadsDown(without: pods)))
     }
 
     /// Returns the only pod of each single-replica workload, if that pod stays Pending until its own node is back.
@@ -80,10 +76,9 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         return pods
     }
 
-    /// Returns the workloads of each replicated system, such as a database, that is completely down while `pods` are
-    /// Pending. The members of such a system share one disruption limit, such as a PDB. The system is down if `pods`
-    /// contains all healthy pods under that limit.
-    private func systemsDown(without pods: [Int]) -> Set<WorkloadID> {
+    /// Returns the workloads under each disruption limit, such as a database's PDB, whose healthy pods are all in
+    /// `pods`.
+    private func replicatedWorkloadsDown(without pods: [Int]) -> Set<WorkloadID> {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods where context.indexed.pod(pod).isHealthy {
             context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) }
@@ -92,8 +87,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         return Set(emptied.values.joined().compactMap { context.indexed.pod($0).workload })
     }
 
-    /// Reports the pods that stay Pending until their own node is back, with the user's acceptance (a waiver). The pods
-    /// in `reportedPods` already have a finding. For them, the outage is added to the existing finding.
+    /// Reports the Pending pods that the user has accepted. For `reportedPods`, adds the outage to their existing
+    /// finding.
     private func reportWaived(
         _ pods: [Pod],
         on node: Int,
@@ -134,8 +129,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         let unschedulable = Set(end.unschedulablePods(of: node))
         let reasons = UnschedulableDiagnosis(context, node, pods.filter(unschedulable.contains), in: &end)
         return pods.map { pod in
-            // Find out whether topology spread is the reason why the pod stays Pending. Assume so if the pod has
-            // topology spread constraints, and would fit on another node when placed alone.
+            // Assume that topology spread keeps the pod Pending, if the pod has such constraints and would fit when
+            // placed alone.
             let waitsForSpread = !unschedulable.contains(pod) && !end.relations.ruleSet(of: pod).spreads.isEmpty
             let reason =
                 (waitsForSpread ? reasons.reasons(of: pod, .topologySpread).first : nil)
@@ -165,8 +160,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         )
     }
 
-    /// True for a StatefulSet with several replicas and the policy `OrderedReady`. Its second pod is created only after
-    /// the first pod is Ready. That is a deadlock if the first pod needs the second pod to become Ready.
+    /// True for an `OrderedReady` StatefulSet with several replicas. It deadlocks if the first pod needs the second one
+    /// to become Ready.
     private func startsPodsInOrder(_ workload: WorkloadID) -> Bool {
         guard let workload = cluster.workloads[workload], let members = workload.replicas else { return false }
         return workload.isOrdered && members > 1

@@ -1,11 +1,10 @@
 import ClusterModel
 
-/// Warns that an evicted pod may preempt pods of lower priority. The plan does not expect this: it assumes that the
-/// evicted pod stays Pending until its own node is back.
+/// Warns that an evicted pod may preempt pods of lower priority, instead of staying Pending as planned.
 struct PreemptionCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
-    /// The nodes to drain, with their order and limits, as they were given to the search for waves.
+    /// The input of the search for waves: the nodes to drain, with their order and limits.
     let task: WaveSearchInput
 
     /// The check simulates preemption for at most this many pods, because each simulation is slow in a large cluster.
@@ -27,8 +26,8 @@ struct PreemptionCheck: PreflightCheck {
                     if let preemption = state.preemption(for: move.pod) { found.append((move, preemption)) }
                 }
             }
-            // Collect the preempted pods for all Pending pods of the wave together. Several Pending pods may each
-            // preempt one replica of the same workload. That workload then loses several replicas at once.
+            // Collect the preempted pods of the whole wave, because one workload may lose several replicas to different
+            // Pending pods.
             let victims = found.flatMap(\.1.victims)
             for (move, preemption) in found where reported.insert(pods[move.pod].workload).inserted {
                 result.add(warning(for: move, preemption, among: victims, wave, healthy))
@@ -37,8 +36,7 @@ struct PreemptionCheck: PreflightCheck {
         return result
     }
 
-    /// Returns, for each wave, the evicted pods that might preempt other pods. Such a pod is planned to stay Pending
-    /// until its own node is back, and has a higher priority than some other pod.
+    /// Returns, for each wave, the pods that stay Pending and have a higher priority than some other pod.
     private func waitingPodsThatMayPreempt() -> [[DraftWave.Move]] {
         let pods = cluster.pods
         let lowest = cluster.templateRanges.reduce(Int.max) { min($0, pods[$1.lowerBound].priority) }
@@ -74,7 +72,7 @@ struct PreemptionCheck: PreflightCheck {
                 return ": as few as \(max(0, all - gone)) of \(all) pods may be left"
             }
         }
-        let budgetNote: LocalizableMessage = preemption.protected > 0 ? "; the PDB does not prevent that" : ""
+        let budgetNote: LocalizableMessage = preemption.protectedCount > 0 ? "; the PDB does not prevent that" : ""
         return Finding(
             rule: .preemption,
             severity: .warning,

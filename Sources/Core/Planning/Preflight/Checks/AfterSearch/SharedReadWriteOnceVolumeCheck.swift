@@ -33,8 +33,8 @@ struct SharedReadWriteOnceVolumeCheck: PreflightCheck {
 
     private func mayBeSeparated(_ pods: [Int], from node: Int) -> Bool {
         let targets = Set(pods.flatMap { context.indexed.nodeFilters.nodes(for: $0) }).subtracting([node])
-        // Check whether the pods could end up on different nodes. One pod without pod affinity is harmless: it goes to
-        // any node, and the other pods follow it. Two pods without affinity to the others may go to different nodes.
+        // The pods can be split across nodes only if at least two lack pod affinity to the others. A single such pod is
+        // harmless, because the others follow it.
         return targets.count > 1 && pods.count { !hasAffinity(toOneOf: pods, pod: $0) } > 1
     }
 

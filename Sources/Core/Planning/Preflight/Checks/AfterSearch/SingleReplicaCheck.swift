@@ -44,20 +44,17 @@ struct SingleReplicaCheck: PreflightCheck {
 }
 
 extension WorkloadID {
-    /// Suggests how to avoid the outage of a single-replica workload. The text recommends a second replica only
-    /// cautiously, because many controllers and caches cannot run as two instances.
+    /// Suggests how to avoid the outage of a single-replica workload.
     ///
-    /// - Parameters:
-    ///   - workload: The pod's workload. Another object, such as a custom resource, may own the workload. The user must
-    ///     then change the replicas in that owner, because a direct change would be reverted.
-    ///   - autoscaler: The name of the HorizontalPodAutoscaler that sets the replicas.
+    /// A second replica is suggested cautiously, because many programs cannot run twice. The advice names the
+    /// workload's owner or autoscaler, because these would revert a direct change.
     fileprivate func singleReplicaFix(for pod: Pod, of workload: Workload?, _ autoscaler: String?) -> LocalizableMessage
     {
         let owner = workload?.owner
         let acceptOutage: LocalizableMessage = "accept the outage, and choose a quiet time for it"
         let addReplica: LocalizableMessage = "accept the outage; if it can run twice, add a replica first"
-        // Do not suggest a second replica if the workload uses the `Recreate` strategy, or if its owner is a pod. For
-        // example, in a LeaderWorkerSet, each leader pod owns the workload of its group.
+        // Do not suggest a second replica with the `Recreate` strategy, or if a pod owns the workload, as in a
+        // LeaderWorkerSet.
         if owner?.kind == "Pod" || workload?.usesRecreateStrategy == true { return acceptOutage }
         if let owner { return "\(addReplica), in the \(owner.kind) \(owner.name) that manages the \(kind)" }
         // Do not suggest a second replica for a StatefulSet or a pod with an `emptyDir`. Each replica would have

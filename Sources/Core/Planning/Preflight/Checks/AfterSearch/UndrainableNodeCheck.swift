@@ -1,7 +1,6 @@
 import ClusterModel
 
-/// Explains why the search for waves could not plan a node. For nodes that were already blocked before the search,
-/// finds further reasons that would block the drain.
+/// Explains why a node could not be planned. For a node that is already blocked, finds further reasons.
 struct UndrainableNodeCheck: PreflightCheck {
     let context: PreflightContext
     let search: WaveSearchOutcome
@@ -11,12 +10,12 @@ struct UndrainableNodeCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // Copy two states of the simulated cluster: before the first wave, and after the last wave. The code below
-        // simulates drains on these copies. Each simulation must see the changes of the previous ones.
+        // Copy the simulated cluster from before the first wave and after the last. The drains below change these
+        // copies, and build on each other.
         var (start, end) = (search.start, search.end)
         let failedNodes = search.draft.unplanned.sorted()
         for node in failedNodes { result.obstacles += explainFailure(of: node, in: &end) }
-        if search.draft.workersWait { result.holdBack(search.untriedNodes, for: failedNodes, in: context) }
+        if search.draft.areWorkersBlocked { result.block(search.untriedNodes, waitingFor: failedNodes, in: context) }
 
         let searched = Set(search.draft.waves.flatMap(\.nodes) + failedNodes)
         var explainedPods = earlier.unschedulablePods.union(result.obstacles.compactMap(\.unschedulablePod))
@@ -26,8 +25,7 @@ struct UndrainableNodeCheck: PreflightCheck {
             result.obstacles += obstacles
         }
 
-        // The rest of this function needs only the blocking findings that the user has not accepted. To find them,
-        // apply the waivers (the user's acceptances) to a copy of the report.
+        // Work on a copy of the report, to find the blocking findings that the user has not accepted.
         var report = earlier
         report.merge(result, in: context)
         let rules = obstacleRulesByNode(in: report.findings)
@@ -44,10 +42,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         }
     }
 
-    /// Finds further scheduling rules, such as anti-affinity, that block the node. The user would otherwise see them
-    /// only after solving the reported problems.
-    ///
-    /// Returns nothing if one of the reported problems is not about scheduling.
+    /// Finds further scheduling rules that block the node, so that the user sees all problems at once. Empty if the
+    /// node is also blocked for another kind of reason.
     private func unreportedRules(
         on node: Int,
         reported rules: [Finding.Rule],
@@ -59,18 +55,17 @@ struct UndrainableNodeCheck: PreflightCheck {
             let matching = PlacementRuleKinds.reportingOrder.filter { $0.rule == rule }.map(\.broken)
             if matching.isEmpty { return [] }
             ignored = matching.reduce(ignored) { $0.union($1) }
-            if rule == .volume { ignored.insert(.node) }
+            if rule == .volume { ignored.insert(.nodeRequirements) }
         }
         if ignored.isEmpty || start.canDrain(node, ignoring: ignored) || end.canDrain(node, ignoring: ignored) {
             return []
         }
-        let remaining = PlacementRuleKinds.preventing { end.canDrain(node, ignoring: $0.union(ignored)) } ?? []
+        let remaining = PlacementRuleKinds.blockingRules { end.canDrain(node, ignoring: $0.union(ignored)) } ?? []
         return obstacles(for: remaining.subtracting(ignored), on: node, in: &end)
     }
 
-    /// Reports the pods that fit on no other node, for a node that the search for waves has skipped. A pod is reported
-    /// only if it fits nowhere both before the first wave and after the last wave. The pods in `explainedPods` are
-    /// already reported, and are left out.
+    /// Reports the pods that fit on no other node, both before the first wave and after the last. Skips
+    /// `explainedPods`.
     private func unreportedPods(
         on node: Int,
         except explainedPods: Set<Int>,
@@ -98,29 +93,27 @@ struct UndrainableNodeCheck: PreflightCheck {
         let blocking = unschedulable.filter {
             !waiting.contains($0) || reasonNotToWait($0, for: node, in: state) != nil
         }
-        // Simulate the drain before reporting these pods as blocking. One of them may be the last pod to be evicted
-        // under its PDB. That pod blocks no other eviction, so it can stay Pending until its node is back.
+        // Simulate the drain first, because the last pod evicted under a PDB may stay Pending without blocking other
+        // evictions.
         let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canDrain(node, ignoring: [])
         return canDrain ? [] : blocking
     }
 
-    /// Explains why the node cannot be drained. Names each pod that fits on no other node. Sometimes each pod fits
-    /// alone, but the pods do not fit together. The result then names the scheduling rules that they would break.
+    /// Explains why the node cannot be drained: which pods fit nowhere else, or which scheduling rules they would break
+    /// together.
     private func explainFailure(of node: Int, in end: inout WaveSearchState) -> [DrainObstacle] {
         if let deadlock = waiverDeadlock(on: node, end) { return [deadlock] }
         let unschedulable = end.unschedulablePods(of: node)
         if unschedulable.isEmpty {
-            let rules = PlacementRuleKinds.preventing { end.canDrain(node, ignoring: $0) } ?? .capacity
+            let rules = PlacementRuleKinds.blockingRules { end.canDrain(node, ignoring: $0) } ?? .capacity
             return obstacles(for: rules, on: node, searchFailed: true, in: &end)
         }
         let blocking = blockingPods(among: unschedulable, of: node, in: &end)
-        // Report the pods in `blocking`. That list is empty if each single pod could stay Pending until its node is
-        // back. The pods then block the drain only together, so report all unschedulable pods.
+        // If `blocking` is empty, the pods block the drain only together, so report all of them.
         return obstacles(forPods: blocking.isEmpty ? unschedulable : blocking, on: node, in: &end)
     }
 
-    /// Creates a blocking finding for each pod. The finding explains why the pod fits on no other node, and why it
-    /// cannot stay Pending until its own node is back.
+    /// Creates a blocking finding for each pod that can neither move nor wait for its own node.
     private func obstacles(forPods pods: [Int], on node: Int, in state: inout WaveSearchState) -> [DrainObstacle] {
         let cannotReturn = podsThatCannotReturn(among: pods, to: node, in: state)
         return UnschedulableDiagnosis(context, node, pods, in: &state).found.map { pod, reason in
@@ -129,7 +122,8 @@ struct UndrainableNodeCheck: PreflightCheck {
                 reason.add(noWait, waitingFor: nodeName(node))
             } else if cannotReturn.contains(pod) {
                 let rule: LocalizableMessage =
-                    state.relations.ruleSet(of: pod).needs.isEmpty ? "topology spread" : "affinity to other pods"
+                    state.relations.ruleSet(of: pod).affinityCounters.isEmpty
+                    ? "topology spread" : "affinity to other pods"
                 let why: LocalizableMessage = ": once that is back, its \(rule) would keep it from there as well"
                 reason.add((why, nil), waitingFor: nodeName(node))
             }
@@ -152,14 +146,13 @@ struct UndrainableNodeCheck: PreflightCheck {
         return Set(
             pods.filter { pod in
                 rules.contains(.spread) && !relations.satisfiesSpread(pod, on: node)
-                    || rules.contains(.affinity) && !relations.ruleSet(of: pod).needs.isEmpty
+                    || rules.contains(.affinity) && !relations.ruleSet(of: pod).affinityCounters.isEmpty
             }
         )
     }
 
-    /// Detects a deadlock that a waiver causes. With the waiver, the user has accepted that a pod stays Pending until
-    /// its own node is back. But the Pending pod counts against its disruption limit, such as a PDB. The limit then
-    /// blocks the other evictions on that node.
+    /// Detects that a pod which the user allows to stay Pending would use up its PDB or other disruption limit. The
+    /// node's other pods could then not be evicted.
     private func waiverDeadlock(on node: Int, _ end: WaveSearchState) -> DrainObstacle? {
         let pods = end.podsOnNode[node]
         let waiting = pods.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }
@@ -184,18 +177,16 @@ struct UndrainableNodeCheck: PreflightCheck {
         )
     }
 
-    /// Explains why the pod cannot stay Pending until its own node is back. Either the node would not accept the pod
-    /// again, or a disruption limit, such as a PDB, would be exceeded meanwhile.
-    ///
-    /// The result's property `why` is a sentence part. In the message, it directly follows the name of the node.
+    /// Explains why the pod cannot stay Pending until its own node is back. In the message, `why` follows the node's
+    /// name.
     private func reasonNotToWait(_ pod: Int, for node: Int, in end: WaveSearchState) -> ReasonNotToWait? {
         guard context.mayWaitForNode(pod, for: node) else { return context.reasonNotToReturn(pod, to: node) }
         var reason: ReasonNotToWait?
         context.ledger.forEachLimit(of: pod) { limit in
             let podsDown = end.countLimitUsage(end.podsOnNode[node]).first { $0.limit == limit }?.evictions ?? 0
             let (budget, allowed) = (context.ledger.limits[limit], context.ledger.allowedOnNode(limit))
-            // Compute how many pods may be down at once. If the disruption limit, such as a PDB, allows no eviction
-            // now, another check reports that problem. Assume here that the user has solved it.
+            // Compute how many pods may be down at once. If that is zero now, assume that the user fixes it, because
+            // another check reports it.
             let maxDown = allowed > 0 ? allowed : max(1, budget.expected - budget.desired)
             if podsDown <= maxDown || budget.toleratesNodeOutage { return }
             if case .component(let program)? = budget.operatorBlocker {
@@ -230,9 +221,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles
     }
 
-    /// Picks one pod of the node as the example for a finding about this rule. The user may then accept the finding
-    /// with a waiver for that pod. So pods without a waiver are preferred: a second waiver for the same pod would not
-    /// help.
+    /// Picks the pod that a finding about this rule names. Prefers a pod whose finding the user has not accepted yet,
+    /// because accepting it again would not help.
     private func examplePod(for rule: Finding.Rule, on node: Int, in end: WaveSearchState) -> Int? {
         let all = end.podsOnNode[node]
         let pods =
@@ -242,9 +232,9 @@ struct UndrainableNodeCheck: PreflightCheck {
             let kind = end.relations.ruleSet(of: pod)
             return switch rule {
             case .topologySpread: !kind.spreads.isEmpty
-            case .podAntiAffinity: !kind.avoids.isEmpty
-            case .hostPort: !kind.ports.isEmpty
-            default: !kind.needs.isEmpty || !kind.sharedVolumes.isEmpty
+            case .podAntiAffinity: !kind.antiAffinityCounters.isEmpty
+            case .hostPort: !kind.hostPortCounters.isEmpty
+            default: !kind.affinityCounters.isEmpty || !kind.sharedVolumeCounters.isEmpty
             }
         } ?? pods.first
     }

@@ -26,8 +26,7 @@ struct UnusedWaiverCheck: PreflightCheck {
         return result
     }
 
-    /// Whether the run may need this waiver, although the plan does not. A waiver is the user's acceptance of a
-    /// finding. A run checks the nodes' hosts and the etcd members again, and may produce new findings.
+    /// Whether the run may still need this waiver (accepted finding), because it checks the hosts and etcd again.
     private func mayApplyDuringRun(_ waiver: Waiver) -> Bool {
         guard context.waivers.moment < waiver.expires else { return false }
         return [.machineCheck, .machineUnknown].contains(waiver.rule)

@@ -7,7 +7,7 @@ struct VirtualMachineRestartCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let restarting = cluster.restartingMachines
+        let restarting = cluster.vmPodsRestartedOnEviction
         if restarting.isEmpty { return result }
         for node in nodes {
             for index in context.indexed.evictablePods[node] where restarting.contains(cluster.pods[index].id) {

@@ -1,9 +1,8 @@
 import ClusterModel
 
-/// Warns about admission webhooks with `failurePolicy: Fail` that are unavailable during a drain.
+/// Warns about admission webhooks with `failurePolicy: Fail` that are down during a drain.
 ///
-/// A webhook is unavailable if it has only one pod, or if all its pods stay Pending until their own node is back. There
-/// is one warning for each pod, and not for each webhook, because one pod often serves many webhooks.
+/// There is one warning per pod, because one pod often serves many webhooks.
 struct WebhookOutageCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -1,7 +1,6 @@
 import ClusterModel
 
-/// Warns if one wave may evict all pods of a workload at once, or so many that the workload loses its quorum. This
-/// happens if a disruption limit, such as a PDB, is too loose or is missing.
+/// Warns if a loose or missing PDB lets one wave take down a whole workload, or break its quorum.
 struct WorkloadOutageCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
@@ -20,8 +19,8 @@ struct WorkloadOutageCheck: PreflightCheck {
                 guard let all = healthy[id] else { continue }
                 let limit = coveringLimit(of: moves[0].pod)
                 let waiting = moves.count { $0.from == $0.to }
-                // Compute how many pods of the workload are down at once. The wave evicts as many pods as their
-                // disruption limit allows, and evicts more only after the replacements are healthy.
+                // Compute how many pods of the workload are down at once. Their PDB or other disruption limit caps that
+                // number.
                 let atOnce = max(waiting, min(moves.count, limit.map { context.ledger.allowed[$0] } ?? .max))
                 if atOnce == all, atOnce > 1, waiting == 0 {
                     result.add(outageWarning(for: id, moves, limit.map { context.ledger.limits[$0] }))
@@ -48,12 +47,11 @@ struct WorkloadOutageCheck: PreflightCheck {
     private func mayCauseOutage(_ index: Int, _ evictions: Int) -> Bool {
         if context.ledger.perNodeLimits.contains(index) { return false }
         let limit = context.ledger.limits[index]
-        if limit.workloads.keys.contains(where: { cluster.quorumMemberCount(of: $0) != nil }) { return true }
-        return min(evictions, limit.allowed) >= (limit.workloads.count > 1 ? 2 : max(2, limit.healthy))
+        if limit.podCountByWorkload.keys.contains(where: { cluster.quorumMemberCount(of: $0) != nil }) { return true }
+        return min(evictions, limit.allowed) >= (limit.podCountByWorkload.count > 1 ? 2 : max(2, limit.healthy))
     }
 
-    /// Returns the wave's moves of healthy pods, grouped by workload. If a pod has a disruption limit, such as a PDB,
-    /// the pod is included only if `limits` contains that limit.
+    /// Returns the wave's moves of healthy pods, by workload. Skips pods whose disruption limit is not in `limits`.
     private func healthyMoves(in wave: DraftWave, under limits: Set<Int>) -> [WorkloadID: [DraftWave.Move]] {
         var found: [WorkloadID: [DraftWave.Move]] = [:]
         for move in wave.moves {

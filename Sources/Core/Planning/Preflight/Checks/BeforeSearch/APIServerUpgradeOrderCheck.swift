@@ -1,5 +1,4 @@
-/// In an upgrade, the API servers must be upgraded first. So if a node with an API server cannot be drained, this check
-/// blocks the nodes without an API server too.
+/// Blocks the other nodes if an API server node cannot be drained, because API servers must be upgraded first.
 struct APIServerUpgradeOrderCheck: PreflightCheck {
     let context: PreflightContext
     let earlier: PreflightReport
@@ -17,12 +16,11 @@ struct APIServerUpgradeOrderCheck: PreflightCheck {
             context.indexed.isControlPlane($0) && blocked.contains($0) && !onlyWaiting.contains(nodeName($0))
         }
         let servers = causes.filter(context.indexed.servesAPI)
-        // Choose the blocked control-plane nodes that the finding names as the cause. Prefer API server nodes. If no
-        // API server node has a problem of its own, name the blocked etcd nodes instead.
-        let awaited = servers.isEmpty ? causes : servers
-        result.holdBack(
-            nodes.filter { !context.indexed.servesAPI($0) && !awaited.contains($0) },
-            for: awaited,
+        // Name the blocked API server nodes as the cause. If there are none, name the blocked etcd nodes.
+        let blockingNodes = servers.isEmpty ? causes : servers
+        result.block(
+            nodes.filter { !context.indexed.servesAPI($0) && !blockingNodes.contains($0) },
+            waitingFor: blockingNodes,
             in: context
         )
         return result

@@ -10,8 +10,7 @@ struct BarePodCheck: PreflightCheck {
         for node in nodes {
             for bare in context.indexed.evictablePods[node] where context.indexed.flags[bare].contains(.bare) {
                 let isBatch = cluster.pods[bare].isBatch
-                // With `--jobs never`, skip a batch pod, because `RunningJobCheck` already blocks its node. The node
-                // would stay blocked even if the user accepted a `bare-pod` finding.
+                // With `--jobs never`, skip a batch pod, because `RunningJobCheck` already blocks its node.
                 if isBatch, context.waivers.policy.jobs == .never { continue }
                 let pod = cluster.pods[bare].id
                 result.add(

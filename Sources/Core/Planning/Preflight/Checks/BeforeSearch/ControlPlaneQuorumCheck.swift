@@ -96,10 +96,9 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         }
     }
 
-    /// Why the control-plane node is unavailable, for example because it is NotReady. Nil if the node is available.
+    /// Why the control-plane node is unavailable, for example NotReady. Nil if it is available.
     ///
-    /// A cordon does not make the node unavailable if the current run or the plan's author has set it. Such a node is
-    /// uncordoned after its maintenance.
+    /// Cordons of this run or of the plan's author do not count, because they end after the maintenance.
     private func unavailability(of node: Node) -> UnavailableControlPlaneNode? {
         let isWaived = ActiveWaivers.externalRules.contains { context.waivers.waives($0, [node.name]) }
         if !node.ready {

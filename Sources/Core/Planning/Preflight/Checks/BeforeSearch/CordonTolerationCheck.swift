@@ -37,9 +37,8 @@ struct CordonTolerationCheck: PreflightCheck {
         return result
     }
 
-    /// Warns if too many pods on the node tolerate a cordon. After their eviction, all of these pods may be scheduled
-    /// on the cordoned node again. If their disruption limit, such as a PDB, does not let them be down together, the
-    /// drain then fails.
+    /// Warns if the node has more cordon-tolerating pods than their PDB or other limit lets be down. All of them may
+    /// return to the cordoned node, and the drain then fails.
     private func checkBudgets(of tolerant: [Int], on node: Int, into result: inout PreflightCheckResult) {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in tolerant {

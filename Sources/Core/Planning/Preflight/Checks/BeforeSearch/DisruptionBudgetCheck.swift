@@ -35,7 +35,7 @@ struct DisruptionBudgetCheck: PreflightCheck {
                         rule: explanation.rule,
                         pod: pods.first.map { context.indexed.pod($0).id },
                         budget: limit.budget,
-                        subjects: [limit.subject],
+                        subjects: [limit.waiverSubject],
                         message: "\(context.title(of: limit)) \(explanation.why)",
                         fix: explanation.fix
                     )

@@ -7,8 +7,8 @@ struct EtcdMemberRemovalCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // Warn only if an etcd node is removed permanently. After a manual drain, the node usually comes back. Docker
-        // Swarm needs no warning, because the run itself adjusts the number of Swarm managers.
+        // Warn only if an etcd node is removed permanently. In Docker Swarm, the run itself adjusts the number of
+        // managers.
         guard cluster.datastore == Cluster.etcd, !context.request.returnsNodes, !context.request.awaitsUncordon else {
             return result
         }

@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Checks NotReady nodes. If the plan would maintain such a node and return it to service, the node is blocked. If the
-/// plan removes the node, the check only warns that its pods may never terminate.
+/// Blocks a NotReady node that should return to service. If the plan removes the node, only warns that its pods may
+/// never terminate.
 struct NodeReadyCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -34,8 +34,8 @@ struct NodeReadyCheck: PreflightCheck {
         return result
     }
 
-    /// Builds a hint that suggests `--powered-off` for a NotReady node with terminating pods. If the node is powered
-    /// off, these pods never release their volumes. So their replacement pods cannot start.
+    /// Suggests `--powered-off` for a NotReady node with terminating pods. On a powered-off node they never release
+    /// their volumes, so their replacements cannot start.
     private func poweredOffHint(for node: Node) -> LocalizableMessage {
         guard wording == OrchestratorWording(), cluster.pods(on: node.name).contains(where: \.terminating) else {
             return ""

@@ -28,8 +28,8 @@ struct NodeReplacementCheck: PreflightCheck {
                 )
             }
         } else if let evicted = cluster.podsEvictedByTaints(from: replacement).first {
-            // Evenkeel copies the taints of the old node to the new node. Here, a `NoExecute` taint would evict a pod
-            // from the new node, regardless of PDBs. So block the drain of the old node.
+            // Block the drain, because a `NoExecute` taint copied to the new node would evict a pod there, ignoring
+            // PDBs.
             for node in nodes {
                 result.add(
                     DrainObstacle(

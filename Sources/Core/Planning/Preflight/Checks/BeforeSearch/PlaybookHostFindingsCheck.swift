@@ -34,15 +34,14 @@ struct PlaybookHostFindingsCheck: PreflightCheck {
         // would leave the control plane with two versions.
         if context.request.installedVersion != nil {
             let others = earlier.drainableNodes.filter { context.indexed.servesAPI($0) && !failedServers.contains($0) }
-            result.holdBack(others, for: failedServers, in: context)
+            result.block(others, waitingFor: failedServers, in: context)
         }
         return result
     }
 }
 
 extension MaintenancePolicy {
-    /// True if the user has accepted this finding with a waiver. The finding comes from a check that the playbook runs
-    /// on a node. A run repeats those checks, and then calls this function.
+    /// True if the user has accepted this finding of a playbook check. A run calls this when it repeats those checks.
     package func waives(machineFinding finding: Finding, at moment: Instant) -> Bool {
         let subjects = [finding.subject, finding.node].compactMap(\.self)
         return ActiveWaivers(policy: self, moment: moment).matchingWaiver(for: finding.rule, subjects) != nil

@@ -60,21 +60,21 @@ struct ReleaseChangesCheck: PreflightCheck {
         into result: inout PreflightCheckResult
     ) {
         let byWaiver = Dictionary(grouping: affected) {
-            context.waivers.matchingWaiver(for: .versionNote, [fact.subject, nodeName($0)])
+            context.waivers.matchingWaiver(for: .versionNote, [fact.dashedName, nodeName($0)])
         }
         for (waiver, members) in byWaiver.sorted(by: { $0.value[0] < $1.value[0] }) {
             let (first, concern) = (members[0], check.issue(fact, ofMembers: members.map(nodeName)))
             report(concern, on: [first], isShared: true, into: &result)
             guard waiver == nil, blocksNodes(concern) else { continue }
             let others = nodes.filter { $0 != first && (context.indexed.servesAPI($0) || members.contains($0)) }
-            result.holdBack(others, for: [first], in: context)
+            result.block(others, waitingFor: [first], in: context)
         }
     }
 
-    /// Reports an `--emulated-version` flag on the API servers that names their current minor version.
+    /// Reports an `--emulated-version` flag that names the current version. After the upgrade, the API servers would
+    /// still emulate it, and the kubelets would be too new.
     ///
-    /// Such a flag has no effect yet. But after the upgrade, the API servers would still behave like the old version,
-    /// and the kubelets would be too new. ``VersionSkewCheck`` reports a flag that already has an effect.
+    /// ``VersionSkewCheck`` reports flags that name an older version.
     private func checkEmulationFlags(
         _ target: Version,
         on selectedServers: [Int],
@@ -123,12 +123,9 @@ struct ReleaseChangesCheck: PreflightCheck {
         return [node.kubeletVersion?.minor, server].compactMap(\.self).min()
     }
 
-    /// Adds findings for a problem that a Kubernetes release causes. A serious problem blocks the affected nodes.
+    /// Adds findings for a problem that a Kubernetes release causes. A serious problem blocks the `affected` nodes.
     ///
-    /// - Parameters:
-    ///   - affected: The nodes that have the problem.
-    ///   - isShared: True if several nodes have the problem. The finding then suggests accepting the release change
-    ///     once for all nodes, and not for a single node.
+    /// - Parameter isShared: If true, the advice is to accept the problem once for all nodes.
     private func report(
         _ concern: UpgradeIssue,
         on affected: [Int],
@@ -143,10 +140,10 @@ struct ReleaseChangesCheck: PreflightCheck {
             stored: concern.message,
             naming: fact.affectsAllEtcdMembers ? [] : affected.map(nodeName)
         )
-        // Check whether the user has accepted the problem with a waiver. An upgrade that can be rolled back has a test
-        // phase and a final phase. A waiver from the test phase also applies in the final phase.
+        // Check whether the user has accepted the problem. In a reversible upgrade, an acceptance from the test phase
+        // stays valid.
         let isWaived = affected.allSatisfy {
-            context.waivers.matchingWaiver(for: rule, [fact.subject, nodeName($0)]) != nil
+            context.waivers.matchingWaiver(for: rule, [fact.dashedName, nodeName($0)]) != nil
         }
         if !affected.isEmpty, blocksNodes(concern) || blocksOnlyAfterTrial(concern) && isWaived {
             for node in affected {
@@ -154,7 +151,7 @@ struct ReleaseChangesCheck: PreflightCheck {
                     DrainObstacle(
                         node: node,
                         rule: rule,
-                        subjects: isShared ? [fact.subject, nodeName(node)] : [nodeName(node), fact.subject],
+                        subjects: isShared ? [fact.dashedName, nodeName(node)] : [nodeName(node), fact.dashedName],
                         fact: ReleaseChangeID(fact),
                         message: message,
                         fix: concern.fix
@@ -165,7 +162,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         }
         if blocksOnlyAfterTrial(concern) {
             message += "; this does not stop the trial, but `run --finish-upgrade` needs the fix, "
-            message += "or a waiver of \(rule.rawValue) for \(fact.subject)"
+            message += "or a waiver of \(rule.rawValue) for \(fact.dashedName)"
         }
         result.add(
             Finding(
@@ -222,9 +219,7 @@ struct ReleaseChangesCheck: PreflightCheck {
 }
 
 extension PlanRequest {
-    /// The Kubernetes version that the upgraded components will run. An upgrade that can be rolled back starts with a
-    /// test phase, which upgrades only the control plane. In that phase `targetVersion` is nil, so the version comes
-    /// from `trialPhase`.
+    /// The Kubernetes version that the upgraded components will run, also in the test phase of a reversible upgrade.
     fileprivate var targetRelease: Version? { targetVersion ?? (trialPhase?.kind == .trial ? trialPhase?.to : nil) }
 }
 

@@ -19,7 +19,7 @@ struct SlowShutdownCheck: PreflightCheck {
         let isSequential = cluster.mapByTemplate { pod in
             pod.gracePeriod > Self.defaultGracePeriod && pod.owner?.reusesNames == true
         }
-        let restarting = cluster.restartingMachines
+        let restarting = cluster.vmPodsRestartedOnEviction
         for node in nodes {
             for pod in context.indexed.evictablePods[node] where isSlow[pod] {
                 // The drain does not wait for the shutdown of a virtual machine that is live-migrated.
@@ -83,11 +83,10 @@ struct SlowShutdownCheck: PreflightCheck {
         )
     }
 
-    /// Blocks the node if its pods need too long to terminate one after another.
+    /// Blocks the node if its pods' grace periods add up to more than the drain timeout.
     ///
-    /// Some pods keep their name, such as StatefulSet pods. Such a pod is recreated only after it has terminated. Until
-    /// then, its disruption limit, such as a PDB, blocks the next eviction. So the grace periods add up, and their sum
-    /// must not exceed the drain timeout.
+    /// They add up for pods that keep their name, as in a StatefulSet. Such a pod is recreated only after it has
+    /// terminated, and until then its disruption limit blocks the next eviction.
     private func obstacles(forSequentialPods pods: [Int], on node: Int) -> [DrainObstacle] {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods { context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) } }
@@ -118,8 +117,7 @@ struct SlowShutdownCheck: PreflightCheck {
 
     /// Creates a blocking finding for a pod that is stuck in Terminating.
     ///
-    /// Nil if the node is NotReady, because no pod can terminate on such a node. Also nil if the current run has
-    /// cordoned the node, because the drain is then already waiting for the pod.
+    /// Nil on a NotReady node, where no pod can terminate. Also nil if this run's drain is already waiting for the pod.
     private func obstacle(forStuckPod pod: Pod, _ delay: Duration, on index: Int) -> DrainObstacle? {
         let node = context.indexed.node(index)
         guard node.ready, !node.unschedulable || node.cordonOwner == nil else { return nil }

@@ -10,7 +10,7 @@ struct SnapshotCompletenessCheck: PreflightCheck {
             result.add(finding(forMissing: kind))
         }
         for missed in cluster.missedChecks { result.add(Finding(missed)) }
-        result.findings += findingsForSourceNotes()
+        result.findings += findingsForSnapshotWarnings()
         return result
     }
 
@@ -36,15 +36,14 @@ struct SnapshotCompletenessCheck: PreflightCheck {
         )
     }
 
-    /// For a snapshot that has the pods of only some namespaces: the text that names those namespaces in a message.
+    /// The namespaces of a partial snapshot, as text for a message.
     private var namespacesText: String {
         let names = Set(cluster.pods.map(\.id.namespace)).sorted()
         return names.count > 3 ? "\(names.count) namespaces" : names.map { "`\($0)`" }.joined(separator: " and ")
     }
 
-    /// Converts the warnings from reading the snapshot, such as duplicate objects, into findings. Warnings of the same
-    /// kind share one finding, which gives their number.
-    private func findingsForSourceNotes() -> [Finding] {
+    /// Creates one finding for each kind of snapshot warning, such as duplicate objects.
+    private func findingsForSnapshotWarnings() -> [Finding] {
         var groups: [(fix: LocalizableMessage, severity: Finding.Severity, text: LocalizableMessage, count: Int)] = []
         for source in cluster.notes {
             guard let (fix, severity) = source.advice else { continue }

@@ -8,13 +8,13 @@ struct UnhealthyPodWithoutPDBCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        if !context.ledger.limits.contains(where: { $0.unhealthyPod != nil }) { return result }
+        if !context.ledger.limits.contains(where: { $0.toleratedUnhealthyPod != nil }) { return result }
         var limits: Set<Int> = []
         for pod in nodes.flatMap({ context.indexed.evictablePods[$0] }) {
             context.ledger.forEachLimit(of: pod) { limits.insert($0) }
         }
         for limit in limits.sorted().map({ context.ledger.limits[$0] }) {
-            guard let pod = limit.unhealthyPod.map({ cluster.pods[$0] }) else { continue }
+            guard let pod = limit.toleratedUnhealthyPod.map({ cluster.pods[$0] }) else { continue }
             result.add(
                 Finding(
                     rule: .brokenPod,

@@ -10,8 +10,8 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         var pods: [EvictionRisk: [Int]] = [:]
-        // For each eviction risk: the affected pods, by node. Grouping them in advance is faster, because one risk,
-        // such as a quota, may affect all pods of a large cluster.
+        // Group the pods by risk and node in advance. This is faster, because one risk, such as a quota, may affect all
+        // pods.
         var podsByNode: [EvictionRisk: [Int: [Int]]] = [:]
         let risks = EvictionRiskFinder(cluster)
         for node in nodes {
@@ -48,8 +48,7 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
         return result
     }
 
-    /// Creates up to two blocking findings about this eviction risk on the node. The user may have accepted the risk
-    /// for some pods with a waiver. One finding covers those pods, and the other covers the remaining pods.
+    /// Creates up to two findings about this risk: one for the pods that the user has accepted, and one for the rest.
     private func obstacles(
         for risk: EvictionRisk,
         of pods: [Int],
@@ -151,8 +150,7 @@ extension EvictionRisk {
     /// because users cannot check the rules of that scheduler.
     fileprivate var severity: Finding.Severity { self == .scheduler(EvictionRisk.gkeScheduler) ? .note : .warning }
 
-    /// Returns object names, such as the names of the pod and its workload. To accept this eviction risk, the user
-    /// gives one of the names in a waiver. Empty if the risk cannot be accepted.
+    /// The object names that the user can type to accept this risk for the pod. Empty if it cannot be accepted.
     fileprivate func subjects(of pod: Pod, on node: String) -> [String] {
         switch self {
         case .unknownField(let name), .gate(let name), .scheduler(let name): [name] + pod.waiverSubjects

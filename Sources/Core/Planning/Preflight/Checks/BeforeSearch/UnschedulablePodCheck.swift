@@ -8,18 +8,18 @@ struct UnschedulablePodCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // A cache: for each class of pods, the first node that could hold such a pod if the node were empty. Pods of
-        // one class have equal requests and node requirements.
-        var hosts: [Int32: Int?] = [:]
+        // Caches the first node that could hold a pod if it were empty. Pods of one class have equal requests and node
+        // requirements.
+        var fittingNodeByPodClass: [Int32: Int?] = [:]
         for node in nodes {
             for pod in context.indexed.evictablePods[node]
             where context.indexed.evictionResult[pod] != .notRecreated && !context.indexed.flags[pod].contains(.bare) {
                 if !context.indexed.equivalenceClass.isEmpty {
-                    let known = hosts[context.indexed.equivalenceClass[pod]]
+                    let known = fittingNodeByPodClass[context.indexed.equivalenceClass[pod]]
                     let host =
                         known
                         ?? context.indexed.nodeFilters.nodes(for: pod).first { context.indexed.fitsWhenEmpty($0, pod) }
-                    if known == nil { hosts[context.indexed.equivalenceClass[pod]] = host }
+                    if known == nil { fittingNodeByPodClass[context.indexed.equivalenceClass[pod]] = host }
                     if let host, host != node { continue }
                 }
                 guard var reason = context.permanentReason(for: pod, on: node) else { continue }

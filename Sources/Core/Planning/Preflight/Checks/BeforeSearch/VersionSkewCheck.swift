@@ -35,7 +35,7 @@ struct VersionSkewCheck: PreflightCheck {
             )
             return
         }
-        if let other = target.distribution, version.cannotBecome(target) {
+        if let other = target.distribution, version.conflictsWithDistribution(of: target) {
             let alternative: LocalizableMessage = version.distribution.map { ", or name a release of \($0.name)" } ?? ""
             result.add(
                 DrainObstacle(
@@ -73,9 +73,8 @@ struct VersionSkewCheck: PreflightCheck {
         }
     }
 
-    /// Warns about virtual nodes that will stay on an older minor version. A cloud provider creates such a node for one
-    /// pod. The node gets a new version only when that pod is recreated. Until then, the version skew policy still
-    /// applies to the node's old version.
+    /// Warns about virtual nodes, such as Fargate nodes, that will stay on an older minor version. They are upgraded
+    /// only when their pod is recreated.
     private func checkVirtualNodes(_ target: Version, into result: inout PreflightCheckResult) {
         for node in cluster.nodes where node.isVirtual {
             guard let version = node.kubeletVersion, target.hasLaterMinor(than: version) else { continue }
@@ -94,8 +93,8 @@ struct VersionSkewCheck: PreflightCheck {
     /// Blocks the upgrade if the target version is newer than the API server's `--emulated-version`. A kubelet must not
     /// be newer than the emulated version.
     private func checkEmulatedVersion(_ target: Version, into result: inout PreflightCheckResult) {
-        // Skip this check in the final phase of an upgrade that can be rolled back. In that phase, the playbook itself
-        // removes `--emulated-version`, during the maintenance of the first control-plane node.
+        // Skip the check when a reversible upgrade is confirmed, because the playbook then removes `--emulated-version`
+        // itself.
         if context.request.trialPhase?.kind == .confirm { return }
         guard let emulated = cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return }
         for node in nodes {
@@ -241,9 +240,8 @@ struct VersionSkewCheck: PreflightCheck {
         return "upgrade the control plane \(toMinor), or choose its nodes too"
     }
 
-    /// Returns the versions of the API servers. Leaves out the nodes in the set `upgraded`.
-    ///
-    /// If that set is empty, the result also includes the server version that the Kubernetes API reports.
+    /// Returns the versions of the API servers that are not in `upgraded`. If `upgraded` is empty, adds the version
+    /// that the API reports.
     private func serverVersions(except upgraded: Set<Int>) -> [Version] {
         let members = cluster.nodes.indices.filter { context.indexed.servesAPI($0) && !upgraded.contains($0) }
         let reported = upgraded.isEmpty ? cluster.serverVersion : nil

@@ -1,21 +1,16 @@
 import Support
 
-/// Parses a line `NAME=VALUE` from an environment file. A shell may read the same file. So Evenkeel rejects a line if
-/// `sh` would read a different value from it.
+/// One `NAME=VALUE` line of a `.env` file.
 ///
-/// There is one exception: unquoted values such as `two words` or `a&b`. A shell would split them, but their meaning is
-/// clear. Evenkeel takes them literally.
-struct EnvFileAssignment {
+/// A shell may read the same file, so a line is rejected if `sh` would get a different value. Unquoted values such as
+/// `two words` or `a&b` are still accepted, because their meaning is clear.
+struct DotEnvLine {
     let name: String
     let value: String
 
     private static let advice = "put the value between single quotes"
 
-    /// Parses one line of the form `NAME=VALUE`.
-    ///
-    /// - Returns: nil for an empty line or a comment.
-    /// - Throws: ``UserError`` for an invalid line. The error message never includes the line, which may contain a
-    ///   secret.
+    /// Parses a line. Nil for an empty line or a comment. Errors never quote the line, because it may contain a secret.
     init?(line: Substring) throws {
         var rest = line.drop(while: Self.isBlank)
         if rest.allSatisfy(\.isWhitespace) || rest.hasPrefix("#") { return nil }
@@ -43,8 +38,8 @@ struct EnvFileAssignment {
         let isOneWord = !value.replacing(/'[^']*'|"[^"]*"|\\./, with: "").contains(/[ \t&|<>()'"]/)
         // Reject a value with quotes or a backslash, because a shell would drop these characters.
         let hasQuoting = isOneWord && value.contains(/['"\\]/)
-        // Reject a value that is followed by a `#` comment. Older Evenkeel releases treated the comment as part of the
-        // value. If this release dropped the comment, a secret could change without notice.
+        // Reject `A=x # comment`. Older Evenkeel releases read the comment as part of the value, so dropping it could
+        // silently change a secret.
         let hasComment = text[value.endIndex...].contains("#")
         // Reject a value that a shell would read differently. Examples are `A= x` (empty value), `A=~/x` (expanded
         // tilde), `A=x;` (dropped semicolon) and `A=x B=y` (second variable).

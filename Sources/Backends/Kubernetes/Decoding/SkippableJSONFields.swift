@@ -1,6 +1,6 @@
-/// A set of JSON field names. For speed, the names are indexed by their length. Before the parser skips a field, it
-/// looks up the field's name in such a set, to detect unknown fields. That happens about twenty times for each pod.
-struct JSONFieldNameSet: Sendable {
+/// The JSON fields that the parser may safely skip. Indexed by name length for speed, because each pod needs about
+/// twenty lookups.
+struct SkippableJSONFields: Sendable {
     private let byLength: [[StaticString]]
 
     init(_ names: [StaticString]) {
@@ -18,12 +18,11 @@ struct JSONFieldNameSet: Sendable {
     }
 }
 
-/// The pod fields of Kubernetes 1.37 that affect neither scheduling nor eviction, so that the parser can skip them.
+/// The pod fields of Kubernetes 1.37 that affect neither scheduling nor eviction.
 ///
-/// A field that Evenkeel does not know at all may be a scheduling rule of a newer Kubernetes. If a pod has such a
-/// field, Evenkeel cannot be sure that the pod fits on another node.
-extension JSONFieldNameSet {
-    static let podSpec = JSONFieldNameSet([
+/// An unknown field may be a new scheduling rule. Evenkeel then cannot be sure that the pod fits on another node.
+extension SkippableJSONFields {
+    static let podSpec = SkippableJSONFields([
         "ephemeralContainers", "restartPolicy", "terminationGracePeriodSeconds", "activeDeadlineSeconds", "dnsPolicy",
         "serviceAccountName", "serviceAccount", "automountServiceAccountToken",
         "shareProcessNamespace", "imagePullSecrets", "hostname", "subdomain", "hostAliases",
@@ -31,14 +30,14 @@ extension JSONFieldNameSet {
         "setHostnameAsFQDN", "hostnameOverride", "evictionResponders",
     ])
 
-    static let container = JSONFieldNameSet([
+    static let container = SkippableJSONFields([
         "image", "command", "args", "workingDir", "envFrom", "env", "resizePolicy", "volumeMounts", "volumeDevices",
         "livenessProbe", "readinessProbe", "startupProbe", "lifecycle", "terminationMessagePath",
         "terminationMessagePolicy", "imagePullPolicy", "stdin", "stdinOnce", "tty",
     ])
 
     /// Volume types that do not restrict scheduling: they mount on any node, or fail only after scheduling.
-    static let volume = JSONFieldNameSet([
+    static let volume = SkippableJSONFields([
         "gcePersistentDisk", "awsElasticBlockStore", "gitRepo", "secret", "nfs", "iscsi", "glusterfs",
         "rbd", "flexVolume", "cinder", "cephfs", "flocker", "downwardAPI", "fc", "azureFile", "configMap",
         "vsphereVolume", "quobyte", "azureDisk", "photonPersistentDisk", "projected", "portworxVolume", "scaleIO",
@@ -46,22 +45,20 @@ extension JSONFieldNameSet {
     ])
 
     /// The affinity fields that Evenkeel can skip: preferred rules never prevent scheduling.
-    static let affinity = JSONFieldNameSet(["preferredDuringSchedulingIgnoredDuringExecution"])
+    static let affinity = SkippableJSONFields(["preferredDuringSchedulingIgnoredDuringExecution"])
 
-    static let nothing = JSONFieldNameSet([])
+    static let nothing = SkippableJSONFields([])
 
-    static let toleration = JSONFieldNameSet(["tolerationSeconds"])
+    static let toleration = SkippableJSONFields(["tolerationSeconds"])
 
     /// The fields of `resources` that Evenkeel can skip. `claims` only refers to the pod's `resourceClaims`, which are
     /// parsed separately.
-    static let resources = JSONFieldNameSet(["claims"])
+    static let resources = SkippableJSONFields(["claims"])
 }
 
 extension JSONCursor {
-    /// Parses a JSON value that contains label selectors or node selectors. Skips the whole value if a selector's
-    /// `operator` field has an unknown value.
-    ///
-    /// - Returns: the unknown value of `operator`, if any.
+    /// Parses a JSON value with selectors. If a selector has an unknown `operator`, skips the value and returns that
+    /// operator.
     mutating func readOrSkip(_ read: (inout JSONCursor) throws -> Void) throws -> String? {
         let start = self
         do {
@@ -75,11 +72,8 @@ extension JSONCursor {
         }
     }
 
-    /// Skips the value of a JSON field that Evenkeel does not parse.
-    ///
-    /// - Returns: the field's name if the field is unknown and has a non-empty value; otherwise nil. The parameter
-    ///   `known` lists the known fields.
-    mutating func skip(_ name: JSONStringSlice, knowing known: JSONFieldNameSet) throws -> String? {
+    /// Skips a field's value. Returns the field's name if it is not in `known` and its value is not empty.
+    mutating func skip(_ name: JSONStringSlice, knowing known: SkippableJSONFields) throws -> String? {
         let isKnown = known.contains(name)
         let isUsed = try isKnown || !isBlank()
         try skip()
