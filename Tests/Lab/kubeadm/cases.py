@@ -6,8 +6,9 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
+from ansible_step import ansible_step
+from certificates import renew_certificates
 from checks import (
-    REPLICATED_SERVICES,
     expect,
     expect_always_ready,
     expect_equal,
@@ -15,26 +16,23 @@ from checks import (
     expect_no_failed_request,
     expect_outages_match,
     expect_versions,
+    request_count,
 )
 from client import Observation
 from cluster import HERE, PROJECT, Cluster, Shape, wait_until
 from etcd_snapshots import etcd_snapshots
 from evenkeel import RIGHTS, Evenkeel
 from kept_settings import kept_settings
+from one_node import one_node
 from planted import planted_defects
 from unattended import maintain_pod, maintain_service
+from whole_site import whole_site
 
 OLDEST, OLD, NEW = "1.32.3", "1.33.4", "1.34.3"
 # Kubernetes 1.34 brings etcd 3.6, and no kubeadm 1.33 brings the etcd 3.5.26 that should come before it.
 ETCD_WAIVER = ("--waive", "version-note members-older-than-3.5.26 until 2099-12-31: the lab stays on etcd 3.5")
 WORKERS = ("--selector", "!node-role.kubernetes.io/control-plane")
 KUBELET_FLAGS = "/var/lib/kubelet/kubeadm-flags.env"
-
-
-def request_count(seen: Observation) -> str:
-    counts = [seen["services"][name] for name in REPLICATED_SERVICES]
-    failed, requests = sum(each["failed"] for each in counts), sum(each["requests"] for each in counts)
-    return f"{failed} of {requests} requests to replicated services failed"
 
 
 def upgrade_and_reboot(cluster: Cluster, evenkeel: Evenkeel) -> str:
@@ -300,7 +298,9 @@ CASES = [
     Case("upgrade", LARGE, upgrade, needs_new_cluster=True),
     Case("replace-control-plane", LARGE, replace_control_plane),
     Case("two-minors", Shape(1, 2, (OLDEST, OLD, NEW)), two_minors, needs_new_cluster=True),
+    Case("whole-site", Shape(2, 2, (OLDEST, OLD, NEW), has_kubespray_layout=True), whole_site, needs_new_cluster=True),
     Case("rollback", TINY, rollback, (RIGHTS, PROJECT / "docs/rbac-way-back.yaml"), needs_new_cluster=True),
+    Case("one-node", Shape(1, 0, (OLD, NEW), has_workloads=False), partial(one_node, ETCD_WAIVER)),
     Case("os-patch", SMALL, os_patch),
     Case("replace-worker", SMALL, replace_worker),
     *(Case(f"broken-{name}", SMALL, partial(broken_node, damage, "30s")) for name, damage in DAMAGES.items()),
@@ -309,9 +309,11 @@ CASES = [
         for name, damage in DAMAGES.items()
     ),
     Case("etcd-fix", SMALL, etcd_fix),
+    Case("renew-certificates", Shape(3, 1, (OLD,), has_workloads=False), renew_certificates),
     Case("etcd-snapshots", Shape(3, 1, (OLD,), has_workloads=False), etcd_snapshots),
     Case("planted-defects", Shape(1, 2, (OLDEST, OLD, NEW), has_workloads=False), planted_defects),
     Case("kept-settings", Shape(1, 1, (OLDEST, OLD, NEW), has_workloads=False), kept_settings),
+    Case("ansible-step", BARE, ansible_step),
     Case("maintain-service", BARE, maintain_service, needs_new_cluster=True),
     Case("maintain-pod", BARE, maintain_pod),
 ]

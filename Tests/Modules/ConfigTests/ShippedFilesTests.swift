@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Foundation
 import TestSupport
@@ -12,9 +13,10 @@ extension Playbook {
 
 @Suite struct ShippedFilesTests {
     static let playbooks = [
-        "containerd-upgrade", "docker-upgrade", "k3s-upgrade", "kernel-reboot", "kubeadm-upgrade-bundle",
+        "containerd-upgrade", "docker-upgrade", "k0s-upgrade", "k3s-upgrade", "kernel-reboot", "kubeadm-renew-certificates",
+        "kubeadm-upgrade-binaries", "kubeadm-upgrade-bundle",
         "kubeadm-upgrade-rpm", "kubeadm-upgrade-two-step", "kubeadm-upgrade", "node-replace", "os-patch-rpm",
-        "os-patch", "rke2-upgrade", "service-reboot",
+        "os-patch", "rke2-upgrade", "service-reboot", "talos-patch", "talos-upgrade",
     ]
 
     private func playbook(_ name: String) throws -> Playbook {
@@ -33,7 +35,8 @@ extension Playbook {
     ) throws {
         let playbook = try playbook(name)
         #expect(playbook.name == name && !playbook.description.isEmpty)
-        #expect(PlaybookNodeRole.allCases.allSatisfy { !playbook.steps(for: $0).isEmpty })
+        let idle = PlaybookNodeRole.ofNodes.filter { playbook.steps(for: $0).isEmpty }
+        #expect(idle == (name == "kubeadm-renew-certificates" ? [.worker] : []))
         let machine = try ShellSandbox()
         let known = Set(ScriptEnvironmentVariables.names + playbook.inputs.map(\.name))
         for script in Set(playbook.scripts) {
@@ -49,7 +52,7 @@ extension Playbook {
     @Test(arguments: ["kubeadm-upgrade", "kubeadm-upgrade-bundle", "kubeadm-upgrade-rpm"])
     func `a kubeadm upgrade ends with the restart of the kubelet`(name: String) throws {
         let playbook = try playbook(name)
-        for role in PlaybookNodeRole.allCases {
+        for role in PlaybookNodeRole.ofNodes {
             #expect(playbook.steps(for: role).last?.name == "restart kubelet")
         }
     }
@@ -85,6 +88,8 @@ extension Playbook {
         (settings.policy.pools, settings.policy.canary, settings.policy.waivers, settings.ssh.explicitKeys) = (
             [], nil, [], []
         )
+        #expect(settings.machines == [ExternalMachine(name: "etcd-1", address: "10.20.0.31", role: .etcd)])
+        settings.machines = []
         #expect(settings == .default)
     }
 
