@@ -11,7 +11,10 @@ extension ClusterDiagnosis {
             checkClock(node, facts)
             checkCertificates(node, facts, now)
         }
-        checkEtcd(machines.etcd.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
+        checkEtcd(
+            machines.etcd.sorted { $0.key < $1.key }.map { ($0.key, $0.value) },
+            reachable: machines.reachableMembers
+        )
         for text in machines.failedChecks {
             add("not-looked-at", .warning, "", text, "make it reachable, or look there yourself")
         }
@@ -59,7 +62,7 @@ extension ClusterDiagnosis {
                 days < 3 ? .broken : .warning,
                 node,
                 "\(certificate.path) ends at \(certificate.expires), in \(Self.count(days, "day"))",
-                "renew it, as `kubeadm certs renew all` does, and restart what uses it"
+                CertificateAdvice.fix(forFile: certificate.path)
             )
         }
     }
@@ -69,7 +72,7 @@ extension ClusterDiagnosis {
     /// The default quota of etcd is 2 GiB. Above it, etcd accepts no more writes.
     private static let defaultEtcdQuota: Int64 = 2 << 30
 
-    private mutating func checkEtcd(_ reports: [(node: String, report: EtcdStatusReport)]) {
+    private mutating func checkEtcd(_ reports: [(node: String, report: EtcdStatusReport)], reachable: Set<String>) {
         guard let first = reports.first(where: { !$0.report.members.isEmpty })?.report else { return }
         let members = first.members.filter { !$0.isLearner }
         let answering = Set(reports.map(\.report.id))
@@ -78,6 +81,12 @@ extension ClusterDiagnosis {
                 + "\(Self.sizeText(UInt64(max(0, first.databaseBytes)))) database"
         )
         for member in first.members where !answering.contains(member.id) {
+            if reachable.contains(member.id) {
+                let address = member.addresses.first ?? member.name
+                let fix = "if its machine is no node, list it under `machines` in the settings"
+                add("etcd-member", .note, member.name, "answers at \(address), and was not looked at over SSH", fix)
+                continue
+            }
             add(
                 "etcd-member",
                 .broken,

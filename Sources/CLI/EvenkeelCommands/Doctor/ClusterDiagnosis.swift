@@ -53,7 +53,7 @@ struct ClusterDiagnosis: Encodable {
         pods = cluster.pods.count
         checksPassed = report.checks.count(where: \.isPassed)
         checkAPIServer(report)
-        checkCertificates(report, now)
+        checkCertificates(report, isKubeadm: cluster.upgradeCheckData.isKubeadm, now)
         checkDeprecatedAPIs(report, cluster.serverVersion)
         checkVersionSkew(cluster)
         checkEmulatedVersion(cluster)
@@ -123,11 +123,11 @@ struct ClusterDiagnosis: Encodable {
         )
     }
 
-    private mutating func checkCertificates(_ report: HealthReport, _ now: Instant) {
+    private mutating func checkCertificates(_ report: HealthReport, isKubeadm: Bool, _ now: Instant) {
         let certificates = [
             (
                 "the API server's certificate", report.serverCertificateExpiry,
-                "renew it, as `kubeadm certs renew apiserver` does"
+                isKubeadm ? CertificateAdvice.kubeadm : "renew it, as `kubeadm certs renew apiserver` does"
             ),
             ("your client certificate", report.clientCertificateExpiry, "renew it, and copy the new kubeconfig"),
         ]

@@ -94,6 +94,26 @@ struct ClusterDiagnosisTests {
         #expect(found.first?.message.contains("in 10 days") == true)
     }
 
+    @Test(arguments: [
+        ("/etc/kubernetes/pki/etcd/peer.crt", "--playbook kubeadm-renew-certificates"),
+        ("/etc/kubernetes/pki/front-proxy-ca.crt", "rotate this certificate authority"),
+        ("/var/lib/rancher/k3s/server/tls/client-admin.crt", "restart k3s"),
+        ("/var/lib/kubelet/pki/kubelet-client-current.pem", "kubectl get csr"),
+    ])
+    func `the fix for a certificate names what renews it`(path: String, fix: String) {
+        let found = findings("certificate\t\(Self.now.milliseconds / 1000 + 86_400)\t\(path)")
+        #expect(found.map { $0.fix.contains(fix) } == [true], "\(found)")
+    }
+
+    @Test(arguments: [true, false])
+    func `only a kubeadm cluster gets the playbook for the API server's certificate`(isKubeadm: Bool) {
+        var (cluster, report) = (Cluster(nodes: []), HealthReport())
+        cluster.upgradeCheckData.isKubeadm = isKubeadm
+        report.serverCertificateExpiry = Self.now + .seconds(86_400)
+        let found = ClusterDiagnosis(of: cluster, report, at: Self.now).findings.filter { $0.check == "certificate" }
+        #expect(found.map { $0.fix.hasSuffix("--ssh --save plan.json && evenkeel run plan.json") } == [isKubeadm])
+    }
+
     @Test func `a healthy etcd gets a note and no finding`() {
         var diagnosis = ClusterDiagnosis(of: Cluster(nodes: []), HealthReport(), at: Self.now)
         let members = ["a", "b", "c"]
