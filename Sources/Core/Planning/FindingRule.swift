@@ -5,6 +5,8 @@ extension Finding {
     package enum Rule: String, Hashable, Sendable, Codable, CaseIterable {
         /// A PDB never allows an eviction, even if all its pods are healthy.
         case impossibleBudget = "impossible-budget"
+        /// The cluster has one node, and a PDB does not let its pods be down together.
+        case oneNodeBudget = "one-node-budget"
         /// A PDB allows no eviction in the current state of its pods.
         case exhaustedBudget = "spent-budget"
         /// The API server refuses to evict a pod that two PDBs select.
@@ -213,6 +215,7 @@ package struct FindingHeadline: Hashable, Sendable {
 
     private static let budgets: [Finding.Rule: FindingHeadline] = [
         .impossibleBudget: .init("PDB", "never allows an eviction", "never allow an eviction"),
+        .oneNodeBudget: .init("PDB", "cannot be kept on a single node", "cannot be kept on a single node"),
         .exhaustedBudget: .init("PDB", "allows no eviction now", "allow no eviction now"),
         .uncountedBudget: .init("PDB", "has no valid status", "have no valid status"),
         .unhealthyPods: .init("PDB", "waits for pods that are not ready", "wait for pods that are not ready"),

@@ -37,6 +37,12 @@ extension Waiver {
     /// True if the waiver lets a pod that fits on no other node stay Pending until its own node is back.
     package var letsPodsWait: Bool { Self.placementRules.contains(rule) }
 
+    /// Whether all pods of the PDB may be down together, in a cluster whose only node is `node`. A waiver of any other
+    /// finding about the PDB counts too, because its pods cannot leave one at a time there.
+    package func letsAllPodsLeave(_ budget: BudgetID, onOnlyNode node: String) -> Bool {
+        ActiveWaivers.oneNodeRules.contains(rule) && ["\(budget)", node].contains(subject)
+    }
+
     private static let placementRules: Set<Finding.Rule> = [
         .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
     ]
@@ -66,7 +72,8 @@ extension Finding.Rule {
 
     /// The kinds of findings that the user may accept, in declaration order.
     package static let waivable: [Finding.Rule] = [
-        .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .barePod, .noCapacity, .pinnedPod,
+        .impossibleBudget, .oneNodeBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .barePod, .noCapacity,
+        .pinnedPod,
         .uncountedBudget,
         .externalCordon, .externalMaintenance, .nodeNotReady, .controlPlaneQuorum, .podAffinity, .podAntiAffinity,
         .topologySpread, .volume, .hostPort, .unknownField, .schedulingGate, .uncountedDevices, .evictionForbidden,

@@ -111,11 +111,17 @@ struct AllowedEvictionTracker {
     }
 
     /// Decides what happens to a pod whose PDBs allow no disruption. If the user allows bypassing a PDB, its pods are
-    /// deleted one at a time.
+    /// deleted one at a time. In a cluster of one node, no replacement can start, so all of them are deleted.
     private mutating func decideForExhaustedBudgets(_ pod: Pod, _ budgets: [DisruptionBudget]) -> EvictionDecision {
         var reasons: [String] = []
         for budget in budgets where disruptionsLeft[.budget(budget.id)] ?? count(under: budget).allowed(by: budget) <= 0
         {
+            if let node = cluster.snapshot.onlyNode,
+                let waiver = waivers.first(where: { $0.letsAllPodsLeave(budget.id, onOnlyNode: node) })
+            {
+                reasons.append(Self.text(of: waiver))
+                continue
+            }
             if bypassedBudgets.contains(budget.id) { return .mustWaitForOtherPod }
             guard hasAllPods(budget) else { return .mustStay }
             guard let waiver = waiver(of: Self.budgetRules, ["\(budget.id)"]) else {
@@ -125,7 +131,9 @@ struct AllowedEvictionTracker {
         }
         if budgets.count > 1, permission(for: pod, under: budgets) == .mayBeEvicted { return .mustStay }
         bypassedBudgets.formUnion(budgets.map(\.id))
-        return reasons.first.map { .mayBeDeleted(waiver: $0, isRefused: budgets.count > 1) } ?? .mustStay
+        // In a cluster of one node, only an operator could still allow the eviction. Waiting would extend the outage.
+        let isFinal = cluster.snapshot.onlyNode != nil && budgets.allSatisfy { $0.managingOperator == nil }
+        return reasons.first.map { .mayBeDeleted(waiver: $0, isRefused: budgets.count > 1 || isFinal) } ?? .mustStay
     }
 
     private func hasAllPods(_ budget: DisruptionBudget) -> Bool {
@@ -139,9 +147,11 @@ struct AllowedEvictionTracker {
     }
 
     private func waiver(of rules: Set<Finding.Rule>, _ subjects: [String]) -> String? {
-        waivers.first { rules.contains($0.rule) && subjects.contains($0.subject) }.map {
-            "\($0.rule.rawValue) of \($0.subject) is waived: \($0.reason)"
-        }
+        waivers.first { rules.contains($0.rule) && subjects.contains($0.subject) }.map(Self.text)
+    }
+
+    private static func text(of waiver: Waiver) -> String {
+        "\(waiver.rule.rawValue) of \(waiver.subject) is waived: \(waiver.reason)"
     }
 
     private mutating func reserveFromDefaultBudget(for pod: Pod) -> EvictionDecision {

@@ -46,15 +46,21 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
         let present = NodeReadiness(of: node, in: cluster)
         if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }
-        // Ignore a DaemonSet that was deleted in the meantime.
-        if let agent = agents.first(where: { !present.agents.contains($0) && cluster.workloads[$0] != nil }) {
-            return "\(agent) has no Ready pod there"
-        }
+        // The other components may need an evicted pod, such as CoreDNS. On the only node of a cluster, that pod starts
+        // after the uncordon.
+        if cluster.snapshot.onlyNode != nil { return nil }
+        if let agent = missingAgent(on: node, in: cluster) { return "\(agent) has no Ready pod there" }
         for (name, count) in devices.sorted(by: { $0.key < $1.key }) where present.devices[name, default: 0] < count {
             return "it offers \(present.devices[name, default: 0]) \(name), and had \(count)"
         }
         let driver = drivers.first { !present.drivers.contains($0) }
         return driver.map { "the volume driver \($0) has not registered there" }
+    }
+
+    /// Returns a DaemonSet whose pod on the node is not Ready again. Ignores one that was deleted in the meantime.
+    func missingAgent(on node: Node, in cluster: WatchedClusterCache) -> WorkloadID? {
+        let present = NodeReadiness(of: node, in: cluster).agents
+        return agents.first { !present.contains($0) && cluster.workloads[$0] != nil }
     }
 }
 

@@ -160,8 +160,12 @@ private struct PodOutcomePredictor {
             .impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget, .twoBudgets,
         ]
         let subjects = ["\(pod.id)"] + budgets.map { "\($0.id)" }
-        return plan.policy.waivers.first {
-            rules.contains($0.rule) && subjects.contains($0.subject) && plan.createdAt < $0.expires
+        return plan.policy.waivers.first { waiver in
+            let isForOnlyNode = cluster.onlyNode.map { node in
+                budgets.contains { waiver.letsAllPodsLeave($0.id, onOnlyNode: node) }
+            }
+            return (isForOnlyNode == true || rules.contains(waiver.rule) && subjects.contains(waiver.subject))
+                && plan.createdAt < waiver.expires
         }
     }
 

@@ -46,6 +46,7 @@ struct PreflightRunner {
         run(SlowShutdownCheck(context: context, nodes: nodes))
         run(UnpredictableReschedulingCheck(context: context, nodes: nodes))
         run(DisruptionBudgetCheck(context: context, nodes: nodes))
+        run(OnlyNodeCheck(context: context, nodes: nodes))
         run(UnhealthyPodWithoutPDBCheck(context: context, nodes: nodes))
         run(UnusedPDBCheck(context: context))
         run(OperatorManagedPDBCheck(context: context, nodes: nodes))
@@ -71,7 +72,6 @@ struct PreflightRunner {
 
         report.keepOnly(plannedNodes: planned, in: context)
         let drained = report.drainableNodes
-        run(ExternalEtcdCheck(context: context, nodes: nodes))
         run(EmptyDirCheck(context: context, nodes: drained))
         run(SingleReplicaCheck(context: context, nodes: drained))
         run(JobRestartCheck(context: context, nodes: drained))

@@ -38,6 +38,9 @@ struct ActiveWaivers: Sendable {
     /// The rules of findings about a PDB or other disruption limit that allows no eviction.
     static let budgetRules: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
 
+    /// The rules whose waivers let a PDB be broken in a cluster of one node.
+    static let oneNodeRules: [Finding.Rule] = [.oneNodeBudget] + budgetRules
+
     /// The finding rules which report that a pod fits on no other node.
     static let placementRules: [Finding.Rule] = [
         .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort, .budgetDeadlock,
@@ -73,6 +76,7 @@ enum PodEvictionOutcome: UInt8, Sendable {
 extension ActiveWaivers {
     /// The rules whose acceptance by the user also accepts a finding of `rule`.
     private static func relatedRules(of rule: Finding.Rule) -> [Finding.Rule] {
+        if rule == .oneNodeBudget { return oneNodeRules }
         if budgetRules.contains(rule) { return budgetRules }
         if placementRules.contains(rule) { return placementRules }
         if externalRules.contains(rule) { return externalRules }

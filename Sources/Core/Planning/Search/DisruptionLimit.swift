@@ -45,6 +45,8 @@ struct DisruptionLimit {
     var allowedOnNode = 0
     /// True if all pods on one node may be down during its maintenance, even if they are more than `allowed`.
     var toleratesNodeOutage = false
+    /// The number of pods that are down together in a cluster of one node. Nil if the limit allows that.
+    var podsDownWithOnlyNode: Int?
 
     /// The index of an unhealthy pod that would normally block evictions. Set only if the workload has no PDB, and
     /// Evenkeel allows one eviction anyway.

@@ -73,6 +73,25 @@ struct DisruptionLimitTable {
                 }
             }
         }
+        if let node = cluster.onlyNode { markBudgets(brokenBy: node, in: cluster, waivers) }
+    }
+
+    /// Finds the PDBs that the drain of the cluster's only node would break. With a waiver, all their pods leave in one
+    /// round.
+    private mutating func markBudgets(brokenBy node: String, in cluster: Cluster, _ waivers: ActiveWaivers) {
+        var evictions: [Int: Int] = [:]
+        for (index, pod) in cluster.pods.enumerated() where pod.isEvictable && !pod.terminating {
+            forEachLimit(of: index) { evictions[$0, default: 0] += 1 }
+        }
+        for (index, count) in evictions where !limits[index].isDefault && count > limits[index].allowedOnNode {
+            let limit = limits[index]
+            let isWaived = waivers.matchingWaiver(for: .oneNodeBudget, [limit.waiverSubject, node]) != nil
+            // A PDB that keeps a single pod blocks a drain in any cluster, so it has its usual finding and waiver.
+            if count == 1, limit.managingOperator == nil, !isWaived || limit.allowedWithoutWaiver != nil { continue }
+            limits[index].podsDownWithOnlyNode = count
+            limits[index].toleratesNodeOutage = true
+            if isWaived, limit.managingOperator == nil { (limits[index].allowed, allowed[index]) = (count, count) }
+        }
     }
 
     /// How many evictions a disruption limit, such as a PDB, allows in this many batches.

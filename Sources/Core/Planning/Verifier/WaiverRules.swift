@@ -19,9 +19,15 @@ struct VerifierWaivers: Sendable {
     }
 
     /// The number of evictions that a disruption limit allows at once. If the user has overridden the limit with a
-    /// waiver, it allows at least one.
-    func allowed(by limit: PlanVerifier.DisruptionsAllowed.BudgetAllowance) -> Int {
-        waivers.isEmpty || !covers(Self.budgetRules, [limit.waiverSubject]) ? limit.allowed : max(limit.allowed, 1)
+    /// waiver, it allows at least one. In a cluster of one node, a waived PDB allows all.
+    func allowed(by limit: PlanVerifier.DisruptionsAllowed.BudgetAllowance, in cluster: Cluster) -> Int {
+        if !limit.isDefault, let node = cluster.onlyNode,
+            covers(Self.budgetRules.union([.oneNodeBudget]), [limit.waiverSubject, node])
+        {
+            return max(1, cluster.pods.count)
+        }
+        return waivers.isEmpty || !covers(Self.budgetRules, [limit.waiverSubject])
+            ? limit.allowed : max(limit.allowed, 1)
     }
 
     private static let budgetRules: Set<Finding.Rule> = [

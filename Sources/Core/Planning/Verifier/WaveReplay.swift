@@ -34,7 +34,7 @@ extension PlanVerifier {
             let cluster = verifier.cluster
             let waivers = VerifierWaivers(verifier.policy, ownCordons: verifier.ownCordons, at: moment)
             self.waivers = waivers
-            allowedEvictions = verifier.disruptionsAllowed.limits.map(waivers.allowed)
+            allowedEvictions = verifier.disruptionsAllowed.limits.map { waivers.allowed(by: $0, in: cluster) }
             nodeOfPod = Array(repeating: nil, count: cluster.pods.count)
             podsOnNode = Array(repeating: [], count: cluster.nodes.count)
             requestsOnNode = Array(repeating: .zero, count: cluster.nodes.count)

@@ -32,6 +32,7 @@ extension RunStateMachine {
             return effects
         }
         guard isAdmitted else {
+            if let effects = taskEffects() { return effects }
             let start =
                 awaitWindow(for: currentWave, cluster) ?? awaitGates(before: currentWave) ?? awaitProof(of: currentWave)
             // Some nodes of the wave may have started their maintenance before the run was interrupted. These nodes
@@ -64,11 +65,11 @@ extension RunStateMachine {
         return effects + (effects.isEmpty ? uncordonBlockedNode(in: wave, cluster) : []) + [wakeUp(for: wave)]
     }
 
-    private func finishRun() -> [RunEffect] {
+    private mutating func finishRun() -> [RunEffect] {
         let failed = nodes.filter { $0.value.phase == .failed || $0.value.isUnreachable }.sorted { $0.key < $1.key }
         let needsPerson = !spec.isUnattended || nodes.values.contains { $0.hasFailedAfterDrain || $0.needsUncordon }
         guard let first = failed.first, needsPerson else {
-            return rebalance() ?? awaitGatesAtEnd() ?? [.record(.finished), .conclude(.finished)]
+            return taskEffects() ?? rebalance() ?? awaitGatesAtEnd() ?? [.record(.finished), .conclude(.finished)]
         }
         let reason = first.value.failure?.reason ?? first.value.remark ?? "failed"
         if nodes.count == 1 { return [.record(.halted(reason: "\(first.key): \(reason)"))] }
@@ -132,7 +133,15 @@ extension RunStateMachine {
     /// A workload that still lacks healthy pods after the wave. Ignores pods that can run only on permanently removed
     /// nodes.
     func shortfallAfterWave(in cluster: WatchedClusterCache) -> MissingReplicas? {
-        shortfall(in: cluster, nodesAreOut: !spec.returnsNodes)
+        shortfall(in: cluster, nodesAreOut: !spec.returnsNodes) ?? missingAgentOfOnlyNode(in: cluster)
+    }
+
+    /// The only node of a cluster is uncordoned without waiting for its DaemonSet pods, so its wave waits for them.
+    private func missingAgentOfOnlyNode(in cluster: WatchedClusterCache) -> MissingReplicas? {
+        guard let node = cluster.snapshot.onlyNode.flatMap(cluster.node),
+            [.returned, .recovered].contains(nodes[node.name]?.phase)
+        else { return nil }
+        return requiredReadiness(of: node.name).missingAgent(on: node, in: cluster).map { ($0, 0, 1) }
     }
 
     /// Returns a workload with fewer healthy pods than at the start of the wave. If a workload was scaled down since,

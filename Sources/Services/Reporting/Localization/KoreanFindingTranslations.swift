@@ -44,6 +44,7 @@ enum KoreanFindingTranslations {
         "will be down until their nodes are back": "노드가 복귀할 때까지 중단됩니다",
         "may start without the data on its node": "노드에 둔 데이터 없이 시작할 수 있습니다",
         "may start without the data on their nodes": "노드에 둔 데이터 없이 시작할 수 있습니다",
+        "cannot be kept on a single node": "노드가 한 대뿐이어서 지킬 수 없습니다",
         "never allows an eviction": "축출을 전혀 허용하지 않습니다",
         "never allow an eviction": "축출을 전혀 허용하지 않습니다", "allows no eviction now": "지금은 축출을 허용하지 않습니다",
         "allow no eviction now": "지금은 축출을 허용하지 않습니다", "has no valid status": "유효한 상태 정보가 없습니다",
@@ -150,6 +151,10 @@ enum KoreanFindingTranslations {
             "$1 오브젝트가 원하는 파드 수를 알아야 하는데 이 종류에는 그 값이 없습니다. 그래서 API 서버가 모든 축출을 거부합니다",
         "allows no eviction, as its virtual machine cannot be migrated: the access mode of its claim … is not ReadWriteMany":
             "$1 클레임의 접근 모드가 ReadWriteMany가 아니어서 가상 머신을 마이그레이션할 수 없으므로, 축출을 허용하지 않습니다",
+        "… cannot be kept: … is the only node, so … of it must be down, and it allows …":
+            "$1: 지킬 수 없습니다. 노드가 $2 한 대뿐이어서 $3가 함께 중단되어야 하는데, 허용되는 수는 $4개입니다",
+        "accept the outage with a waiver for this PDB, or for all PDBs with the subject …":
+            "이 PDB에 대한 예외 승인으로 중단을 받아들이세요. 대상을 $1 노드로 지정하면 모든 PDB에 적용됩니다",
         "wants … healthy of ……: it allows no eviction, ever": "파드 $2개 중 $1개가 정상이어야 하므로 축출을 전혀 허용하지 않습니다$3",
         "wants … healthy of ……: it allows no eviction, ever, and … is not Ready":
             "파드 $2개 중 $1개가 정상이어야 하므로 축출을 전혀 허용하지 않습니다$3. 게다가 $4 파드가 Ready가 아닙니다",
@@ -198,6 +203,11 @@ enum KoreanFindingTranslations {
             "$1: 자동 봉인 해제를 설정하지 않았다면 봉인된 채로 돌아옵니다. 누군가 봉인을 해제할 때까지 새 파드는 Ready가 되지 않습니다",
         "… …, which must not fail: …, ……": "$2: $1. 반드시 응답해야 하는 웹훅이므로, $3 $4$5", "… alone answers": "$1 파드만 응답합니다",
         "… and … answer": "응답하는 파드는 $1 외 $2뿐입니다", "the webhook …": "웹훅 $1", "… webhooks, such as …": "웹훅 $1개(예: $2)",
+        "… answers the webhook …, which must not fail, and has no other node: after its eviction, …":
+            "$1: 반드시 응답해야 하는 웹훅 $2에 응답하는데 옮겨 갈 노드가 없습니다. 축출한 뒤에는 $3",
+        "its next pod cannot be created": "다음 파드를 만들 수 없습니다", "the node cannot be uncordoned": "노드의 코든을 해제할 수 없습니다",
+        "no other pod can be evicted": "다른 파드를 축출할 수 없습니다",
+        "set failurePolicy: Ignore in the webhook for the maintenance": "유지보수 동안 웹훅에 failurePolicy: Ignore를 설정하세요",
         "while it moves": "이 파드를 옮기는 동안", "while they wait for their node": "파드가 노드를 기다리는 동안",
         "the scheduler can place no pod": "스케줄러가 파드를 배치할 수 없습니다", "no pod can be created": "파드를 만들 수 없습니다",
         "the pods that it judges cannot be created": "이 웹훅이 검사하는 파드를 만들 수 없습니다",
@@ -464,12 +474,27 @@ enum KoreanFindingTranslations {
         "… is to stay in service…… (…)": "$1 노드는 서비스에 남아 있어야 합니다$2$3 ($4)", " until …": " ($1까지)",
         "… is a control-plane node: etcd continues to count its member when the machine is off":
             "$1 노드는 컨트롤 플레인입니다. 머신을 꺼도 etcd는 이 노드의 멤버를 계속 포함해서 셉니다",
+        "… also runs on …, and no node has such an address: it is not maintained there":
+            "$1 추가 실행 위치: $2. 이런 주소를 가진 노드가 없어서 그곳은 유지보수하지 않습니다",
+        "this plan does not maintain …: the playbook has no steps for the role …":
+            "이 계획은 $1 머신을 유지보수하지 않습니다. 플레이북에 $2 역할의 단계가 없습니다",
+        "… waits: the machine … cannot be upgraded to … yet": "$1 대기: $2 머신을 아직 $3 버전으로 업그레이드할 수 없습니다",
+        "without … only … of … members of etcd are in service, as those on … are not":
+            "$1 머신이 빠지면 etcd 멤버 $3개 중 $2개만 서비스 중입니다. 서비스 중이 아닌 멤버: $4",
+        "an API server runs …, which is newer than …": "$1 버전의 API 서버가 있으며, $2 버전보다 새 버전입니다",
+        "choose … or newer": "$1 이상의 버전을 선택하세요",
+        "… cannot be upgraded: …": "$1 머신을 업그레이드할 수 없습니다: $2",
+        "1 controller": "컨트롤러 1대", "… controllers": "컨트롤러 $1대", "1 etcd member": "etcd 멤버 1개",
+        "… etcd members": "etcd 멤버 $1개",
         "… runs on …, and no node has such an address: its majority is not checked":
             "$1 실행 위치: $2. 이런 주소를 가진 노드가 없어서 과반수를 확인하지 않습니다",
         "without … only … of … members of … are in service, and … is …: …":
             "$1 노드가 빠지면 $4 멤버 $3개 중 $2개만 서비스에 남는데, $5 기준은 $6개입니다. 원인: $7",
         "a majority of its … voters": "투표 멤버 $1개의 과반수", "a majority": "과반수",
         "without … no node would serve the API: …": "$1 노드가 빠지면 API를 제공하는 노드가 없습니다. 원인: $2",
+        "… is the only node: each maintenance takes its workloads down …, and the API may not answer meanwhile":
+            "$1: 유일한 노드이므로 유지보수를 할 때마다 워크로드가 중단되며($2), 그동안 API도 응답하지 않을 수 있습니다",
+        "announce the outage, and run Evenkeel outside of this cluster": "중단을 미리 알리고, Evenkeel은 이 클러스터 밖에서 실행하세요",
         "the cluster has …: the API may not answer while … is out":
             "이 클러스터에는 $1뿐입니다. $2 노드가 빠져 있는 동안 API가 응답하지 않을 수 있습니다",
         "… is not Ready": "$1 상태가 Ready가 아닙니다", "somebody has … ……": "다른 사람이 $2 노드를 코든했습니다$3", ", and …": ". $1",
@@ -976,6 +1001,14 @@ enum KoreanFindingTranslations {
         "add --remove-etcd-member to `evenkeel run`, or --delete-node to this plan":
             "`evenkeel run`에 --remove-etcd-member를 추가하거나, 이 계획에 --delete-node를 추가하세요",
         "nothing, if these machines are no nodes of this cluster": "이 머신들이 이 클러스터의 노드가 아니라면 할 일이 없습니다",
+        "if these machines are no nodes of this cluster, add them to the settings: …":
+            "이 머신들이 이 클러스터의 노드가 아니라면 설정에 추가하세요: $1",
+        "maintain them by other means, or give the playbook a stage with `roles: […]`":
+            "다른 방법으로 유지보수하거나, 플레이북에 `roles: [$1]` 스테이지를 추가하세요",
+        "have …, or plan for an outage of the API": "$1 구성으로 늘리거나, API 중단에 대비하세요",
+        "let the plan upgrade … too, or go one minor at a time": "$1 노드도 계획에 포함하거나, 마이너 버전을 하나씩 올리세요",
+        "upgrade the controllers …, or let the plan do it: list them under `machines` in the settings, and use a playbook with steps for the role controller":
+            "컨트롤러를 $1 업그레이드하세요. 또는 설정의 `machines`에 컨트롤러를 적고, controller 역할의 단계가 있는 플레이북을 사용하세요",
         "have three …s, or plan for an outage of the API": "$1 수를 세 대로 늘리거나, API 중단에 대비하세요",
         "repair … first": "먼저 $1 노드를 복구하세요",
         "ask who did, and wait until they are done": "누가 했는지 확인하고, 작업이 끝날 때까지 기다리세요",

@@ -189,13 +189,14 @@ struct DrainObstacleRenderer {
         guard let first = waivable.first else { return [] }
         let ofControlPlane = waivable.filter { $0.node.map(blockedControlPlaneNodes.contains) ?? false }
         var seen: Set<String> = []
-        let options = (ofControlPlane.isEmpty ? [first] : ofControlPlane)
+        let isOneNode = waivable.contains { $0.rule == .oneNodeBudget }
+        let options = (isOneNode ? waivable : ofControlPlane.isEmpty ? [first] : ofControlPlane)
             .map { "    --waive \"\($0.rule.rawValue) \($0.subject ?? "") until YYYY-MM-DD: REASON\"" }
             .filter { seen.insert($0).inserted }
         let intro =
             options.count == 1
             ? "To accept one of these instead, plan again with a waiver:"
-            : "To accept what blocks the control plane instead, plan again with all of these waivers:"
+            : "To accept what blocks the \(isOneNode ? "node" : "control plane") instead, plan again with all of these waivers:"
         return [intro] + options
     }
 

@@ -147,7 +147,7 @@ struct PlanSummaryRenderer {
     /// The findings about blocking PDBs that the user has accepted. The run is allowed to violate these PDBs.
     private var acceptedPDBFindings: [Finding] {
         let rules: Set<Finding.Rule> = [
-            .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .uncountedBudget,
+            .impossibleBudget, .oneNodeBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .uncountedBudget,
         ]
         return plan.findings.filter { $0.severity == .warning && rules.contains($0.rule) }
     }

@@ -4,13 +4,26 @@ import ClusterModel
 struct ControlPlaneQuorumCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
+    private let external: ExternalControlPlane
+
+    init(context: PreflightContext, nodes: [Int]) {
+        (self.context, self.nodes) = (context, nodes)
+        let machines = context.request.allMachines
+        external = ExternalControlPlane(of: context.cluster, context.indexed.controlPlane, machines: machines)
+    }
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         let plane = context.indexed.controlPlane
         for node in nodes {
             let obstacle =
-                quorumObstacle(node, store: cluster.datastore, plane.members, voters: plane.voters)
+                quorumObstacle(
+                    node,
+                    store: cluster.datastore,
+                    plane.members,
+                    voters: plane.voters,
+                    outside: external.members
+                )
                 ?? quorumObstacle(
                     node,
                     store: "the etcd for events",
@@ -29,23 +42,27 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
 
     /// Returns a blocking finding if etcd would lose its quorum while the node is down. Always nil for an etcd with one
     /// or two members, because such an etcd loses its quorum in any maintenance.
+    ///
+    /// - Parameter outside: The number of further voters, on machines that are no Nodes.
     private func quorumObstacle(
         _ node: Int,
         store: String,
         _ members: [String: ControlPlane.ComponentHealth],
-        voters: Int
+        voters: Int,
+        outside: Int = 0
     ) -> DrainObstacle? {
-        guard members[nodeName(node)] != nil, members.count >= 3 else { return nil }
+        let (count, voters) = (members.count + outside, voters + outside)
+        guard members[nodeName(node)] != nil, count >= 3 else { return nil }
         let majority = voters / 2 + 1
         let unavailable = unavailableMembers(of: store, among: members, except: nodeName(node))
-        let available = members.count - 1 - unavailable.count
+        let available = count - 1 - unavailable.count
         guard available < majority, let first = unavailable.first else { return nil }
-        let quorum: LocalizableMessage = voters < members.count ? "a majority of its \(voters) voters" : "a majority"
+        let quorum: LocalizableMessage = voters < count ? "a majority of its \(voters) voters" : "a majority"
         return DrainObstacle(
             node: node,
             rule: .controlPlaneQuorum,
             message:
-                "without \(nodeName(node)) only \(available) of \(members.count) members of \(store) are in service, "
+                "without \(nodeName(node)) only \(available) of \(count) members of \(store) are in service, "
                 + "and \(quorum) is \(majority): \(unavailable.map(\.why).joined(separator: "; "))",
             fix: first.fix
         )
@@ -53,7 +70,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
 
     private func lastServerObstacle(_ node: Int) -> DrainObstacle? {
         let servers = context.indexed.controlPlane.servers
-        guard servers[nodeName(node)] != nil, servers.count > 1 else { return nil }
+        guard servers[nodeName(node)] != nil, servers.count > 1, external.servers == 0 else { return nil }
         let unavailable = unavailableMembers(of: "API server", among: servers, except: nodeName(node))
         guard unavailable.count == servers.count - 1, let first = unavailable.first else { return nil }
         return DrainObstacle(
@@ -69,11 +86,23 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
     private func outageWarning(_ node: Int) -> Finding? {
         let plane = context.indexed.controlPlane
         let isServer = plane.servers[nodeName(node)] != nil
-        let hasFewMembers = plane.members[nodeName(node)] != nil && plane.members.count < 3
-        guard hasFewMembers || isServer && plane.servers.count == 1 else { return nil }
-        let hasFewServers = isServer && plane.servers.count < 3
+        let (members, servers) = (plane.members.count + external.members, plane.servers.count + external.servers)
+        let hasFewMembers = plane.members[nodeName(node)] != nil && members < 3
+        guard hasFewMembers || isServer && servers == 1 else { return nil }
+        if let only = cluster.onlyNode {
+            return Finding(
+                rule: .controlPlaneQuorum,
+                severity: .warning,
+                node: only,
+                message:
+                    "\(only) is the only node: each maintenance takes its workloads down \(context.outageDuration(on: node)), "
+                    + "and the API may not answer meanwhile",
+                fix: "announce the outage, and run Evenkeel outside of this cluster"
+            )
+        }
+        let hasFewServers = isServer && servers < 3
         let kind = hasFewServers ? wording.server : "etcd node"
-        let count = hasFewServers ? plane.servers.count : plane.members.count
+        let count = hasFewServers ? servers : members
         return Finding(
             rule: .controlPlaneQuorum,
             severity: .warning,

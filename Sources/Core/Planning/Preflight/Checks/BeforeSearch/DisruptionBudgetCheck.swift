@@ -13,7 +13,9 @@ struct DisruptionBudgetCheck: PreflightCheck {
         lazy var explainer = BlockingPDBExplainer(context: context)
         // Cache the explanations, because one disruption limit, such as a PDB, may block hundreds of nodes.
         var explanations: [Int: BlockingPDBExplainer.Explanation] = [:]
-        let isClosed = context.ledger.limits.map { ($0.allowedWithoutWaiver ?? $0.allowed) == 0 }
+        let isClosed = context.ledger.limits.map {
+            ($0.allowedWithoutWaiver ?? $0.allowed) == 0 && $0.podsDownWithOnlyNode == nil
+        }
         let unreplacedPods = podsWithoutReplacement()
         for node in nodes {
             var podsByLimit: [Int: [Int]] = [:]

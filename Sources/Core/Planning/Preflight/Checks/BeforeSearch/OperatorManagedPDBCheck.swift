@@ -15,7 +15,7 @@ struct OperatorManagedPDBCheck: PreflightCheck {
                 context.ledger.forEachLimit(of: pod) { limits.insert($0) }
             }
             for limit in limits.intersection(context.ledger.perNodeLimits).sorted().map({ context.ledger.limits[$0] })
-            where limit.allowedByStatus == 0 {
+            where limit.allowedByStatus == 0 && limit.podsDownWithOnlyNode == nil {
                 guard let manager = limit.managingOperator else { continue }
                 let isWaived = limit.allowedWithoutWaiver != nil
                 let isRunning = !absent.contains { $0.name == manager.name }

@@ -26,7 +26,9 @@ struct UnschedulablePodCheck: PreflightCheck {
                 if context.indexed.soleNodeWebhookPods.contains(context.indexed.pod(pod).id) {
                     let why: LocalizableMessage = ": it alone answers a webhook without which no node can be uncordoned"
                     let fix: LocalizableMessage =
-                        "give the webhook a second replica on another node, if it can run twice"
+                        cluster.onlyNode != nil
+                        ? OnlyNodeCheck.webhookFix
+                        : "give the webhook a second replica on another node, if it can run twice"
                     reason.add((why, fix), waitingFor: nodeName(node))
                 }
                 if let noReturn = context.reasonNotToReturn(pod, to: node) {
