@@ -7,14 +7,13 @@
 #
 # Make a folder for each version on the way, such as /srv/rke2/v1.36.2+rke2r1, with these files of that release:
 # - the archive `rke2.linux-amd64.tar.gz`, and `sha256sum-amd64.txt` (for ARM nodes `arm64` in place of `amd64`);
+# - for nodes with RKE2 from RPM packages, in place of these: `rke2-common`, `rke2-server` and `rke2-agent`;
 # - if the nodes cannot reach a registry, the images: `rke2-images*`.
-#
-# It is for nodes that were installed from the archive. The plan refuses nodes that have RKE2 from RPM packages.
 #
 # You can run it again after an interruption. Finished steps are skipped, or do no harm the second time. RKE2 may be
 # restarted once more.
 name: rke2-upgrade
-description: the RKE2 archive and its images to the target version
+description: RKE2 and its images to the target version
 # The version in the files is compared with the target: use --to 1.36.2, not --to 1.36.
 needsPatch: true
 
@@ -23,7 +22,15 @@ requires:
   distributions: [rke2]
   programs: [systemctl, sha256sum, tar, gzip]
 
-include: [library/files.sh, library/services.sh, library/etcd.sh, library/rancher.sh, library/rancher-datastore.sh]
+include:
+  - library/files.sh
+  - library/services.sh
+  - library/etcd.sh
+  - library/packages.sh
+  - library/rpm.sh
+  - library/rancher.sh
+  - library/rancher-datastore.sh
+  - library/rke2-rpm.sh
 
 inputs:
   PACKAGES:
@@ -40,6 +47,9 @@ inputs:
   PREFIX:
     description: the folder where RKE2 is installed, only used if its unit does not show that
     default: /usr/local
+  LOCK_WAIT:
+    description: only for RPM packages, how many seconds to wait if another package manager is active
+    default: "120"
   SNAPSHOT_DIR:
     description: folder on the first server for the snapshots of the datastore, or `none` if you back it up yourself
     default: /var/backups/evenkeel
@@ -50,9 +60,14 @@ stages:
   - roles: [firstControlPlane, controlPlane, worker]
     preflight:
       - name: RKE2 can be replaced
-        run: find_installation rke2; check_installation
+        run: |
+          find_installation rke2
+          if is_from_rpm; then check_package_manager; else check_installation; fi
+        timeout: 10m
       - name: the release is there and whole
-        run: find_installation rke2; check_release
+        run: |
+          find_installation rke2
+          if is_from_rpm; then check_rke2_packages; else check_release; fi
         timeout: 10m
     prepare:
       - name: bring the files
@@ -60,7 +75,9 @@ stages:
         upload: {folder: "${PACKAGES}", to: "${PACKAGE_DIR}"}
         timeout: 30m
       - name: archive is there and whole
-        run: find_installation rke2; verify_release
+        run: |
+          find_installation rke2
+          if is_from_rpm; then verify_rke2_packages; else verify_release; fi
       - name: bring images
         run: find_installation rke2; bring_image_archives
         timeout: 20m
@@ -82,10 +99,16 @@ stages:
   - roles: [firstControlPlane, controlPlane, worker]
     steps:
       - name: replace the files
-        check: find_installation rke2; has_new_program
-        run: find_installation rke2; replace_program
+        check: |
+          find_installation rke2
+          has_new_program
+          if is_from_rpm; then has_rke2_packages; fi
+        run: |
+          find_installation rke2
+          if is_from_rpm; then install_rke2_packages; else replace_program; fi
         verify: find_installation rke2; has_new_program
-        timeout: 10m
+        # The RPM packages restart RKE2.
+        timeout: 20m
       # Containers keep running while RKE2 restarts.
       - name: restart RKE2
         run: find_installation rke2; systemctl daemon-reload; systemctl restart "$unit"

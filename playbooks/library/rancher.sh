@@ -2,33 +2,37 @@
 # What the upgrades of k3s and RKE2 have in common. It needs files.sh, services.sh and etcd.sh.
 #
 # Each script begins with `find_installation k3s` or `find_installation rke2`.
+#
+# Names of files, folders and services are from install.sh of k3s-io/k3s and of rancher/rke2. The output of --version is
+# from pkg/cli/cmds/root.go of both, and the options are from cmd/k3s/main.go and pkg/cli/cmds/config.go of k3s.
 
-# Prints the unit that runs this node. Installers can give it another name than the usual one.
-rancher_unit() (
+rancher_unit() {
   case $product:$ROLE in
-  *:worker) usual=$product-agent ;;
-  k3s:*) usual=k3s ;;
-  *) usual=rke2-server ;;
+  *:worker) unit_of_program "$product" "$product-agent" ;;
+  k3s:*) unit_of_program k3s k3s ;;
+  *) unit_of_program rke2 rke2-server ;;
   esac
-  if [ "$(unit_property "$usual" ActiveState)" != active ]; then
-    for other in $(systemctl list-units --plain --no-legend --state active "$product*.service" | cut -d ' ' -f 1); do
-      case $(unit_program "$other" || :) in */"$product") echo "${other%.service}"; return ;; esac
-    done
-  fi
-  echo "$usual"
-)
+}
 
-# rancher_setting NAME: an option of the unit wins over the configuration files, and these win over the environment.
-rancher_setting() (
-  variable=$(echo "${product}_$1" | tr a-z- A-Z_)
-  config=$(unit_option "$unit" --config)
-  : "${config:=/etc/rancher/$product/config.yaml}"
+# rancher_environment NAME: prints the value that the unit's environment gives to a setting such as data-dir.
+rancher_environment() {
   {
     unit_property "$unit" Environment | tr ' ' '\n'
     unit_property "$unit" EnvironmentFiles | while read -r file _; do awk 1 "$file" 2>/dev/null || :; done
+  } | tr -d "\"'\r" | sed -n -e 's/  *#.*//' -e "s/^$(echo "${product}_$1" | tr a-z- A-Z_)=//p" | tail -n 1
+}
+
+# rancher_setting NAME [SHORT-OPTION]: an option of the unit wins over the configuration files, and these win over the
+# environment.
+rancher_setting() (
+  config=$(unit_option "$unit" --config)$(unit_option "$unit" -c)
+  : "${config:=$(rancher_environment config-file)}"
+  : "${config:=/etc/rancher/$product/config.yaml}"
+  {
+    rancher_environment "$1" | sed "s/^/$1: /"
     for file in "$config" "$config".d/*.y*ml; do awk 1 "$file" 2>/dev/null || :; done
-    unit_option "$unit" "--$1" | sed "s/^/$1: /"
-  } | tr -d "\"'\r" | sed -n -e 's/  *#.*//' -e "s/^$variable=//p" -e "s/^$1: *//p" | tail -n 1
+    for option in "--$1" ${2:+"$2"}; do unit_option "$unit" "$option" | sed "s/^/$1: /"; done
+  } | tr -d "\"'\r" | sed -n -e 's/  *#.*//' -e "s/^$1: *//p" | tail -n 1
 )
 
 # find_installation PRODUCT: sets $product, $unit, $program, $data and $architecture. $program is empty without a unit.
@@ -42,7 +46,7 @@ find_installation() {
   # A wrapper script has started k3s. The running process is only a copy that k3s has unpacked, so use the PATH.
   k3s:*/data/*/bin/k3s*) program=$(command -v k3s) || program= ;;
   esac
-  data=$(rancher_setting data-dir)
+  data=$(rancher_setting data-dir -d)
   : "${data:=/var/lib/rancher/$product}"
   case $(uname -m) in
   x86_64) architecture=amd64 ;;
@@ -99,13 +103,16 @@ image_archives() (
 )
 
 # listed_sum FILE: prints the sum that the release gives for it.
-listed_sum() { tr -d '\r*' <"$release/$sums" | awk -v name="$1" '$2 == name { print $1; exit }'; }
+listed_sum() { tr -d '\r*' 2>/dev/null <"$release/$sums" | awk -v name="$1" '$2 == name { print $1; exit }'; }
 
 has_listed_sum() { [ "$(sha256sum <"$release/$1" | cut -d ' ' -f 1)" = "$(listed_sum "$1")" ]; }
 
 # unpacker ARCHIVE: prints the decompressor. ctr cannot read compressed archives
 # (github.com/containerd/containerd/issues/9981).
 unpacker() { case $1 in *.zst) echo zstd ;; *.gz) echo gzip ;; *) echo cat ;; esac; }
+
+# RKE2 uses the same path as k3s (ContainerdSock in pkg/executor/staticpod of rancher/rke2).
+containerd_socket() { echo /run/k3s/containerd/containerd.sock; }
 
 # unpack_release FOLDER: verifies and unpacks the release, so that the program is FOLDER/bin/PRODUCT. On failure, prints
 # the reason and returns 3 for a wrong version, or else 1.
@@ -131,8 +138,8 @@ check_installation() {
     report_problem unit-missing "systemd has no unit $unit that starts $product" \
       "use the playbook for what runs on this node, or install $product with its install script"
   elif owner=$(rpm --query --file --queryformat '%{NAME}' "$program" 2>/dev/null); then
-    report_problem installed-from-rpm "$program belongs to the RPM package $owner, and this playbook installs no RPM" \
-      "upgrade with a playbook of your own that installs the RPM packages of $product"
+    report_problem installed-from-rpm "$program belongs to the RPM package $owner, which this playbook cannot install" \
+      "upgrade with a playbook of your own that installs that package"
   elif [ -z "$(program_version "$program")" ]; then
     report_problem program-broken "$program does not print the version of $product" \
       "check that the unit $unit starts $product itself"
@@ -167,9 +174,12 @@ check_image_archives() {
   # Allow 500 MiB for the tools that the program unpacks. Each archive is copied, and unpacks to about three times its
   # size.
   mib=500
+  # The images of all minors of the plan are imported before the first drain.
+  minors=$(($(echo "$wanted" | cut -d . -f 2) - $(program_version "$program" | cut -d . -f 2 | grep . || echo 99)))
+  [ "$minors" -ge 1 ] || minors=1
   for file in $(image_archives); do
     report_file "$wanted/$file" present
-    mib=$((mib + 4 * $(wc -c <"$release/$file") / 1048576))
+    mib=$((mib + (1 + 3 * minors) * $(wc -c <"$release/$file") / 1048576))
     tool=$(unpacker "$file")
     if ! command -v "$tool" >/dev/null; then
       report_problem images-unpacker "$file needs $tool, which is not installed" \
@@ -179,6 +189,10 @@ check_image_archives() {
     fi
   done
   check_free_space "$data" "$mib"
+  if [ -n "$(image_archives)" ] && [ -n "$program" ] && [ ! -e "$(containerd_socket)" ]; then
+    report_problem images-runtime "the images cannot be imported, because the containerd of $product does not run" \
+      "start $unit; with another container runtime, import the images yourself and take the archives out of the folder"
+  fi
   if [ -z "$(image_archives)$(rancher_setting system-default-registry)" ] &&
     [ ! -e "/etc/rancher/$product/registries.yaml" ] && ls "$data/agent/images/$product"-* >/dev/null 2>&1; then
     report_warning images-missing "this node got its images from archives, and $wanted has no image archive" \
@@ -199,20 +213,26 @@ verify_release() {
   unpack_release "$work/new" >&2
 }
 
-# The copy lets the node import the images again after the kubelet has removed them.
 bring_image_archives() {
   require_release
   if [ "$product" = k3s ]; then
-    set -- "$program" ctr
+    set -- env K3S_DATA_DIR="$data" "$program" ctr
   else
-    set -- "$data/bin/ctr" --address /run/k3s/containerd/containerd.sock --namespace k8s.io
+    set -- "$data/bin/ctr" --address "$(containerd_socket)" --namespace k8s.io
   fi
+  for file in $(image_archives); do
+    tool=$(unpacker "$file")
+    if [ "$tool" = cat ]; then cat; else "$tool" -d -c; fi <"$release/$file" | "$@" images import -
+  done
+}
+
+# At its start, RKE2 takes its own programs from an archive in this folder, or else from a registry
+# (pkg/bootstrap/bootstrap.go). All releases use the same file names, so each is copied only when its turn has come.
+place_image_archives() {
   for file in $(image_archives); do
     mkdir -p "$data/agent/images"
     cp "$release/$file" "$data/agent/images/$file.part"
     mv "$data/agent/images/$file.part" "$data/agent/images/$file"
-    tool=$(unpacker "$file")
-    if [ "$tool" = cat ]; then cat; else "$tool" -d -c; fi <"$release/$file" | "$@" images import -
   done
 }
 
@@ -223,6 +243,7 @@ replace_program() {
   new=${program%/*}/.$product-new
   at_exit "rm -rf '$new'"
   unpack_release "$new" >&2
+  place_image_archives
   if [ "$product" = rke2 ]; then replace_rke2_files "$new" "${program%/bin/rke2}"; fi
   chcon --reference "$program" "$new/bin/$product" 2>/dev/null || :
   mv -f "$new/bin/$product" "$program"
@@ -232,6 +253,7 @@ replace_program() {
 }
 
 # replace_rke2_files FROM PREFIX: installs all files except the program, and replaces /usr/local in them with PREFIX.
+# A unit in /etc/systemd/system stays as it is, because its owner may have edited it.
 replace_rke2_files() (
   umask 022
   cd "$1" || return

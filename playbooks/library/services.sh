@@ -35,3 +35,18 @@ unit_program() (
 unit_option() {
   unit_property "$1" ExecStart | sed -n "s/.*argv\[\]=[^;]* $2[= ]\([^ ;]*\).*/\1/p" | tail -n 1
 }
+
+# unit_of_program NAME USUAL: prints the service that starts the program NAME, or else USUAL. Installers can give it any
+# name, and a failed step can leave it stopped. A running service wins over an enabled one, and that over any other.
+unit_of_program() (
+  if [ "$(unit_property "$2" ActiveState)" = active ]; then echo "$2"; exit 0; fi
+  for unit in "$2" $(systemctl list-units --all --plain --no-legend --type service | grep -o '^[^ ]*\.service'); do
+    case $(unit_program "$unit" || :) in */"$1" | */data/*/bin/"$1"-*) ;; *) continue ;; esac
+    case $(unit_property "$unit" Type):$(unit_property "$unit" ActiveState):$(unit_property "$unit" UnitFileState) in
+    oneshot:*) ;;
+    *:active:* | *:activating:*) echo "1 ${unit%.service}" ;;
+    *:enabled) echo "2 ${unit%.service}" ;;
+    *) echo "3 ${unit%.service}" ;;
+    esac
+  done | awk -v best="$2" 'NR == 1 || $1 < rank { rank = $1; best = $2 } END { print best }'
+)

@@ -4,7 +4,8 @@ import Testing
 
 @testable import NodeAccess
 
-/// Tests the playbooks for k3s and RKE2. Both programs and systemd are fakes; etcd, tar and rpm are real.
+/// Tests the playbooks for k3s and RKE2. Both programs and systemd are fakes; etcd, tar and the package
+/// managers are real.
 @Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct RancherUpgradeTests {
     private static let folder = "/var/lib/evenkeel/packages"
@@ -40,7 +41,7 @@ struct RancherUpgradeTests {
             sha256sum $2* >sha256sum-amd64.txt
         )
         unit() {
-            program $2 v1.34.1+old; mkdir -p /units
+            program $2 v1.34.1+old; mkdir -p /units /run/k3s/containerd; touch /run/k3s/containerd/containerd.sock
             printf 'ActiveState=active\nExecStart={ path=%s ; argv[]=%s server %s ; }\n' $2 $2 "${3:-}" >/units/$1
         }
         log() { printf '#!/bin/sh\necho "%s $%s" >>/var/log/calls\n' "${1##*/}" "$2" >"$1"; chmod 755 "$1"; }
@@ -101,6 +102,34 @@ struct RancherUpgradeTests {
         }
     }
 
+    @Test func `each minor starts with its own image archive, although all are prepared first`() async throws {
+        try await withNode("k3s", after: "\(Self.k3sAgent); release v1.35.6+k3s1 k3s v1.35.6+k3s1") { machine throws in
+            let versions = ["v1.35.6+k3s1", "v1.36.2+k3s1"]
+            for version in versions {
+                machine.environment.targetVersion = version
+                #expect(try await machine.prepare().failureText == nil)
+            }
+            for version in versions {
+                machine.environment.targetVersion = version
+                #expect(try await machine.perform().notDone == [])
+                #expect(
+                    try await machine.command("zcat /var/lib/rancher/k3s/agent/images/*") == "images \(version) amd64\n"
+                )
+            }
+        }
+    }
+
+    @Test func `a stopped service of any name is found, and a disabled one beside it is not started`() async throws {
+        let setUp = """
+            \(Self.k3sAgent); unit node /opt/bin/k3s; sed -i s/=active/=failed/ /units/*
+            echo UnitFileState=enabled >>/units/node
+            """
+        try await withNode("k3s", after: setUp) { machine throws in
+            #expect(try await machine.perform().notDone == [])
+            #expect(try await machine.calls().first == "systemctl restart node")
+        }
+    }
+
     @Test func `files directly in the package folder are used only for their own version`() async throws {
         try await withNode("k3s", after: "unit k3s-edge /opt/bin/k3s; release . k3s v1.36.2+k3s1") { machine in
             machine.environment.targetVersion = "v1.35.6"
@@ -138,11 +167,20 @@ struct RancherUpgradeTests {
             "mkdir -p /var/lib/rancher/k3s/agent/images; mv v1*/*.tar.gz /var/lib/rancher/k3s/agent/images",
             "images-missing"
         ),
+        ("rm /run/k3s/containerd/*", "images-runtime"),
         ("rm /units/*", "unit-missing"),
         ("chown nobody v1*", "package-folder-unsafe"),
         (
             "mkdir -p /etc/rancher/k3s /data; echo 'data-dir: /data' >/etc/rancher/k3s/config.yaml; "
                 + "mount -t tmpfs -o size=9m none /data", "disk-full/data"
+        ),
+        (
+            "mkdir /data; echo 'data-dir: /data' >/etc/own.yaml; mount -t tmpfs -o size=9m none /data; "
+                + "echo Environment=K3S_CONFIG_FILE=/etc/own.yaml >>/units/k3s-agent", "disk-full/data"
+        ),
+        (
+            "mkdir /data; unit k3s-agent /usr/local/bin/k3s '-d /data'; mount -t tmpfs -o size=9m none /data",
+            "disk-full/data"
         ),
     ])
     func `a defect is named before any node leaves service`(defect: String, code: String) async throws {
@@ -178,11 +216,46 @@ struct RancherUpgradeTests {
         }
     }
 
-    @Test func `RKE2 from an RPM package is refused`() async throws {
-        try await withNode("rke2", after: "release . rke2 v1.36.2+rke2r1; unit rke2-agent /usr/bin/rke2") { machine in
-            try await machine.makeRPM("rke2", "1.34.1", in: "/rpms")
+    @Test func `k3s from an RPM package is refused`() async throws {
+        try await withNode("k3s", after: "release . k3s v1.36.2+k3s1; unit k3s-agent /usr/bin/k3s") { machine in
+            try await machine.makeRPM("k3s", "1.34.1", in: "/rpms")
             try await machine.command("rpm --install --nodeps /rpms/*.rpm")
             #expect(try await machine.preflight().findings.map(\.code) == ["installed-from-rpm"])
+        }
+    }
+
+    @Test(arguments: [PackageManager.dnf, .zypper])
+    func `RKE2 from RPM packages goes through two minors with the packages that the node has`(
+        manager: PackageManager
+    )
+        async throws
+    {
+        try await PackageScripts.run("rke2-upgrade", with: manager) { machine, site in
+            func release(_ version: String, in folder: String) -> String {
+                let (rpm, program) = ("\(version)~rke2r1", "echo rke2 version v\(version)+rke2r1")
+                return site.make("rke2-common", rpm, in: folder, path: "/usr/bin/rke2", program: program)
+                    + site.make("rke2-agent", rpm, in: folder, needs: "rke2-common = \(rpm)")
+            }
+            try await machine.installFake(Self.systemctl, for: "systemctl")
+            try await machine.command(
+                "\(Self.functions)\nunit rke2-agent /usr/bin/rke2\n" + release("1.34.1", in: "/old")
+                    + site.install("/old")
+                    + release("1.35.6", in: "\(Self.folder)/v1.35.6+rke2r1")
+                    + release("1.36.2", in: "\(Self.folder)/v1.36.2+rke2r1")
+                    + site.make("rke2-server", "1.36.2~rke2r1", in: "\(Self.folder)/v1.36.2+rke2r1")
+            )
+            for version in ["v1.35.6", "v1.36.2+rke2r1"] {
+                machine.environment.targetVersion = version
+                let result = try await machine.preflight()
+                #expect(result.findings == [] && result.items.map(\.isPresent) == [true, true])
+                #expect(try await (machine.prepare() + machine.perform()).notDone == ["bring the files: alreadyDone"])
+            }
+            let installed = try await machine.command("rpm --query --all | sort")
+            #expect(installed == "rke2-agent-1.36.2~rke2r1-1.noarch\nrke2-common-1.36.2~rke2r1-1.noarch\n")
+            #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .done])
+            machine.environment.targetVersion = "v1.37.0"
+            #expect(try await machine.preflight().items.map(\.isPresent) == [false, false])
+            #expect(try await machine.prepare().failedStep == "archive is there and whole")
         }
     }
 
