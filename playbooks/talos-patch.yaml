@@ -1,0 +1,61 @@
+# Upgrades Talos itself, which reboots each node. Every step calls talosctl on your computer, so no SSH is needed.
+#
+#   evenkeel plan maintenance --playbook talos-patch --save plan.json \
+#     --input IMAGE=factory.talos.dev/metal-installer/SCHEMATIC:v1.12.6
+#   evenkeel run plan.json
+#
+# Leave the word SCHEMATIC as it is: each node then keeps its own extensions. talosctl needs the role os:admin.
+# Nodes that run the image already are not drained. You can run it again after an interruption.
+name: talos-patch
+description: Talos to the version of an installer image, with talosctl
+
+requires:
+  purpose: maintenance
+  distributions: [talos]
+  programs: [talosctl]
+
+include: [library/talos.sh, library/talos-system.sh]
+
+inputs:
+  IMAGE:
+    description: the installer image, with the version as its tag; the word SCHEMATIC stands for the node's schematic
+    required: true
+  TALOS_CONFIG:
+    description: the absolute path of the configuration file of talosctl, if it is not the usual one
+  TALOS_CONTEXT:
+    description: the context in that file, if it is not the current one
+  SNAPSHOT_DIR:
+    description: absolute folder on your computer for etcd snapshots, or `none`; empty means ~/evenkeel-snapshots
+
+needed: needs_talos_image
+
+preflight:
+  - name: the image fits the node
+    on: operator
+    run: |
+      check_talos_node || exit 0
+      check_talos_system
+      check_talos_etcd
+      check_talos_snapshot
+
+prepare:
+  - name: pull the installer
+    on: operator
+    run: pull_talos_installer
+    timeout: 30m
+    retries: 2
+
+once:
+  - name: take an etcd snapshot
+    when: beforeFirstNode
+    on: operator
+    run: take_talos_snapshot
+    timeout: 20m
+    retries: 2
+
+steps:
+  - name: upgrade Talos
+    on: operator
+    run: upgrade_talos
+    verify: verify_talos_upgrade
+    timeout: 50m
