@@ -59,18 +59,21 @@ prepare:
     run: find_package_folder
     timeout: 30m
 
-steps:
-  - name: install updates
-    check: |
-      updates_from_folder
-      updates_are_installed
-    run: |
-      updates_from_folder
-      install_updates
-    timeout: 20m
+stages:
+  # The last two roles are the machines that are no Nodes, if the settings list any.
+  - roles: [firstControlPlane, controlPlane, worker, etcd, controller]
+    steps:
+      - name: install updates
+        check: |
+          updates_from_folder
+          updates_are_installed
+        run: |
+          updates_from_folder
+          install_updates
+        timeout: 20m
 
-  - name: reboot
-    check: test -z "$(reboot_reason)"
-    reboot: true
+      - name: reboot
+        check: test -z "$(reboot_reason)"
+        reboot: true
 
 rebootTimeout: 15m

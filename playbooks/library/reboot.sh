@@ -73,7 +73,9 @@ dnf_wants_reboot() {
 
 # For preflight. Reports what works now, and would not work after a reboot.
 check_reboot() (
-  for unit in kubelet containerd crio docker k3s k3s-agent rke2-server rke2-agent k0sworker k0scontroller; do
+  units="kubelet containerd crio docker k3s k3s-agent rke2-server rke2-agent k0sworker k0scontroller"
+  case ${ROLE:-} in etcd | controller) units="$units etcd kube-apiserver" ;; esac
+  for unit in $units; do
     state=$(systemctl show --property ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy $unit 2>/dev/null || :)
     echo "$state" | grep -qx ActiveState=active || continue
     if echo "$state" | grep -qx UnitFileState=masked ||

@@ -1,4 +1,5 @@
 // Tests when the built-in playbooks reboot a machine, and what could prevent it from coming back.
+import Config
 import Rollout
 import Testing
 
@@ -28,6 +29,30 @@ struct RebootPlaybookTests {
             // Simulate a kernel that was installed before the last boot.
             try await machine.installFake("echo \"1 $3\"", for: "stat")
             #expect(try await machine.needs().outcome == .alreadyDone)
+        }
+    }
+
+    @Test(arguments: ["kernel-reboot", "os-patch", "service-reboot"])
+    func `a machine that is no Node is maintained like a worker, and its etcd must start at boot`(
+        name: String
+    )
+        async throws
+    {
+        try await PackageScripts.run(name, with: .apt) { machine, site in
+            let playbook = machine.playbook
+            for role in [PlaybookNodeRole.etcd, .controller] {
+                #expect(playbook.steps(for: role) == playbook.steps(for: .worker))
+                #expect(playbook.preparations(for: role) == playbook.preparations(for: .worker))
+            }
+            let systemctl = #"case "$*" in *" etcd") printf 'ActiveState=active\nUnitFileState=disabled\n' ;; esac"#
+            try await machine.installFake(systemctl, for: "systemctl")
+            try await machine.command(
+                site.make("tool", "1", in: "/source") + site.publish
+                    + "touch /run/reboot-required; mkdir -p /var/lib/evenkeel; cp -r /source /var/lib/evenkeel/packages"
+            )
+            machine.environment.role = .etcd
+            #expect(try await machine.preflight().sortedCodes == ["not-enabled/etcd"])
+            #expect(try await (machine.prepare() + machine.perform()).lines.last == "reboot: done")
         }
     }
 
