@@ -110,6 +110,11 @@ link_files() (
   done
 )
 
+# Prints this machine's architecture, as the downloads of Kubernetes and its distributions name it.
+download_architecture() {
+  case $(uname -m) in x86_64) echo amd64 ;; aarch64) echo arm64 ;; arm*) echo arm ;; *) uname -m ;; esac
+}
+
 # existing_parent PATH: prints the path, or its nearest parent that exists.
 existing_parent() (
   path=$1

@@ -16,14 +16,9 @@ last_error() {
       -e "s/\([ \"]\)$NODE\([ \"]\)/\1NODE\2/g" | as_one_line
 }
 
-# check_program NAME VERSION: the file must be there, and its program must run on this machine and have that version.
-check_program() {
-  if ! file=$(package_file "$1" "$2" 2>/dev/null); then
-    report_file "$(package_file_name "$1" "$2")" missing
-    return 1
-  fi
-  report_file "${file##*/}" present
-  [ -z "$unsafe" ] || return 0
+# try_new_program NAME VERSION: true if the new program runs on this machine and has that version. Sets $answer to its
+# output.
+try_new_program() {
   answer=$(
     exec 2>&1
     program=$(unpack_program "$1" "$2") || exit
@@ -34,9 +29,17 @@ check_program() {
     esac
   ) || answer="$answer (exit code $?)"
   rm -rf "${work:?}/$1-$2"
-  if printf '%s\n' "$answer" | grep -q -E "(^|^Kubernetes |^Client Version: |GitVersion:\")v$2(\"|\$)"; then
-    return 0
+  printf '%s\n' "$answer" | grep -q -E "(^|^Kubernetes |^Client Version: |GitVersion:\")v$2(\"|\$)"
+}
+
+# check_program NAME VERSION: the file must be there, and its program must run on this machine and have that version.
+check_program() {
+  if ! file=$(package_file "$1" "$2" 2>/dev/null); then
+    report_file "$(package_file_name "$1" "$2")" missing
+    return 1
   fi
+  report_file "${file##*/}" present
+  if [ -n "$unsafe" ] || try_new_program "$1" "$2"; then return 0; fi
   check_package_file "$file" || return 1
   report_problem package-program \
     "the $1 of ${file##*/} does not run here as version $2: $(printf '%s\n' "$answer" | as_one_line)" \

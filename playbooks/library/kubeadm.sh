@@ -273,7 +273,7 @@ sort_kubeadm_flags() {
 # 1.34. Only one kubeadm release removes each flag, and workers may skip that release. Keep the two flag names in this
 # comment: the planner searches the playbook for them.
 remove_unknown_kubelet_flags() {
-  sort_kubeadm_flags kubelet
+  sort_kubeadm_flags "${installed_kubelet:-kubelet}"
   [ -n "$unknown_flags" ] || return 0
   file=/var/lib/kubelet/kubeadm-flags.env
   echo "taken out of $file, as this kubelet does not know it:$unknown_flags"

@@ -67,7 +67,7 @@ leads_to_package() (
 check_program_in_use() {
   if path=$(command -v "$1") && ! leads_to_package "$path" "$1"; then
     $2 "$1/path" "the $1 on the PATH is $path, and the package replaces only /usr/bin/$1" \
-      "remove $path, or make it a link to /usr/bin/$1"
+      "remove $path, or make it a link to /usr/bin/$1; for plain files, use the playbook kubeadm-upgrade-binaries"
   fi
   if path=$(dpkg-divert --truename "/usr/bin/$1" 2>/dev/null) && [ "$path" != "/usr/bin/$1" ]; then
     $2 "$1/path" "dpkg diverts /usr/bin/$1 to $path, so the package does not replace it" \
@@ -86,8 +86,9 @@ check_unit_edits() {
   done
 }
 
-# Writes the kubelet's arguments to $work/arguments. Fails if systemd would not start the unit.
-check_kubelet_unit() {
+# Sets $program to the kubelet that the unit would start, and writes its arguments to $work/arguments. Fails if systemd
+# would not start the unit.
+read_kubelet_unit() {
   if systemctl is-enabled kubelet.service 2>/dev/null | grep -q masked; then
     report_problem kubelet/unit "the unit kubelet is masked, so it cannot be restarted" \
       "run \`systemctl unmask kubelet\`"
@@ -118,10 +119,14 @@ check_kubelet_unit() {
   if [ "$(head -c 2 "$program" 2>/dev/null)" = '#!' ] || echo "$program" | grep -q -E '/(env|sh|bash|dash)$'; then
     program=$(unit_program kubelet) || :
     tr '\0' '\n' 2>/dev/null <"/proc/$(unit_property kubelet MainPID)/cmdline" | sed 1d >"$work/arguments"
-    if leads_to_package "$program" kubelet; then return 0; fi
   fi
+}
+
+check_kubelet_unit() {
+  read_kubelet_unit || return 1
+  if leads_to_package "$program" kubelet; then return 0; fi
   report_problem kubelet/program "the unit kubelet starts $program, and the package replaces only /usr/bin/kubelet" \
-    "let ExecStart name /usr/bin/kubelet: see \`systemctl cat kubelet\`"
+    "use the playbook kubeadm-upgrade-binaries, or let ExecStart name /usr/bin/kubelet: see \`systemctl cat kubelet\`"
 }
 
 # kubelet_option NAME: prints the last value that the arguments give it.
@@ -238,6 +243,12 @@ check_kubelet() {
   check_program_in_use kubectl report_warning
   check_unit_edits kubeadm kubelet
   check_kubelet_unit || return 0
+  check_kubelet_start /usr/bin/kubelet
+}
+
+# check_kubelet_start PROGRAM: checks the next start of this installed kubelet, and of the new one. Call
+# read_kubelet_unit first.
+check_kubelet_start() {
   settings=$(next_kubelet_settings)
   check_swap "$settings"
   check_policy cpu "$settings"
@@ -245,7 +256,7 @@ check_kubelet() {
   check_needed_files "$settings"
   check_node_name
   present_error=
-  if /usr/bin/kubelet --version >/dev/null 2>&1; then present_error=$(try_kubelet /usr/bin/kubelet); fi
+  if "$1" --version >/dev/null 2>&1; then present_error=$(try_kubelet "$1"); fi
   if [ -n "$present_error" ]; then
     report_problem kubelet/start "the kubelet would not start again: $present_error" \
       "repair its settings file, or its flags in /etc/default/kubelet, /etc/sysconfig/kubelet or the unit"
