@@ -1,0 +1,30 @@
+# Runs your Ansible playbook for each node while that node is out of service. Ansible runs on your computer.
+#
+#   evenkeel plan maintenance --playbook ansible --input PLAYBOOK=patch.yml --input INVENTORY=hosts.ini --save plan.json
+#   evenkeel run plan.json
+#
+# In an upgrade it runs once for each minor. See docs/sites/ansible.md.
+name: ansible
+description: your Ansible playbook, for one node at a time
+
+requires:
+  programs: [ansible-playbook]
+
+include: [library/ansible.sh]
+
+inputs:
+  PLAYBOOK:
+    description: the Ansible playbook on your machine
+    required: true
+  INVENTORY:
+    description: the inventory on your machine, unless ansible.cfg names it
+  ARGUMENTS:
+    description: more arguments of ansible-playbook, as in a shell, for example --become -e version=$TARGET_VERSION
+
+preflight:
+  - {name: Ansible can run the playbook, on: operator, run: check_ansible_playbook}
+
+stages:
+  - roles: [etcd, controller, firstControlPlane, controlPlane, worker]
+    steps:
+      - {name: run the Ansible playbook, on: operator, run: run_ansible_playbook, timeout: 1h}

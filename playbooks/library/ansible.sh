@@ -1,0 +1,194 @@
+# shellcheck shell=sh
+# Runs Ansible for one node, in scripts with `on: operator`. It reads the inputs INVENTORY and ARGUMENTS.
+#
+#    run_ansible_playbook      runs PLAYBOOK for this node only, and fails if no task has run on it
+#    check_ansible_playbook    for `preflight`
+
+# ansible_begin FOLDER: the following calls run in FOLDER. Call it in a subshell, because it sets a trap.
+ansible_begin() {
+  ansible_inventory=$INVENTORY
+  if [ -e "$INVENTORY" ]; then ansible_inventory=$(ansible_absolute "$INVENTORY"); fi
+  cd "$1" || return
+  ansible_work=$(mktemp -d) || return
+  trap 'rm -rf "$ansible_work"' EXIT
+  trap 'exit 143' TERM
+  ansible_log=$ansible_work/log
+  # The functions below read Ansible's output, so its format must not depend on ansible.cfg.
+  export ANSIBLE_STDOUT_CALLBACK=default ANSIBLE_CALLBACK_RESULT_FORMAT=json ANSIBLE_NOCOLOR=1 ANSIBLE_FORCE_COLOR=0 \
+    ANSIBLE_NOCOWS=1 ANSIBLE_RETRY_FILES_ENABLED=0
+}
+
+ansible_absolute() { case $1 in /*) echo "$1" ;; *) echo "$PWD/$1" ;; esac; }
+
+# ansible_call ARGUMENT...: these arguments come after ARGUMENTS, so that their --limit and variables win.
+ansible_call() (
+  eval "set -- $ARGUMENTS \"\$@\""
+  ansible-playbook ${ansible_inventory:+--inventory "$ansible_inventory"} "$@" </dev/null
+)
+
+# ansible_ask ARGUMENT...: a call whose output is only in $ansible_log. It leaves the cache of facts as it is.
+ansible_ask() (
+  export ANSIBLE_CACHE_PLUGIN=memory ANSIBLE_DISPLAY_OK_HOSTS=1
+  ansible_call "$@" >"$ansible_log" 2>&1
+)
+
+# Prints why the last call has failed: the task and its message, or else Ansible's own error.
+ansible_reason() {
+  awk '/^(TASK|RUNNING HANDLER) \[/ { task = $0; sub(/^[^[]*\[/, "", task); sub(/\] \**$/, "", task); is_open = 0 }
+    /^(fatal|failed): / { before = reason; reason = task; is_open = 1 }
+    /^\.\.\.ignoring/ { reason = before; is_open = 0 }
+    is_open && match($0, /"msg": "([^"\\]|\\.)*/) {
+      reason = task ": " substr($0, RSTART + 8, RLENGTH - 8); is_open = 0
+    }
+    error == "" && sub(/^(ERROR!|\[ERROR\]:|ansible-playbook: error:) */, "") { error = $0 }
+    NF { last = $0 }
+    END {
+      text = reason != "" ? reason : error != "" ? error : last
+      gsub(/(\\[rn])+/, " ", text); gsub(/\\"/, "\"", text); print substr(text, 1, 400)
+    }' "$ansible_log"
+}
+
+# ansible_run ARGUMENT...: prints the output as it comes. Ansible also exits with 0 if no play has matched, or if it has
+# ignored that the host is unreachable. So its recap must show a task that has succeeded.
+ansible_run() {
+  { ansible_call "$@" 2>&1 && : >"$ansible_work/succeeded"; } | tee "$ansible_log"
+  if ! rm "$ansible_work/succeeded" 2>/dev/null; then
+    echo "Ansible has failed: $(ansible_reason)" >&2
+    return 1
+  fi
+  awk -F ' : ok=| ignored=' '/^PLAY RECAP/ { is_recap = 1 } is_recap && NF == 3 && $2 + 0 > $3 + 0 { has_run = 1 }
+    END { exit !has_run }' "$ansible_log" && return
+  echo "Ansible has run no task${NODE:+ on $NODE}: see whether the hosts and the tags of the playbook match" >&2
+  return 1
+}
+
+# Sets $ansible_host to the node's name in the inventory, or fails and sets $ansible_error. A name counts before an
+# address, and an address before the first part of a long name.
+ansible_find_host() {
+  cat >"$ansible_work/find.yml" <<'YAML'
+- hosts: all[0]
+  gather_facts: false
+  tags: always
+  vars:
+    evenkeel_node: "{{ lookup('env', 'NODE') }}"
+    evenkeel_names: "{{ [evenkeel_node, lookup('env', 'NODE_ADDRESS')] | select | list }}"
+  tasks:
+    - name: find the host
+      debug:
+        msg: >-
+          {% for host in groups.all %}{% set its = hostvars[host] %}
+          {% set rank = 1 if evenkeel_node in [host, its.kube_override_hostname | default('')]
+          else 2 if [host, its.ansible_host | default(''), its.ip | default('')] | intersect(evenkeel_names)
+          else 3 if evenkeel_node == host.split('.')[0] or host == evenkeel_node.split('.')[0] else 0 %}
+          {% if rank %}evenkeel={{ rank }}={{ host }}={{ 'group' if host in groups else 'host' }} {% endif %}
+          {% endfor %}
+YAML
+  if ! ansible_ask --limit all "$ansible_work/find.yml"; then
+    ansible_error="Ansible cannot read the inventory: $(ansible_reason)"
+    return 1
+  fi
+  ansible_matches=$(grep -o 'evenkeel=[1-3]=[^ "]*' "$ansible_log" | sort -u |
+    awk -F = 'NR == 1 { best = $2 } $2 == best { printf "%s%s=%s", (NR > 1 ? ", " : ""), $3, $4 }')
+  ansible_host=${ansible_matches%=*}
+  case $ansible_matches in
+  '') ansible_error="the inventory${INVENTORY:+ $INVENTORY} has no host with the node's name or address" ;;
+  *,*) ansible_error="several hosts of the inventory fit the node: $(echo "$ansible_matches" | sed 's/=[a-z]*//g')" ;;
+  *=group) ansible_error="the inventory also has a group $ansible_host, so --limit would take all its hosts" ;;
+  *) return 0 ;;
+  esac
+  return 1
+}
+
+ansible_require_host() { ansible_find_host || { echo "$ansible_error" >&2; return 1; }; }
+
+ansible_check_host() {
+  ansible_find_host && return
+  report_problem ansible-inventory "$ansible_error" \
+    "give the right INVENTORY, with exactly one host that has the node's name, or its address as ansible_host"
+  return 1
+}
+
+# Prints tasks that log in and run a module. Two clusters often have the same host names, so the tasks also compare
+# the addresses.
+ansible_login_tasks() {
+  cat <<'YAML'
+    - name: log in
+      setup: {gather_subset: '!all,network'}
+      timeout: 90
+    - name: compare the addresses
+      vars:
+        evenkeel_address: "{{ lookup('env', 'NODE_ADDRESS') }}"
+      assert:
+        that: evenkeel_address in ansible_facts.all_ipv4_addresses + [ansible_host | default(inventory_hostname)]
+        msg: "Ansible reaches a machine that does not have the node's address"
+      when:
+        - evenkeel_address is match('(?!127[.])[0-9.]+$')
+        - ansible_facts.all_ipv4_addresses | default([]) | length > 0
+        - ansible_connection | default('ssh') is search('ssh|smart')
+YAML
+}
+
+# ansible_report_login REASON: reports a failure of the tasks above. Fails if REASON is about another task.
+ansible_report_login() {
+  case $1 in
+  'log in'*)
+    report_problem ansible-login "Ansible cannot work on the node: ${1#log in: }" \
+      "repair the login, sudo or Python there, or give Ansible's options with --input ARGUMENTS=OPTIONS"
+    ;;
+  'compare the addresses'*)
+    report_problem ansible-other-machine "${1#*: }" "see whether INVENTORY belongs to this cluster"
+    ;;
+  *) return 1 ;;
+  esac
+}
+
+# Ansible reads ansible.cfg only in its working folder. So it runs in the nearest folder at or above the playbook that
+# has this file, or else in the playbook's folder.
+ansible_begin_playbook() {
+  ansible_playbook=$(ansible_absolute "$PLAYBOOK")
+  set -- "$(cd "${ansible_playbook%/*}/" && pwd)"
+  until [ -e "$1/ansible.cfg" ] || [ -z "$1" ]; do set -- "${1%/*}"; done
+  ansible_begin "${1:-${ansible_playbook%/*}/}" || return
+  # The plays of this file must see the same variables as the user's playbook.
+  ln -s "${ansible_playbook%/*}/group_vars" "${ansible_playbook%/*}/host_vars" "$ansible_work"
+}
+
+run_ansible_playbook() (
+  ansible_begin_playbook && ansible_require_host && ansible_run --limit "$ansible_host" "$ansible_playbook"
+)
+
+# Prints the keys of the playbook's first play that say how to log in.
+ansible_login_keys() {
+  awk '/^- / && ++plays > 1 { exit }
+    /^[- ] (become|become_user|connection|port|remote_user): *[[:alnum:]_.-]+ *$/ { print " " substr($0, 2) }' \
+    "$ansible_playbook"
+}
+
+check_ansible_playbook() (
+  if [ ! -f "$PLAYBOOK" ]; then
+    report_problem ansible-playbook "there is no file $(ansible_absolute "$PLAYBOOK")" \
+      "give the path of the Ansible playbook with --input PLAYBOOK=FILE"
+    return
+  fi
+  ansible_begin_playbook || return
+  ansible_check_host || return 0
+  # --list-hosts reads the playbook and its roles as --syntax-check does.
+  if ! ansible_ask --limit "$ansible_host" --list-hosts "$ansible_playbook"; then
+    report_problem ansible-playbook "Ansible cannot read $PLAYBOOK: $(ansible_reason)" \
+      "run \`ansible-playbook --syntax-check\`, which shows the place"
+    return
+  fi
+  if ! grep -q -x -F "      $ansible_host" "$ansible_log"; then
+    report_problem ansible-no-play "no play of $PLAYBOOK is for the node" \
+      "change \`hosts\` in the playbook or the groups of the inventory, or select other nodes"
+    return
+  fi
+  {
+    printf '%s\n' '- hosts: all' '  gather_facts: false' '  tags: always'
+    ansible_login_keys
+    echo '  tasks:'
+    ansible_login_tasks
+  } >"$ansible_work/login.yml"
+  ansible_ask --limit "$ansible_host" "$ansible_work/login.yml" ||
+    ansible_report_login "$(ansible_reason)" || { ansible_reason >&2; return 1; }
+)
