@@ -53,6 +53,7 @@ func testSupport(_ name: String, _ dependencies: [Target.Dependency]) -> Target 
 
 /// `Sources/Infrastructure/BuiltInPlaybooks/playbooks` is a symbolic link to the folder `playbooks/`.
 let builtInPlaybooks = [
+    "ansible",
     "containerd-upgrade",
     "docker-upgrade",
     "k0s-upgrade",
@@ -62,8 +63,10 @@ let builtInPlaybooks = [
     "kubeadm-upgrade",
     "kubeadm-upgrade-binaries",
     "kubeadm-upgrade-bundle",
+    "kubeadm-upgrade-helm",
     "kubeadm-upgrade-rpm",
     "kubeadm-upgrade-two-step",
+    "kubespray-upgrade",
     "node-replace",
     "os-patch",
     "os-patch-rpm",
@@ -73,6 +76,7 @@ let builtInPlaybooks = [
     "talos-upgrade",
 ]
 let builtInLibrary = [
+    "ansible",
     "apt",
     "certificate-checks",
     "certificates",
@@ -80,6 +84,7 @@ let builtInLibrary = [
     "etcd",
     "etcd-binaries",
     "files",
+    "helm",
     "images",
     "k0s",
     "k0s-backup",
@@ -89,6 +94,7 @@ let builtInLibrary = [
     "kubeadm-join",
     "kubeadm-settings",
     "kubelet-checks",
+    "kubespray",
     "packages",
     "preflight",
     "rancher",

@@ -16,6 +16,7 @@ package enum BuiltInPlaybooks {
     }
 
     private static let files: [String: [UInt8]] = [
+        "ansible.yaml": PackageResources.ansible_yaml,
         "containerd-upgrade.yaml": PackageResources.containerd_upgrade_yaml,
         "docker-upgrade.yaml": PackageResources.docker_upgrade_yaml,
         "k0s-upgrade.yaml": PackageResources.k0s_upgrade_yaml,
@@ -25,8 +26,10 @@ package enum BuiltInPlaybooks {
         "kubeadm-upgrade.yaml": PackageResources.kubeadm_upgrade_yaml,
         "kubeadm-upgrade-binaries.yaml": PackageResources.kubeadm_upgrade_binaries_yaml,
         "kubeadm-upgrade-bundle.yaml": PackageResources.kubeadm_upgrade_bundle_yaml,
+        "kubeadm-upgrade-helm.yaml": PackageResources.kubeadm_upgrade_helm_yaml,
         "kubeadm-upgrade-rpm.yaml": PackageResources.kubeadm_upgrade_rpm_yaml,
         "kubeadm-upgrade-two-step.yaml": PackageResources.kubeadm_upgrade_two_step_yaml,
+        "kubespray-upgrade.yaml": PackageResources.kubespray_upgrade_yaml,
         "node-replace.yaml": PackageResources.node_replace_yaml,
         "os-patch.yaml": PackageResources.os_patch_yaml,
         "os-patch-rpm.yaml": PackageResources.os_patch_rpm_yaml,
@@ -34,6 +37,7 @@ package enum BuiltInPlaybooks {
         "service-reboot.yaml": PackageResources.service_reboot_yaml,
         "talos-patch.yaml": PackageResources.talos_patch_yaml,
         "talos-upgrade.yaml": PackageResources.talos_upgrade_yaml,
+        "library/ansible.sh": PackageResources.ansible_sh,
         "library/apt.sh": PackageResources.apt_sh,
         "library/certificate-checks.sh": PackageResources.certificate_checks_sh,
         "library/certificates.sh": PackageResources.certificates_sh,
@@ -41,6 +45,7 @@ package enum BuiltInPlaybooks {
         "library/etcd.sh": PackageResources.etcd_sh,
         "library/etcd-binaries.sh": PackageResources.etcd_binaries_sh,
         "library/files.sh": PackageResources.files_sh,
+        "library/helm.sh": PackageResources.helm_sh,
         "library/images.sh": PackageResources.images_sh,
         "library/k0s.sh": PackageResources.k0s_sh,
         "library/k0s-backup.sh": PackageResources.k0s_backup_sh,
@@ -50,6 +55,7 @@ package enum BuiltInPlaybooks {
         "library/kubeadm-join.sh": PackageResources.kubeadm_join_sh,
         "library/kubeadm-settings.sh": PackageResources.kubeadm_settings_sh,
         "library/kubelet-checks.sh": PackageResources.kubelet_checks_sh,
+        "library/kubespray.sh": PackageResources.kubespray_sh,
         "library/packages.sh": PackageResources.packages_sh,
         "library/preflight.sh": PackageResources.preflight_sh,
         "library/rancher.sh": PackageResources.rancher_sh,

@@ -13,9 +13,11 @@ extension Playbook {
 
 @Suite struct ShippedFilesTests {
     static let playbooks = [
-        "containerd-upgrade", "docker-upgrade", "k0s-upgrade", "k3s-upgrade", "kernel-reboot", "kubeadm-renew-certificates",
-        "kubeadm-upgrade-binaries", "kubeadm-upgrade-bundle",
-        "kubeadm-upgrade-rpm", "kubeadm-upgrade-two-step", "kubeadm-upgrade", "node-replace", "os-patch-rpm",
+        "ansible", "containerd-upgrade", "docker-upgrade", "k0s-upgrade", "k3s-upgrade", "kernel-reboot",
+        "kubeadm-renew-certificates",
+        "kubeadm-upgrade-binaries", "kubeadm-upgrade-bundle", "kubeadm-upgrade-helm",
+        "kubeadm-upgrade-rpm", "kubeadm-upgrade-two-step", "kubeadm-upgrade", "kubespray-upgrade", "node-replace",
+        "os-patch-rpm",
         "os-patch", "rke2-upgrade", "service-reboot", "talos-patch", "talos-upgrade",
     ]
 

@@ -1,0 +1,41 @@
+# An example: kubeadm-upgrade, and a Helm release that is upgraded between two minors. Helm runs on your computer.
+#
+#   evenkeel plan upgrade --to 1.36.2 --playbook kubeadm-upgrade-helm --ssh --save plan.json --input BEFORE=1.36 \
+#     --input RELEASE=cilium --input NAMESPACE=kube-system --input CHART=/srv/charts/cilium.tgz
+#
+# For several add-ons, write a playbook of your own: see docs/sites/add-ons.md.
+name: kubeadm-upgrade-helm
+description: kubeadm-upgrade, with a Helm release that is upgraded before one minor
+include: [kubeadm-upgrade.yaml, library/helm.sh]
+
+inputs:
+  BEFORE:
+    description: the minor of Kubernetes that needs the new release, for example 1.36
+    required: true
+  RELEASE:
+    description: the name of the installed Helm release
+    required: true
+  NAMESPACE:
+    description: the namespace of the release
+    required: true
+  CHART:
+    description: the new chart on your machine, as `helm pull` saves it
+    required: true
+  VALUES:
+    description: a file on your machine with values to add to those of the release
+  HELM_KUBECONFIG:
+    description: a kubeconfig for Helm, if that of Evenkeel has too few rights
+
+stages:
+  - roles: [firstControlPlane]
+    preflight:
+      - {name: Helm can upgrade the release, on: operator, run: check_helm_release}
+
+once:
+  - name: upgrade the Helm release if it is due
+    when: beforeFirstNode
+    minors: each
+    on: operator
+    check: "! is_helm_release_due"
+    run: upgrade_helm_release
+    timeout: 25m
