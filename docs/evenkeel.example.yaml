@@ -38,6 +38,7 @@ balancer:                         # how to control the load balancer in front of
 
 ca:                               # a file with more certificate authorities; default: none
 secrets:                          # a private file with secret inputs of playbooks, as NAME=VALUE; default: none
+allowOperatorSteps: false         # true: a takeover or an order may run steps with `on: operator` on this computer
 
 ssh:
   user:                           # keys without a value: as for `ssh NODE`
@@ -57,6 +58,9 @@ nodes:                            # default: none
     ssh: {host: 10.20.0.117, port: 2222, user: ops, identity: ~/.ssh/worker-17, jump: [bastion]}
   - match: {label: "pool=gpu,!spot"}
     ssh: {user: gpu-admin}
+
+machines:                         # machines of the control plane that are no Nodes; default: none
+  - {name: etcd-1, address: 10.20.0.31, role: etcd}    # role: etcd | controller
 
 policy:
   maxOut: 1                       # N | N% of the cluster's nodes

@@ -26,18 +26,21 @@ preflight:
   - name: the machine comes back from a reboot
     run: check_reboot
 
-steps:
-  # Before the reboot, this step saves the boot id in a file with the name of the run. A different boot id means that
-  # the node has rebooted in this run.
-  - name: reboot
-    check: |
-      mark="/var/lib/evenkeel/reboot-$RUN_ID"
-      if [ -e "$mark" ] && [ "$(cat "$mark")" != "$(cat /proc/sys/kernel/random/boot_id)" ]; then exit 0; fi
-      test "$FORCE" != yes && test -z "$(reboot_reason)"
-    run: |
-      mkdir -p /var/lib/evenkeel
-      rm -f /var/lib/evenkeel/reboot-*
-      cat /proc/sys/kernel/random/boot_id >"/var/lib/evenkeel/reboot-$RUN_ID"
-    reboot: true
+stages:
+  # The last two roles are the machines that are no Nodes, if the settings list any.
+  - roles: [firstControlPlane, controlPlane, worker, etcd, controller]
+    steps:
+      # Before the reboot, this step saves the boot id in a file with the name of the run. A different boot id means
+      # that the node has rebooted in this run.
+      - name: reboot
+        check: |
+          mark="/var/lib/evenkeel/reboot-$RUN_ID"
+          if [ -e "$mark" ] && [ "$(cat "$mark")" != "$(cat /proc/sys/kernel/random/boot_id)" ]; then exit 0; fi
+          test "$FORCE" != yes && test -z "$(reboot_reason)"
+        run: |
+          mkdir -p /var/lib/evenkeel
+          rm -f /var/lib/evenkeel/reboot-*
+          cat /proc/sys/kernel/random/boot_id >"/var/lib/evenkeel/reboot-$RUN_ID"
+        reboot: true
 
 rebootTimeout: 15m

@@ -53,19 +53,22 @@ prepare:
     timeout: 30m
     retries: 2
 
-steps:
-  - name: install updates
-    check: |
-      updates_from_sources
-      updates_are_installed
-    run: |
-      updates_from_sources
-      install_updates
-    undo: finish_installation
-    timeout: 30m
+stages:
+  # The last two roles are the machines that are no Nodes, if the settings list any.
+  - roles: [firstControlPlane, controlPlane, worker, etcd, controller]
+    steps:
+      - name: install updates
+        check: |
+          updates_from_sources
+          updates_are_installed
+        run: |
+          updates_from_sources
+          install_updates
+        undo: finish_installation
+        timeout: 30m
 
-  - name: reboot
-    check: test -z "$(reboot_reason)"
-    reboot: true
+      - name: reboot
+        check: test -z "$(reboot_reason)"
+        reboot: true
 
 rebootTimeout: 15m

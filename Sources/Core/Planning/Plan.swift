@@ -13,6 +13,12 @@ package struct Plan: Hashable, Sendable {
     /// The UIDs of some nodes, by name. They identify the cluster, because names such as `worker-1` are common.
     package var nodeUIDs: [String: String]
     package var waves: [Wave]
+    /// The versions of an upgrade that only machines get, because no node needs them.
+    package var versionsWithoutWaves: [Version] = []
+    /// The work between the waves, in the order in which it runs.
+    package var tasks: [RunTask] = []
+    /// The control-plane nodes of the waves. They decide where a task stands among the waves.
+    package var controlPlaneNodes: Set<String> = []
     package var findings: [Finding]
     package var bounds: PlanLowerBounds
     /// The estimated duration of a run. Nil if it was not computed.
@@ -56,6 +62,9 @@ package struct Plan: Hashable, Sendable {
         let planned = Set(nodes)
         return request.nodeNames?.first { !planned.contains($0) }
     }
+
+    /// Every version that the plan installs on a node or a machine, in order. Empty if the plan is no upgrade.
+    package var versions: [Version] { Set(waves.compactMap(\.version) + versionsWithoutWaves).sorted() }
 
     package var obstacles: [Finding] { findings.filter { $0.severity == .obstacle } }
 

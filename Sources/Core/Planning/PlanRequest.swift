@@ -34,6 +34,11 @@ package struct PlanRequest: Hashable, Sendable {
     /// The phase of an upgrade that can be rolled back (see `TrialPhase`). Nil for a normal upgrade.
     package var trialPhase: TrialPhase?
 
+    /// The machines that are no Nodes and that the plan maintains, in their order.
+    package var machines: [ExternalMachine] = []
+    /// The other machines that the settings list. They count for the quorum of etcd.
+    package var otherMachines: [ExternalMachine] = []
+
     package init(
         purpose: PlanKind,
         selector: LabelSelector = LabelSelector(),

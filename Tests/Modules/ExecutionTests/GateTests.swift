@@ -84,6 +84,8 @@ struct GateTests {
         func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
             nodes.contains("n001") && time.now < until ? "etcd does not answer on cp-2" : nil
         }
+
+        func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String? { nil }
     }
 
     @Test(arguments: NextWaveStartPolicy.allCases)

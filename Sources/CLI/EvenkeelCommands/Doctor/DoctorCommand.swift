@@ -74,8 +74,9 @@ struct DoctorCommand: AsyncParsableCommand {
 
     private func machines(of cluster: Cluster, _ settings: Settings) async throws -> MachineHealthReport {
         try await MachineHealthReport.read(
-            try SSHAccessResolver(settings, clusterOptions).parallelRunner(cluster.nodes),
-            of: cluster
+            try SSHAccessResolver(settings, clusterOptions).parallelRunner(cluster.nodes, machines: settings.machines),
+            of: cluster,
+            machines: settings.machines
         )
     }
 }

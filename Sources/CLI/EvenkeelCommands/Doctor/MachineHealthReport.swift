@@ -1,12 +1,15 @@
 import ClusterModel
 import Execution
 import NodeAccess
+import Support
 
 /// The health data that is collected from the nodes' machines over SSH.
 struct MachineHealthReport: Sendable {
     var facts: [String: NodeFacts]
     /// The status of each etcd member, by the name of its node.
     var etcd: [String: EtcdStatusReport]
+    /// The IDs of the members that gave no status over SSH, but accept connections from another member.
+    var reachableMembers: Set<String> = []
     /// Configuration that was read from the nodes, such as the kubelet's.
     private(set) var preUpgradeConfigs = PreUpgradeNodeConfigs()
     /// One line for each check that could not run, with the reason.
@@ -20,9 +23,15 @@ struct MachineHealthReport: Sendable {
 
     /// Reads facts such as disk space and clock skew from every node. Also reads the etcd status from each node that
     /// may run an etcd member.
-    static func read(_ runner: ParallelNodeRunner, of cluster: Cluster) async throws -> MachineHealthReport {
+    ///
+    /// - Parameter machines: the targets of `runner` that are no Nodes.
+    static func read(
+        _ runner: ParallelNodeRunner,
+        of cluster: Cluster,
+        machines: [ExternalMachine] = []
+    ) async throws -> MachineHealthReport {
         let members = cluster.datastore == Cluster.etcd ? Set(cluster.controlPlane.members.keys) : []
-        let etcdNodes = members.union(cluster.possibleEtcdMembers)
+        let etcdNodes = members.union(cluster.possibleEtcdMembers).union(machines.map(\.name))
         var report = MachineHealthReport()
         let answers = await runner.runOnEach { shell, target in
             let facts = try await shell.facts(of: target, timeout: runner.timeout)
@@ -32,14 +41,17 @@ struct MachineHealthReport: Sendable {
         }
         try Task.checkCancellation()
         for (target, outcome) in answers {
+            let role = machines.first { $0.name == target.node }?.role
             switch outcome {
             case .failure(let error):
                 report.failedChecks.append("\(target.node) over SSH: \(error)")
-                report.preUpgradeConfigs.add(error, of: target.node)
+                if role == nil { report.preUpgradeConfigs.add(error, of: target.node) }
             case .success((let facts, let files, let etcd)):
                 report.facts[target.node] = facts
-                report.preUpgradeConfigs.add(files, of: target.node)
+                if role == nil { report.preUpgradeConfigs.add(files, of: target.node) }
                 switch etcd {
+                case .none where role == .etcd:
+                    report.failedChecks.append("etcd on \(target.node): no member of etcd runs on this machine")
                 case .none: break
                 case .report(let etcd): report.etcd[target.node] = etcd
                 case .failed(let reason), .down(let reason):
@@ -49,9 +61,33 @@ struct MachineHealthReport: Sendable {
         }
         if report.etcd.isEmpty, !members.isEmpty, report.failedChecks.isEmpty {
             report.failedChecks.append(
-                "etcd: none listens on the control-plane nodes: look at an external one by its own means"
+                "etcd: none listens on the control-plane nodes: list an external one under `machines`"
             )
         }
+        report.reachableMembers = try await reachableMembers(besides: report.etcd, runner)
         return report
+    }
+
+    private static func reachableMembers(
+        besides reports: [String: EtcdStatusReport],
+        _ runner: ParallelNodeRunner
+    ) async throws -> Set<String> {
+        let members = EtcdStatusReport.membersWithoutReport(among: Array(reports.values))
+        guard !members.isEmpty, let node = reports.keys.min() else { return [] }
+        let answers = await runner.only(node).runOnEach { shell, target in
+            var reachable: Set<String> = []
+            for member in members {
+                let address = try await EtcdGatewayClient.answeringAddress(
+                    of: member,
+                    from: target,
+                    over: shell,
+                    timeout: runner.timeout
+                )
+                if address != nil { reachable.insert(member.id) }
+            }
+            return reachable
+        }
+        try Task.checkCancellation()
+        return answers.first.flatMap { answer in tryOrLog { try answer.outcome.get() } } ?? []
     }
 }

@@ -1,9 +1,11 @@
 import ClusterModel
 import Config
 import Execution
+import NIOPosix
 import NodeAccess
 import Planning
 import Rollout
+import Support
 
 /// The results of a playbook's `needed` script, which checks on each node whether the node needs maintenance.
 struct UpToDateCheckResults: Sendable {
@@ -16,7 +18,7 @@ struct UpToDateCheckResults: Sendable {
 }
 
 extension ChosenPlaybook {
-    /// Asks each selected node whether it needs maintenance, by running the playbook's `needed` script over SSH.
+    /// Asks each selected node and machine whether it needs maintenance, by running the playbook's `needed` script over SSH.
     ///
     /// A node that does not answer stays in the plan. If no node answers, the plan is blocked.
     func runNeededScript(
@@ -28,13 +30,22 @@ extension ChosenPlaybook {
         sudoPassword: String?
     ) async throws -> UpToDateCheckResults {
         let nodes = cluster.nodes.filter(request.includes)
-        var runner = try await access.parallelRunner(nodes)
+        var resolver = access
+        var targets = nodes.map { resolver.target(of: $0) }
+        targets += request.machines.map { resolver.target(of: $0) }
+        var runner = ParallelNodeRunner(
+            targets,
+            playbook.mainLocation == .node ? try await resolver.options() : .withoutLogin,
+            time: MonotonicWallClock(),
+            on: MultiThreadedEventLoopGroup.singleton
+        )
+        runner.options.configure(for: playbook, embedded: embeddedPlaybook, access)
         runner.options.usesSudo = become == .sudo
         runner.options.sudoPassword = sudoPassword
         runner.options.secrets = work.secrets
         let servers = cluster.controlPlane.servers.keys
         let first = nodes.first { servers.contains($0.name) }?.name
-        let variables = Dictionary(
+        let nodeVariables = Dictionary(
             uniqueKeysWithValues: nodes.map { node in
                 let role = PlaybookNodeRole(
                     of: node.name,
@@ -44,11 +55,24 @@ extension ChosenPlaybook {
                 return (node.name, self.variables(for: node, as: role, target: request.installedVersion))
             }
         )
+        let machineVariables = request.machines.map { machine in
+            let environment = ScriptEnvironmentVariables(
+                node: machine.name,
+                role: PlaybookNodeRole(of: machine),
+                fromVersion: cluster.currentVersion?.description ?? "",
+                targetVersion: request.installedVersion?.description ?? "",
+                runID: ""
+            )
+            return (machine.name, playbook.variables(environment, inputs: work.inputs))
+        }
+        let variables = nodeVariables.merging(machineVariables) { $1 }
         let answers = try await runner.eachWithProgress { shell, target in
             try await shell.runNeededScript(
                 script,
                 on: target,
-                variables: variables[target.node, default: [:]],
+                variables: [ScriptEnvironmentVariables.addressName: target.ssh.host].merging(
+                    variables[target.node, default: [:]]
+                ) { $1 },
                 takesLock: false
             )
         }

@@ -63,7 +63,7 @@ struct ChosenPlaybook: Sendable {
     /// lists all such versions.
     func checkVersions(of plan: Plan) throws {
         guard playbook.needsPatch, let target = plan.request.installedVersion else { return }
-        let versions = [target] + Set(plan.waves.compactMap(\.version)).subtracting([target]).sorted()
+        let versions = [target] + plan.versions.filter { $0 != target }
         let incomplete = versions.filter { $0.patch == nil }.map { "\($0)" }
         if incomplete.isEmpty { return }
         let options = versions.map { version -> String in
@@ -78,9 +78,9 @@ struct ChosenPlaybook: Sendable {
         )
     }
 
-    /// Returns the nodes on which the playbook may run. Nil means all nodes.
-    func allowedNodes(in cluster: Cluster) throws -> [String]? {
-        if let unknown = playbook.unknownNodes(in: cluster.nodes.map(\.name)).first {
+    /// Returns the nodes and machines on which the playbook may run. Nil means all.
+    func allowedNodes(in cluster: Cluster, machines: [ExternalMachine] = []) throws -> [String]? {
+        if let unknown = playbook.unknownNodes(in: cluster.nodes.map(\.name) + machines.map(\.name)).first {
             throw UserError("\(unknown)")
         }
         return playbook.nodes?.map(\.name)

@@ -126,7 +126,10 @@ struct PlanUpgradeCommand: PlanningSubcommand {
         try await plan(
             named: [],
             { PlanRequest(purpose: .maintenance, skippedNodes: $0.policy.skippedNodes) },
-            refine: { request, cluster in try TrialUpgrade(to: version, on: cluster).apply(to: &request) }
+            refine: { request, cluster in
+                request.leaveOutMachines(named: Set(request.machines.map(\.name)))
+                try TrialUpgrade(to: version, on: cluster).apply(to: &request)
+            }
         )
     }
 }
@@ -173,7 +176,8 @@ struct PlanMaintenance: PlanningSubcommand {
             try await plan(named: selection.skip.map { ("--skip", $0) }, selection: selection) {
                 try selection.planRequest(.maintenance, $0)
             } refine: { request, cluster in
-                request.skippedNodes = Set(request.skippedNodes + served.filter { cluster.node($0) != nil }).sorted()
+                let known = served.filter { cluster.node($0) != nil || request.hasMachine(named: $0) }
+                request.skippedNodes = Set(request.skippedNodes + known).sorted()
             }
         }
     }

@@ -35,7 +35,9 @@ extension PlanningSubcommand {
         let settings = try clusterOptions.settings()
         let now = MonotonicWallClock().now
         var chosen = try options.playbook.map { try ChosenPlaybook(file: $0, inputs: options.inputs) }
-        if options.ssh || need.onlyNeeded { try chosen?.readSecrets(from: settings.secretsFile) }
+        // The checks of a playbook that needs no SSH run without `--ssh`, unless the plan is made from a snapshot.
+        let checksMachines = options.ssh || snapshot.cluster.isEmpty && chosen?.playbook.needsSSH == false
+        if checksMachines || need.onlyNeeded { try chosen?.readSecrets(from: settings.secretsFile) }
         var request = try request(settings)
         if snapshot.cluster.isEmpty {
             try clusterOptions.requireSupport(for: request.purpose, settings)
@@ -54,11 +56,14 @@ extension PlanningSubcommand {
         for note in settings.notesOnObjectives(in: cluster, file: clusterOptions.config) {
             Console.printNote("evenkeel: \(note)")
         }
-        try selection?.check(against: cluster)
+        request.otherMachines = settings.machines
         for (option, node) in named + (options.explain.map { [("--explain", $0)] } ?? []) {
+            if option == "--skip", request.hasMachine(named: node) { continue }
             try NodeNameValidator.check(node, option: option, in: cluster)
         }
-        request.nodeNames = try chosen?.allowedNodes(in: cluster)
+        request.nodeNames = try chosen?.allowedNodes(in: cluster, machines: settings.machines)
+        try request.selectMachines(for: chosen?.playbook, in: cluster)
+        if request.machines.isEmpty { try selection?.check(against: cluster) }
         try refine(&request, cluster)
         if options.ssh, isUpgrade {
             cluster.upgradeCheckData.merge(try await readPreUpgradeFacts(of: cluster, request, settings))
@@ -76,6 +81,7 @@ extension PlanningSubcommand {
             Console.printNote("evenkeel: nothing is to be done on \(needed.upToDate.joined(separator: ", ")): skipped")
             request.skippedNodes = Set(request.skippedNodes + needed.upToDate).sorted()
         }
+        request.leaveOutMachines(named: Set(request.skippedNodes))
         let measured = await DurationHistoryLoader(
             state: options.state,
             cluster: name,
@@ -84,7 +90,7 @@ extension PlanningSubcommand {
         .load()
         var maker = VerifiedPlanBuilder(on: cluster, settings, chosen, measured)
         maker.machineFindings = needed.failedChecks
-        if options.ssh {
+        if checksMachines {
             let access = try SSHAccessResolver(settings, clusterOptions)
             maker.preflight = SSHPreflightChecks(
                 access,
@@ -96,7 +102,7 @@ extension PlanningSubcommand {
         var document = try await maker.document(of: request, policy, at: now, runOptions: runOptions)
         document.notes.upToDate = needed.upToDate.isEmpty ? nil : needed.upToDate
         try show(document, on: cluster, measured)
-        if document.plan.waves.isEmpty, !document.plan.obstacles.isEmpty {
+        if document.plan.waves.isEmpty, document.plan.request.machines.isEmpty, !document.plan.obstacles.isEmpty {
             throw ExitCode(ExitStatus.nothingPlanned.rawValue)
         }
     }

@@ -5,19 +5,41 @@ import Support
 
 extension Settings {
     /// Throws if `nodes` in the settings names an unknown node, which is probably a typo. `file` is the settings file,
-    /// for the message.
+    /// for the message. Also throws if an entry under `machines` is a node.
     func checkNodes(against cluster: Cluster, file: String?) throws {
+        try checkMachines(against: cluster, file: file ?? "evenkeel.yaml")
         // `nodes` may also name the jump hosts in `kubernetes.via`, which need not be nodes of the cluster.
         let gateways = Set(kubernetes.via.compactMap { SSHJumpHost($0)?.host })
         for entry in nodes {
             guard case .name(let pattern) = entry.match, !pattern.description.contains(where: { "*?".contains($0) })
             else { continue }
-            guard cluster.node(pattern.description) == nil, !gateways.contains(pattern.description) else { continue }
+            guard cluster.node(pattern.description) == nil, !gateways.contains(pattern.description),
+                !machines.contains(where: { $0.name == pattern.description })
+            else { continue }
             let names = cluster.nodes.map(\.name).sorted()
             let known = names.prefix(8).joined(separator: ", ") + (names.count > 8 ? ", …" : "")
             throw UserError(
                 "\(file ?? "evenkeel.yaml"): nodes: the cluster has no node `\(pattern)`: "
                     + "correct the name (there are \(known)), or remove the entry"
+            )
+        }
+    }
+
+    /// A machine is maintained without a drain, so it must not be a node under another name.
+    private func checkMachines(against cluster: Cluster, file: String) throws {
+        for machine in machines {
+            // One address may lead to several machines, each behind its own port or jump host.
+            let own = sshSettings(to: machine.name, labels: machine.labels)
+            let same = cluster.nodes.first { node in
+                guard node.namesAndAddresses.contains(own.host ?? machine.address) else { return false }
+                let other = sshSettings(to: node.name, labels: node.labels)
+                return own.port == other.port && own.jump == other.jump
+            }
+            guard let node = cluster.node(machine.name) ?? same else { continue }
+            let shared = node.name == machine.name ? "name" : "address"
+            throw UserError(
+                "\(file): machines: `\(machine.name)` has the \(shared) of the node \(node.name): "
+                    + "list only machines that are no nodes, each with a name of its own"
             )
         }
     }

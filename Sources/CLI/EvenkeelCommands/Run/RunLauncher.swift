@@ -31,6 +31,8 @@ struct RunLauncher: Sendable {
     /// True to show the run in a browser.
     var showsWebPage = false
     var failsOnSkippedNodes = false
+    /// True if `evenkeel agent` has started this command, so that no user at this computer has chosen the playbook.
+    var followsOrder = false
     /// Lets the command wait for an unreachable API server. Only set when the command continues a run that is recorded
     /// on this computer.
     var apiServerWaiter: APIServerWaiter?
@@ -63,6 +65,7 @@ struct RunLauncher: Sendable {
         try handlePauseRequest(at: context)
         let choice = try await context.selectRun(action)
         if choice.isOver { return try await RunResultPrinter(choice, context, self).printReport() }
+        try announceOperatorSteps(of: choice.plan)
         let abortCommand = choice.isNew || action.abortsRuns ? nil : commands.abort
         if let note = choice.plan.playbook?.changeWarning(abortCommand: abortCommand) {
             Console.printNote("evenkeel: \(note)")
@@ -71,6 +74,14 @@ struct RunLauncher: Sendable {
         let (executor, conclusion) = try await execute(run, at: context)
         _ = consume lock
         try await RunResultPrinter(choice, context, self).printResult(conclusion, of: executor)
+    }
+
+    /// Names the steps that run on this computer. Throws if an order brings them, and the settings do not allow that.
+    private func announceOperatorSteps(of plan: Plan) throws {
+        guard let steps = try OperatorStepList(of: plan.playbook) else { return }
+        if followsOrder { try steps.requirePermission(settings.allowOperatorSteps, from: "the run") }
+        if verbosity == .quiet { return }
+        Console.printNote("evenkeel: the playbook runs code on this computer, with your keys: \(steps.text)")
     }
 
     /// Clears an earlier `evenkeel pause` if a user starts the run. Throws if the run starts unattended, because only a
@@ -124,7 +135,7 @@ struct RunLauncher: Sendable {
         )
         let (pulls, puller) = makeImagePuller(for: run, at: context) { progress.note("evenkeel: \($0)") }
         let quorum =
-            run.machines.jobs.jobsWithWork.isEmpty
+            run.machines.jobs.jobsOverSSH.isEmpty
             ? nil : try await makeEtcdQuorumCheck(for: run, at: context, progress)
         let (statuses, live) = AsyncStream.makeStream(of: RunStatus.self, bufferingPolicy: .bufferingNewest(1))
         let executor = makeExecutor(run, with: files, without: unreached, at: context, shell, gates, quorum) {
@@ -195,7 +206,8 @@ struct RunLauncher: Sendable {
                 nodesDone: report.totals.returned,
                 nodesTotal: report.totals.nodes,
                 secondsDown: report.totals.secondsDown,
-                nextCommand: isOver ? nil : commands.resume
+                nextCommand: isOver ? nil : commands.resume,
+                tasks: report.tasks ?? []
             )
         }
     }
@@ -233,7 +245,7 @@ struct RunLauncher: Sendable {
         note: @escaping @Sendable (String) -> Void
     ) -> (ImagePrePuller?, SSHNodeShell) {
         let puller = run.machines.shell()
-        let hasWork = !run.machines.jobs.jobsWithWork.isEmpty
+        let hasWork = !run.machines.jobs.jobsWithWork.isEmpty && run.playbook.mainLocation == .node
         guard settings.policy.pullImages, !action.abortsRuns, hasWork, let images = context.backend.imageLookup else {
             return (nil, puller)
         }
@@ -300,10 +312,13 @@ struct RunLauncher: Sendable {
         var access = access
         let possibleMembers = context.cluster.possibleEtcdMembers
         let members = possibleMembers.union(context.cluster.controlPlane.members.keys)
-        let targets = context.cluster.nodes.filter { members.contains($0.name) }.map { access.target(of: $0) }
+        let machines = settings.machines(including: run.choice.plan.request.allMachines)
+        var targets = context.cluster.nodes.filter { members.contains($0.name) }.map { access.target(of: $0) }
+        targets += machines.map { access.target(of: $0) }
         return EtcdQuorumCheck(
             targets,
-            possibleMembers: possibleMembers,
+            possibleMembers: possibleMembers.union(machines.filter { $0.role == .controller }.map(\.name)),
+            machines: Set(machines.map(\.name)),
             over: try await access.makeShell(),
             isWaived: { [policy = run.choice.plan.policy] node in
                 policy.waives(.controlPlaneQuorum, subjects: [node], at: MonotonicWallClock().now)

@@ -41,7 +41,7 @@ extension ControlPlane {
         for node in cluster.nodes {
             let roles = node.declaredRoles
             if roles.contains(.apiServer) || node.isHost(in: cluster.apiHosts) { servers.insert(node.name) }
-            let isMember = roles.contains(.etcdMember) || node.isHost(in: cluster.datastoreHosts.withShortNames)
+            let isMember = roles.contains(.etcdMember) || node.isDatastoreHost(in: cluster.datastoreHosts)
             if isMember { declaredMembers.insert(node.name) }
             if roles == .apiServer || node.labelsEtcdMembers { withoutEtcd.insert(node.name) }
             if let problem = node.etcdMemberProblem { voteProblems[node.name] = problem }
@@ -87,6 +87,8 @@ extension Node {
         let suffix = kubeletVersion?.suffix ?? ""
         return suffix.hasPrefix("+k3s") || suffix.hasPrefix("+rke2")
     }
+
+    func isDatastoreHost(in hosts: Set<String>) -> Bool { isHost(in: hosts.withShortNames) }
 
     fileprivate func isHost(in hosts: Set<String>) -> Bool {
         !hosts.isEmpty && !hosts.isDisjoint(with: namesAndAddresses)

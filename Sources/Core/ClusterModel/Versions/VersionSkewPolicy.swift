@@ -3,6 +3,8 @@ package struct VersionSkewPolicy: Hashable, Sendable {
     package var name: String
     /// True if a worker may skip minor versions.
     package var workersMaySkipMinors: Bool
+    /// True if the API servers usually run on the user's own machines, which are no Nodes.
+    package var hasExternalControllers = false
     /// How many minors a kubelet may be behind an API server during the upgrade.
     fileprivate var maxSkew = MaxSkew.ofKubernetes
     fileprivate var detection: DistributionDetectionRule?
@@ -52,7 +54,13 @@ package struct VersionSkewPolicy: Hashable, Sendable {
         // The upgrade rules of RKE2 are from <https://docs.rke2.io/upgrades/manual>.
         VersionSkewPolicy(name: "RKE2", workersMaySkipMinors: false, detection: .suffix("+rke2r")),
         // The upgrade rules of k0s are from <https://docs.k0sproject.io/stable/version-skew-policy/>.
-        VersionSkewPolicy(name: "k0s", workersMaySkipMinors: false, maxSkew: .at(1), detection: .suffix("+k0s")),
+        VersionSkewPolicy(
+            name: "k0s",
+            workersMaySkipMinors: false,
+            hasExternalControllers: true,
+            maxSkew: .at(1),
+            detection: .suffix("+k0s")
+        ),
         // The upgrade rules of Talos are from
         // <https://github.com/siderolabs/go-kubernetes/blob/main/kubernetes/upgrade/path.go>.
         VersionSkewPolicy(name: "Talos", workersMaySkipMinors: false, maxSkew: .at(1), detection: .system("Talos")),

@@ -20,6 +20,8 @@ struct StoredPlanRequest: Hashable, Codable {
     var awaitsUncordon: Bool?
     var skippedNodes: [String]?
     var step: TrialPhaseEntry?
+    var machines: [ExternalMachine]?
+    var otherMachines: [ExternalMachine]?
 
     /// The phase of a reversible upgrade, as stored in a plan file: `trial` (test the new version), `back` (roll back)
     /// or `confirm`.
@@ -47,6 +49,8 @@ struct StoredPlanRequest: Hashable, Codable {
         awaitsUncordon = request.awaitsUncordon ? true : nil
         step = request.trialPhase.map { TrialPhaseEntry(kind: $0.kind.rawValue, from: "\($0.from)", to: "\($0.to)") }
         skipsMinors = request.skipsMinors ? true : nil
+        machines = request.machines.isEmpty ? nil : request.machines
+        otherMachines = request.otherMachines.isEmpty ? nil : request.otherMachines
         via = request.intermediateVersions.isEmpty ? nil : request.intermediateVersions.map { "\($0)" }
     }
 
@@ -62,6 +66,7 @@ struct StoredPlanRequest: Hashable, Codable {
         )
         request.trialPhase = try readStep()
         request.skipsMinors = skipsMinors ?? false
+        (request.machines, request.otherMachines) = (machines ?? [], otherMachines ?? [])
         return request
     }
 

@@ -17,6 +17,9 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var policy: PlanFilePolicy
     private var playbook: EmbeddedPlaybook?
     private var waves: [PlanFileWave]
+    private var versionsWithoutWaves: [String]?
+    private var tasks: [RunTask]?
+    private var controlPlaneNodes: [String]?
     private var findings: [PlanFileFinding]
     private var bounds: PlanLowerBounds
     private var estimate: EstimatedDurationRange?
@@ -31,6 +34,9 @@ package struct PlanFile: Hashable, Sendable, Codable {
         policy = PlanFilePolicy(plan.policy)
         playbook = plan.playbook
         waves = plan.waves.map { PlanFileWave($0, moves: includingMoves ? $0.moves : []) }
+        tasks = plan.tasks.isEmpty ? nil : plan.tasks
+        controlPlaneNodes = plan.controlPlaneNodes.isEmpty ? nil : plan.controlPlaneNodes.sorted()
+        versionsWithoutWaves = plan.versionsWithoutWaves.isEmpty ? nil : plan.versionsWithoutWaves.map { "\($0)" }
         findings = plan.findings.map(PlanFileFinding.init)
         bounds = plan.bounds
         estimate = plan.estimate
@@ -47,6 +53,9 @@ package struct PlanFile: Hashable, Sendable, Codable {
         case policy
         case playbook
         case waves
+        case versionsWithoutWaves
+        case tasks
+        case controlPlaneNodes
         case findings
         case bounds
         case estimate
@@ -69,6 +78,9 @@ package struct PlanFile: Hashable, Sendable, Codable {
         policy = try container.decode(PlanFilePolicy.self, forKey: .policy)
         playbook = try container.decodeIfPresent(EmbeddedPlaybook.self, forKey: .playbook)
         waves = try container.decode([PlanFileWave].self, forKey: .waves)
+        versionsWithoutWaves = try container.decodeIfPresent([String].self, forKey: .versionsWithoutWaves)
+        tasks = try container.decodeIfPresent([RunTask].self, forKey: .tasks)
+        controlPlaneNodes = try container.decodeIfPresent([String].self, forKey: .controlPlaneNodes)
         findings = try container.decodeIfPresent([PlanFileFinding].self, forKey: .findings) ?? []
         // These keys are optional, because a handwritten plan may omit them.
         bounds =
@@ -91,6 +103,9 @@ package struct PlanFile: Hashable, Sendable, Codable {
         try container.encode(policy, forKey: .policy)
         try container.encodeIfPresent(playbook, forKey: .playbook)
         try container.encode(waves, forKey: .waves)
+        try container.encodeIfPresent(versionsWithoutWaves, forKey: .versionsWithoutWaves)
+        try container.encodeIfPresent(tasks, forKey: .tasks)
+        try container.encodeIfPresent(controlPlaneNodes, forKey: .controlPlaneNodes)
         try container.encode(findings, forKey: .findings)
         try container.encode(bounds, forKey: .bounds)
         try container.encodeIfPresent(estimate, forKey: .estimate)
@@ -115,7 +130,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         for (index, entry) in self.findings.enumerated() {
             findings.append(try entry.finding(at: "findings[\(index)]"))
         }
-        return Plan(
+        var plan = Plan(
             request: try campaign.request(),
             policy: try policy.policy(),
             playbook: playbook,
@@ -127,5 +142,13 @@ package struct PlanFile: Hashable, Sendable, Codable {
             bounds: bounds,
             estimate: estimate
         )
+        (plan.tasks, plan.controlPlaneNodes) = (tasks ?? [], Set(controlPlaneNodes ?? []))
+        for text in versionsWithoutWaves ?? [] {
+            guard let version = Version(text) else {
+                throw .value(at: "versionsWithoutWaves", found: text, expected: "a version as v1.35.6")
+            }
+            plan.versionsWithoutWaves.append(version)
+        }
+        return plan
     }
 }

@@ -85,6 +85,7 @@ struct EarlierWaveFeasibility {
     private func firstViolation(moves: [PlannedPodMove], requiringAllMoves: Bool = true) -> PlanViolation? {
         var trial = plan
         trial.request = request
+        trial.request.machines = []
         trial.policy.canary = nil
         trial.waves = [
             Wave(number: wave.number, rounds: wave.rounds, nodes: nodes, moves: moves, version: wave.version)

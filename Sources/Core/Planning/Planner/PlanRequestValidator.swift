@@ -39,7 +39,7 @@ struct PlanRequestValidator {
     private func missingNodes() -> [Finding] {
         var names = (request.nodeNames ?? []) + request.skippedNodes
         if case .replace(let node, let with) = request.purpose { names += [node] + (with.map { [$0] } ?? []) }
-        return Set(names).sorted().filter { cluster.node($0) == nil }.map { name in
+        return Set(names).sorted().filter { cluster.node($0) == nil && !request.hasMachine(named: $0) }.map { name in
             Finding(
                 rule: .missingNode,
                 severity: .obstacle,

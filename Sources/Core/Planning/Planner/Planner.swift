@@ -1,4 +1,5 @@
 package import ClusterModel
+import KubernetesReleases
 
 /// Creates a complete plan for a request. An upgrade over several minor versions is planned one version at a time, on a
 /// simulated cluster.
@@ -51,13 +52,32 @@ package struct Planner: Sendable {
     package func plan() -> Plan {
         var plan = planWaves()
         if detail < .everything { return plan }
+        addMachines(to: &plan)
         plan.findings += PlanRequestValidator(cluster: cluster, request: request, policy: policy, at: createdAt)
             .findings(excluding: plan.findings)
         plan.findings += missingPatchFindings(of: plan)
         plan.findings += uninspectedNodeFindings(of: plan)
-        plan.findings = plan.findings.inReadingOrder
+        plan.findings = plan.findings.withAddOnUpgrades(for: request, in: cluster).inReadingOrder
+        if plan.findings.contains(where: { $0.addOnUpgrades.contains(where: \.isAfterControlPlane) }) {
+            plan.controlPlaneNodes = Set(plan.nodes.filter(cluster.controlPlane.contains))
+        }
         plan.estimate = estimates.estimate(of: plan, in: cluster)
         return plan
+    }
+
+    /// Completes the plan with the machines that are no Nodes. They have no pods, so the search ignores them.
+    private func addMachines(to plan: inout Plan) {
+        if !request.machines.isEmpty {
+            if let target = request.targetVersion {
+                let path = request.upgradesControllers ? UpgradePath(of: request, in: cluster) : nil
+                let versions = path?.versionSteps.map(\.version) ?? [target]
+                plan.versionsWithoutWaves = Set(versions).subtracting(plan.versions).sorted()
+            }
+            let waivers = ActiveWaivers(policy: policy, moment: createdAt)
+            ExternalMachineCheck(cluster: cluster, request: request, waivers: waivers, machineFindings: machineFindings)
+                .apply(to: &plan)
+        }
+        plan.findings += ExternalEtcdCheck(cluster: cluster, request: request).findings(of: plan)
     }
 
     /// Creates findings for the nodes whose kubelet arguments were not checked. Evenkeel can read those arguments only
@@ -82,8 +102,8 @@ package struct Planner: Sendable {
     /// version.
     private func missingPatchFindings(of plan: Plan) -> [Finding] {
         guard playbook != nil, let target = request.targetVersion else { return [] }
-        let minors = Set(plan.waves.compactMap(\.version)).filter { $0.patch == nil }
-        return minors.sorted().map { minor in
+        let minors = plan.versions.filter { $0.patch == nil }
+        return minors.map { minor in
             let prefix = minor == target ? "the plan goes to" : "the way to \(target) leads through"
             let option = minor == target ? "--to" : "--through"
             return Finding(
@@ -153,8 +173,10 @@ package struct Planner: Sendable {
         var progress = UpgradePlanningState(cluster, policy)
         for (index, versionStep) in versionSteps.enumerated() {
             let isLast = index == versionSteps.count - 1
-            let stage =
+            if versionStep.nodes.isEmpty, !isLast { continue }
+            var stage =
                 isLast ? request : PlanRequest(purpose: .upgrade(to: versionStep.version), nodeNames: versionStep.nodes)
+            (stage.machines, stage.otherMachines) = (request.machines, request.otherMachines)
             var part = planner(for: stage, progress.policy, in: progress.state.cluster).plan()
             for wave in part.waves.indices { part.waves[wave].version = versionStep.version }
             progress.merge(part, of: versionStep)

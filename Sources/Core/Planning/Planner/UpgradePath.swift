@@ -5,7 +5,8 @@ package import ClusterModel
 /// API servers go one minor version at a time. Workers skip minor versions if the skew policy and their distribution
 /// allow it.
 package struct UpgradePath: Hashable, Sendable {
-    /// One step of the path: these nodes are upgraded to one version, control-plane nodes first.
+    /// One step of the path: these nodes are upgraded to one version, control-plane nodes first. A step has no nodes
+    /// if only the controllers that are no Nodes get its version.
     package struct VersionStep: Hashable, Sendable {
         package var version: Version
         package var controlPlane: [String]
@@ -161,13 +162,18 @@ extension UpgradePath {
                 return upgrading
             }
         }
+        // Only one controller tells its version, and the others may be older. So they always get the target version.
+        var controllers = UpgradingNode(name: "", version: cluster.currentVersion)
+        controllers.hasOlderServer = true
         self.init(
             to: target,
             by: request.intermediateVersions,
-            controlPlane: named(selected.filter { controlPlane.contains($0.name) }),
+            controlPlane: named(selected.filter { controlPlane.contains($0.name) })
+                + (request.upgradesControllers ? [controllers] : []),
             workers: named(selected.filter { !controlPlane.contains($0.name) }),
             skewPolicy: cluster.skewPolicy,
             skipsMinors: request.skipsMinors
         )
+        for index in versionSteps.indices { versionSteps[index].controlPlane.removeAll { $0 == controllers.name } }
     }
 }

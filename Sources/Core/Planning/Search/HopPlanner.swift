@@ -104,9 +104,12 @@ package struct HopPlanner: Sendable {
         guard let draftVerification else { return { _ in true } }
         var verifier = PlanVerifier(cluster: cluster, policy: policy, request: request)
         verifier.ownCordons = ownCordons
-        return { [verifier] draft in
+        // The machines that are no Nodes are verified only with the complete plan.
+        var forNodes = request
+        forNodes.machines = []
+        return { [verifier, forNodes] draft in
             let plan = Plan(
-                request: request,
+                request: forNodes,
                 policy: policy,
                 createdAt: createdAt,
                 waves: writer.waves(draft.waves),

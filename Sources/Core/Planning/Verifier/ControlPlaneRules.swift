@@ -23,7 +23,8 @@ extension PlanVerifier.WaveReplay {
 
     private func majorityViolation(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let plane = verifier.controlPlane
-        return majorityViolation(leaving, of: plane.members, voters: plane.voters)
+        let outside = verifier.externalControlPlane.members
+        return majorityViolation(leaving, of: plane.members, voters: plane.voters, outside: outside)
             ?? majorityViolation(leaving, of: plane.eventMembers, voters: plane.eventMembers.count)
     }
 
@@ -32,24 +33,43 @@ extension PlanVerifier.WaveReplay {
     ///
     /// An etcd with one or two members always loses its quorum when one member is down. Its members may still be
     /// drained, one at a time.
+    ///
+    /// - Parameter outside: The number of further voters, on machines that are no Nodes.
     private func majorityViolation(
         _ leaving: [Int],
         of members: [String: ControlPlane.ComponentHealth],
-        voters: Int
+        voters: Int,
+        outside: Int = 0
     ) -> PlanViolation.ControlPlaneViolation? {
-        guard members.count >= 3, leaving.contains(where: { members[node($0).name] != nil && node($0).ready }) else {
+        let count = members.count + outside
+        guard count >= 3, leaving.contains(where: { members[node($0).name] != nil && node($0).ready }) else {
             return nil
         }
-        let present = inServiceCount(in: members, without: leaving)
-        let majority = voters / 2 + 1
-        return present < majority ? .quorum(ready: present, needed: majority, members: members.count) : nil
+        let present = inServiceCount(in: members, without: leaving) + outside
+        let majority = (voters + outside) / 2 + 1
+        return present < majority ? .quorum(ready: present, needed: majority, members: count) : nil
+    }
+
+    /// Checks that etcd keeps its quorum while a machine that is no Node is down. A member on a cordoned node still
+    /// votes, and a run asks all members again before it starts on the machine.
+    func majorityViolation(without machine: ExternalMachine) -> PlanViolation.ControlPlaneViolation? {
+        let (members, external) = (verifier.controlPlane.members, verifier.externalControlPlane)
+        let count = members.count + external.members
+        guard count >= 3, external.isMember(machine), !waives(.controlPlaneQuorum, node: machine.name) else {
+            return nil
+        }
+        let onNodes = members.count { $0.value == .healthy && verifier.cluster.node($0.key)?.ready != false }
+        let (present, majority) = (onNodes + external.members - 1, count / 2 + 1)
+        return present < majority ? .quorum(ready: present, needed: majority, members: count) : nil
     }
 
     /// Checks that at least one API server stays available while the `leaving` nodes are down. A cluster with only one
     /// API server is exempt.
     private func outageViolation(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let servers = verifier.controlPlane.servers
-        guard servers.count > 1, let last = leaving.first(where: { servesAPI($0) && node($0).ready }) else {
+        guard servers.count > 1, verifier.externalControlPlane.servers == 0,
+            let last = leaving.first(where: { servesAPI($0) && node($0).ready })
+        else {
             return nil
         }
         return inServiceCount(in: servers, without: leaving) == 0 ? .noServer(besides: node(last).name) : nil

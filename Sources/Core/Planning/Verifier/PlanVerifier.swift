@@ -23,6 +23,7 @@ package struct PlanVerifier: Sendable {
     let needsNoTarget: [Bool]
     private(set) var disruptionsAllowed: DisruptionsAllowed
     let controlPlane: ControlPlane
+    let externalControlPlane: ExternalControlPlane
     /// The work that other users or tools are doing on each node, by node name.
     let externalMaintenance: [String: ExternalMaintenance]
     let groups: NodeGroupSizes
@@ -59,6 +60,7 @@ package struct PlanVerifier: Sendable {
             letsJobsEnd: policy.jobs.waitsForJobs
         )
         controlPlane = cluster.controlPlane
+        externalControlPlane = ExternalControlPlane(of: cluster, controlPlane, machines: request.allMachines)
         externalMaintenance = cluster.externalMaintenance
         groups = NodeGroupSizes(cluster.nodes, pools: policy.pools)
         nodeBoundServices = cluster.nodeBoundServices
@@ -109,13 +111,14 @@ package struct PlanVerifier: Sendable {
     package func violations(of plan: Plan, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment ?? plan.createdAt)
         let order = orderViolations(plan.waves)
-        return zip(plan.waves, order).flatMap { wave, orderProblems in
+        let ofWaves: [PlanViolation] = zip(plan.waves, order).flatMap { wave, orderProblems in
             // Copy the simulated cluster only if the wave leaves pods Pending. Only their check needs the copy, and it
             // is expensive.
             let before = wave.moves.contains { $0.to == $0.from } ? replay : nil
             let found = replay.perform(wave) + orderProblems
             return found.isEmpty ? before?.needlessWaits(in: wave) ?? [] : found
         }
+        return machineViolations(of: plan, at: moment ?? plan.createdAt) + ofWaves
     }
 
     /// Checks one wave on the current cluster. `settled` names the nodes that are already maintained.

@@ -61,21 +61,17 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Finds kubelets that would be too far behind an API server at `target`. From Kubernetes 1.28 on, a kubelet may be
-    /// three minors behind. k0s allows only one minor.
+    /// Finds kubelets that would be too far behind an API server at `target`.
     ///
     /// NotReady and virtual nodes are ignored.
     private func laggingKubelets(behind target: Version, wave: Int) -> [PlanViolation] {
         let newest = (apiServers + [target]).max() ?? target
-        let usual = (newest.major, newest.minor) >= (1, 28) ? 3 : 2
         let kubelets = kubeletVersions.indices.filter { !servesAPI($0) && node($0).ready && !node($0).isVirtual }
         return kubelets.compactMap { index in
             guard let version = kubeletVersions[index] else {
                 return .skew(node(index).name, .unknownVersion, wave: wave)
             }
-            // Recognize k0s by the suffix of the node's original version, because the versions in a plan may lack the
-            // suffix.
-            let limit = node(index).kubeletVersion?.isK0s == true ? 1 : usual
+            let limit = PlanVerifier.allowedLag(of: node(index), behind: newest)
             if let behind = newest.minorsAhead(of: version), behind <= limit { return nil }
             return .skew(node(index).name, .tooOld(kubelet: version, server: newest, limit: limit), wave: wave)
         }
@@ -93,7 +89,7 @@ extension PlanVerifier.WaveReplay {
     }
 
     private func workerSkew(of index: Int, to target: Version, wave: Int) -> PlanViolation? {
-        guard let oldest = apiServers.min() else {
+        guard let oldest = (apiServers + (verifier.request.upgradesControllers ? [target] : [])).min() else {
             // The API server's version is unknown. Assume that it is at least as new as the newest kubelet was before
             // the first wave.
             let newest = verifier.cluster.nodes.compactMap(\.kubeletVersion).max()
@@ -107,9 +103,20 @@ extension PlanVerifier.WaveReplay {
     private var controlPlane: [Int] { verifier.cluster.nodes.indices.filter(servesAPI) }
 
     /// The versions of all API servers. Includes the version that the API reported in the snapshot, until a wave
-    /// upgrades the control plane.
+    /// upgrades the control plane. Controllers that are no Nodes are upgraded before the first wave.
     private var apiServers: [Version] {
-        let stated = hasUpgradedControlPlane ? nil : verifier.cluster.serverVersion
+        let stated =
+            hasUpgradedControlPlane || verifier.request.upgradesControllers ? nil : verifier.cluster.serverVersion
         return controlPlane.compactMap { serverVersionOfNode[$0] } + (stated.map { [$0] } ?? [])
+    }
+}
+
+extension PlanVerifier {
+    /// How many minors the node's kubelet may be behind an API server: three from Kubernetes 1.28 on, and one with k0s.
+    static func allowedLag(of node: Node, behind server: Version) -> Int {
+        // Recognize k0s by the suffix of the node's original version, because the versions in a plan may lack the
+        // suffix.
+        if node.kubeletVersion?.isK0s == true { return 1 }
+        return (server.major, server.minor) >= (1, 28) ? 3 : 2
     }
 }

@@ -1,3 +1,5 @@
+package import ClusterModel
+
 /// The settings from `evenkeel.yaml`, which apply to all plans and runs. Each value has a default.
 package struct Settings: Hashable, Sendable {
     /// The cluster's name in plans and reports; nil for the name in the kubeconfig.
@@ -15,6 +17,8 @@ package struct Settings: Hashable, Sendable {
     package var ssh: SSHSettings
     /// Settings for specific nodes. If several entries match a node and set the same option, the first of them wins.
     package var nodes: [NodeSettings]
+    /// The machines of the control plane that are no Nodes.
+    package var machines: [ExternalMachine] = []
     package var policy: PolicySettings
     /// When maintenance is allowed; empty means always.
     package var windows: [MaintenanceWindowSettings]
@@ -36,6 +40,8 @@ package struct Settings: Hashable, Sendable {
     /// Controls when Evenkeel automatically removes the pods from a powered-off node, so that they start elsewhere. Nil
     /// if a user must do that manually.
     package var deadMachines: DeadMachineSettings?
+    /// Whether a playbook from the cluster or from an order may run steps on this computer.
+    package var allowOperatorSteps = false
 
     /// The settings that apply if there is no file.
     package static let `default` = Settings()

@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 
 extension Settings {
@@ -54,7 +55,12 @@ private enum SettingsReader {
             remoteAgent: section(document, .orders).map(orders) ?? RemoteAgentSettings()
         )
         settings.maintenance = document["maintenance"].map(ScheduledMaintenanceSettingsReader.all) ?? []
+        settings.allowOperatorSteps = document["allowOperatorSteps"]?.boolean() ?? false
         settings.deadMachines = deadMachines(document)
+        settings.machines = document["machines"].map(ExternalMachineSettingsReader.all) ?? []
+        if !settings.machines.isEmpty, !others.isEmpty {
+            document["machines"]?.reportProblem("has no effect here: it is for Kubernetes only", fix: "remove it")
+        }
         if settings.deadMachines != nil, !others.isEmpty {
             document["deadMachines"]?.reportProblem("has no effect here: it is for Kubernetes only", fix: "remove it")
         }

@@ -10,6 +10,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
     case node = "nodes[]"
     case nodeMatch = "nodes[].match"
     case nodeSSH = "nodes[].ssh"
+    case machine = "machines[]"
     case policy
     case pool = "policy.pools[]"
     case canary = "policy.canary"
@@ -31,7 +32,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
             [
                 "cluster", "kubernetes", "swarm", "compose", "ecs", "balancer", "ca", "secrets", "ssh", "nodes",
                 "policy", "windows", "gates", "hooks", "switchOver", "timeouts", "objectives", "report", "probes",
-                "orders", "maintenance", "deadMachines",
+                "orders", "maintenance", "deadMachines", "allowOperatorSteps", "machines",
             ]
         case .kubernetes: ["kubeconfig", "context", "endpoints", "via", "requestsPerSecond", "burst", "nodeConditions"]
         case .swarm: ["via", "socket"]
@@ -46,6 +47,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .node: ["match", "ssh"]
         case .nodeMatch: ["name", "label"]
         case .nodeSSH: ["host", "port", "user", "identity", "jump"]
+        case .machine: ["name", "address", "role"]
         case .policy: PolicyOption.table.map(\.key)
         case .pool: ["label", "maxOut"]
         case .canary: ["nodes", "soak"]

@@ -4,6 +4,11 @@ package import ClusterModel
 /// check, because a pod can be Ready while its member is unhealthy.
 package protocol QuorumChecker: Sendable {
     /// Returns why `nodes` must not go down, for example because another etcd member is unhealthy. Nil if they may go
-    /// down.
+    /// down. A name in `nodes` may also be that of a machine that is no Node.
     func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String?
+
+    /// Checks that the member on a machine that is no Node works again after the machine's maintenance.
+    ///
+    /// - Returns: what is still wrong. Nil if the member is healthy, or if the machine has no member.
+    func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String?
 }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Planning
 package import Rollout
 
 /// A summary of a run's events. The scheduler uses it to decide whether it may resume the run unattended.
@@ -70,6 +71,12 @@ extension UnattendedRunSummary {
             case .skipped(let node, let reason, let code):
                 skippedNodes[node] = code?.leavesNothingToDo == true ? nil : reason
             case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason
+            case .taskFinished(let task) where task.machine != nil:
+                doneNodes.append(task.name)
+                skippedNodes[task.name] = nil
+            case .taskFailed(let task, let reason) where task.machine != nil,
+                .taskSkipped(let task, let reason) where task.machine != nil:
+                skippedNodes[task.name] = reason == NodeSkipReason.notNeeded.text ? nil : reason
             default: break
             }
             // Ignore a process that resumed the run but recorded nothing else. It crashed at once, and changed nothing.
@@ -85,6 +92,7 @@ extension UnattendedRunSummary {
             if node.needsUncordon || hasBrokenOff && node.phase == .admitted { cordonedNodes.append(name) }
             if ![.failed, .skipped].contains(node.phase) { skippedNodes[name] = nil }
         }
+        otherNodes += Set(stateMachine.spec.tasks.compactMap(\.machine?.name)).subtracting(doneNodes).sorted()
         isAborting = stateMachine.isAborting
         switch stateMachine.conclusion {
         case .finished: state = .finished
@@ -101,12 +109,14 @@ extension UnattendedRunSummary {
         var halt: (reason: String, code: HaltReasonCode?)?
         var requests: [(source: StopRequester, who: String?, at: Instant)] = []
         var isInterrupted = false
+        var taskFailure: String?
 
         mutating func add(_ entry: RecordedEvent) {
             switch entry.event {
             case .halted(let reason, let code): halt = (reason, code)
             case .stopRequested(let source, let who): requests.append((source, who, entry.at))
             case .interrupted: isInterrupted = true
+            case .taskFailed(let task, let reason): taskFailure = "\(task.title): \(reason)"
             default: break
             }
         }
@@ -144,6 +154,8 @@ extension UnattendedRunSummary {
         if let (name, node) = stateMachine.nodes.filter(\.value.hasFailedAfterDrain).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }
+        // A task can fail while the run already stops on request. The stop reason does not show that failure.
+        if let taskFailure = process.taskFailure { return taskFailure }
         if let gate = stateMachine.failedGate { return gate }
         if let cause = stateMachine.stopReason, !stateMachine.stopsOnRequest { return cause }
         guard let halt = process.halt, HaltReasonCode(stored: halt.code, reason: halt.reason) == .other else {

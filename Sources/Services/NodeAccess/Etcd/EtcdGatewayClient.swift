@@ -33,17 +33,18 @@ package enum EtcdGatewayClient {
         )
     }
 
-    /// Returns the first client URL of `member` that answers from the node `target`, or nil.
+    /// Returns the first URL of `member` that answers from the node `target`, or nil. Peer URLs count too, because k0s
+    /// serves clients only on the loopback address (k0s, pkg/component/controller/etcd.go).
     ///
     /// - Throws: `UserError` if the check could not run.
-    static func answeringAddress(
+    package static func answeringAddress(
         of member: EtcdStatusReport.Member,
         from target: NodeSSHTarget,
         over shell: SSHNodeShell,
         timeout: Duration
     ) async throws -> String? {
         let script = """
-            for address in \(shellQuoted(member.clientAddresses)); do
+            for address in \(shellQuoted(member.clientAddresses + member.peerURLs)); do
                 if etcd_listens "$address"; then echo "$address"; break; fi
             done
             """

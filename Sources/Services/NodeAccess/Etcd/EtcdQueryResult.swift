@@ -10,6 +10,10 @@ package enum EtcdQueryResult: Sendable {
     /// The health of the member could not be determined.
     case failed(String)
 
+    var report: EtcdStatusReport? {
+        if case .report(let report) = self { report } else { nil }
+    }
+
     package init(_ result: SSHCommandResult) {
         let lastLine = result.standardError.text.split(separator: "\n").last
         let reason = lastLine.map(String.init) ?? "it answered nothing that etcd says"

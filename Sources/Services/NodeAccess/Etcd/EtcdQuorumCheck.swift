@@ -1,9 +1,10 @@
 package import ClusterModel
+import Config
 package import Execution
 package import Support
 import Synchronization
 
-/// Checks the health of etcd over SSH, before a node that runs an etcd member is taken out of service.
+/// Checks the health of etcd over SSH, before a node or a machine with an etcd member is taken out of service.
 package final class EtcdQuorumCheck: QuorumChecker {
     private static let queryTimeout: Duration = .seconds(20)
     /// How long a result is reused, because the drain and each playbook step request the same check.
@@ -12,11 +13,14 @@ package final class EtcdQuorumCheck: QuorumChecker {
     private struct Cache: Sendable {
         var answers: [String: (answer: EtcdQueryResult, at: Instant)] = [:]
         var notes: Set<String> = []
+        /// The nodes and machines on which a member has answered at any time.
+        var seenMembers: Set<String> = []
     }
 
     private let shell: SSHNodeShell
     private let targets: [String: NodeSSHTarget]
     private let possibleMembers: Set<String>
+    private let machines: Set<String>
     private let isWaived: @Sendable (String) -> Bool
     private let time: any WallClock
     private let note: @Sendable (String) -> Void
@@ -26,32 +30,118 @@ package final class EtcdQuorumCheck: QuorumChecker {
     ///
     /// - Parameters:
     ///   - possibleMembers: the nodes in `members` that count only if etcd is found on them.
+    ///   - machines: the names in `members` that are no Nodes.
     ///   - isWaived: true for a node whose risk to the quorum the user has accepted.
     package init(
         _ members: [NodeSSHTarget],
         possibleMembers: Set<String>,
+        machines: Set<String> = [],
         over shell: SSHNodeShell,
         isWaived: @escaping @Sendable (String) -> Bool,
         time: any WallClock,
         note: @escaping @Sendable (String) -> Void
     ) {
         targets = Dictionary(members.map { ($0.node, $0) }) { first, _ in first }
-        self.possibleMembers = possibleMembers
+        (self.possibleMembers, self.machines) = (possibleMembers, machines)
         (self.shell, self.isWaived, self.time, self.note) = (shell, isWaived, time, note)
     }
 
     package func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
         let leaving = targets.filter { nodes.contains($0.key) }
         guard !leaving.isEmpty else { return nil }
-        let others = try await answers(of: targets.filter { leaving[$0.key] == nil && cluster.node($0.key) != nil })
+        let others = try await answers(of: targets(besides: nodes, in: cluster))
         var own: [String: EtcdQueryResult] = [:]
         if Self.isHealthUnknown(others) { own = try await answers(of: leaving) }
-        guard let obstacle = Self.reasonToStayUp(leaving: own, staying: others) else {
+        var obstacle = machineFailure(in: others) ?? Self.reasonToStayUp(leaving: own, staying: others)
+        if obstacle == nil { obstacle = try await silentMember(besides: leaving, others, in: cluster) }
+        guard let obstacle else {
             for (node, reason) in Self.failures(others) { noteOnce("etcd on \(node) could not be asked: \(reason)") }
             return nil
         }
         guard let node = leaving.keys.sorted().first(where: isWaived) else { return obstacle }
         noteOnce("\(node) leaves by its waiver, though \(obstacle)")
+        return nil
+    }
+
+    package func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String? {
+        guard let target = targets[machine] else { return nil }
+        cache.withLock { $0.answers = [:] }
+        let own = try await answer(of: target)
+        let others = try await answers(of: targets(besides: [machine], in: cluster))
+        switch own {
+        case .failed(let reason): return "etcd on \(machine) could not be asked: \(reason)"
+        case .down(let reason): return "etcd does not answer on \(machine): \(reason)"
+        case .none:
+            if cache.withLock({ $0.seenMembers.contains(machine) }) { return "etcd does not answer on \(machine)" }
+            if isWaived(machine) { return nil }
+            // The member may not have started yet. The other members then list one that does not answer.
+            return try await firstSilent(of: Self.membersWithoutAnswer(in: others), askedFrom: others)
+        case .report(let report):
+            // The waiver accepts the problems of the other members, and these may last.
+            if isWaived(machine), !report.leader.isEmpty { return nil }
+            let reports = others.filter { $0.value.report != nil }
+            return Self.reasonToStayUp(leaving: [:], staying: reports.merging([machine: own]) { $1 })
+        }
+    }
+
+    private func targets(besides names: [String], in cluster: Cluster) -> [String: NodeSSHTarget] {
+        targets.filter { !names.contains($0.key) && (cluster.node($0.key) != nil || machines.contains($0.key)) }
+    }
+
+    /// A machine has no Node that turns NotReady, so a failed query is the only sign that it is down.
+    private func machineFailure(in answers: [String: EtcdQueryResult]) -> String? {
+        Self.failures(answers).first { machines.contains($0.node) }
+            .map { "the machine \($0.node) could not be asked about its etcd: \($0.why)" }
+    }
+
+    /// Looks for a dead member among those that did not answer over SSH, for example on a machine that the settings
+    /// do not list. The members on `leaving` do not count, because their own maintenance may have stopped them.
+    private func silentMember(
+        besides leaving: [String: NodeSSHTarget],
+        _ others: [String: EtcdQueryResult],
+        in cluster: Cluster
+    ) async throws -> String? {
+        let names = leaving.values.reduce(into: Set<String>()) { names, target in
+            names.formUnion([target.node, target.ssh.host])
+            names.formUnion(cluster.node(target.node)?.namesAndAddresses ?? [])
+        }
+        func unknown(in answers: [String: EtcdQueryResult]) -> [EtcdStatusReport.Member] {
+            Self.membersWithoutAnswer(in: answers).filter { names.isDisjoint(with: $0.addresses + [$0.name]) }
+        }
+        if others.values.contains(where: { $0.report != nil }), unknown(in: others).isEmpty { return nil }
+        let own = try await answers(of: leaving)
+        // etcd loses no further vote if no member runs on `leaving` now.
+        let mayVote = own.contains { node, answer in
+            if case .failed = answer { cluster.node(node)?.ready != false } else { answer.report != nil }
+        }
+        guard mayVote else { return nil }
+        let all = others.merging(own) { $1 }
+        return try await firstSilent(of: unknown(in: all), askedFrom: all)
+    }
+
+    /// Connects to each of `members` from a member that has answered, and describes the first that is silent.
+    private func firstSilent(
+        of members: [EtcdStatusReport.Member],
+        askedFrom answers: [String: EtcdQueryResult]
+    ) async throws -> String? {
+        guard let node = answers.filter({ $0.value.report != nil }).keys.min(), let target = targets[node] else {
+            return nil
+        }
+        for member in members {
+            do {
+                let address = try await EtcdGatewayClient.answeringAddress(
+                    of: member,
+                    from: target,
+                    over: shell,
+                    timeout: Self.queryTimeout
+                )
+                if address == nil { return "etcd's member \(member.name) does not answer to \(node)" }
+            } catch is CancellationError {
+                throw CancellationError()
+            } catch {
+                return "etcd's member \(member.name) could not be checked: \(error)"
+            }
+        }
         return nil
     }
 
@@ -77,7 +167,10 @@ package final class EtcdQuorumCheck: QuorumChecker {
             return last.answer
         }
         let answer = try await query(target)
-        cache.withLock { $0.answers[target.node] = (answer, now) }
+        cache.withLock { cache in
+            cache.answers[target.node] = (answer, now)
+            if answer.report != nil { cache.seenMembers.insert(target.node) }
+        }
         return answer
     }
 
@@ -101,9 +194,14 @@ extension EtcdQuorumCheck {
         }
     }
 
+    /// The members that etcd lists, and that have given none of these answers.
+    private static func membersWithoutAnswer(in answers: [String: EtcdQueryResult]) -> [EtcdStatusReport.Member] {
+        EtcdStatusReport.membersWithoutReport(among: answers.sorted { $0.key < $1.key }.compactMap(\.value.report))
+    }
+
     /// True if at least one query failed and no member reported its status.
     static func isHealthUnknown(_ answers: [String: EtcdQueryResult]) -> Bool {
-        let hasReport = answers.values.contains { if case .report = $0 { true } else { false } }
+        let hasReport = answers.values.contains { $0.report != nil }
         return !hasReport && !failures(answers).isEmpty
     }
 

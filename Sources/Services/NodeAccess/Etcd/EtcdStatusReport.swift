@@ -12,19 +12,23 @@ package struct EtcdStatusReport: Hashable, Sendable {
         package var addresses: [String] = []
         /// The client URLs that other machines can reach, such as `https://10.0.0.3:2379`.
         package var clientAddresses: [String] = []
+        /// The peer URLs that other machines can reach, such as `https://10.0.0.3:2380`.
+        package var peerURLs: [String] = []
 
         package init(
             id: String,
             name: String,
             isLearner: Bool,
             addresses: [String] = [],
-            clientAddresses: [String] = []
+            clientAddresses: [String] = [],
+            peerURLs: [String] = []
         ) {
             self.id = id
             self.name = name
             self.isLearner = isLearner
             self.addresses = addresses
             self.clientAddresses = clientAddresses
+            self.peerURLs = peerURLs
         }
     }
 
@@ -85,10 +89,17 @@ package struct EtcdStatusReport: Hashable, Sendable {
                 name: member.name.flatMap { $0.isEmpty ? nil : $0 } ?? "a member that has not started",
                 isLearner: member.isLearner ?? false,
                 addresses: (member.peerURLs ?? []).compactMap { URL(string: $0)?.host(percentEncoded: false) },
-                clientAddresses: (member.clientURLs ?? []).compactMap(Self.address)
+                clientAddresses: (member.clientURLs ?? []).compactMap(Self.address),
+                peerURLs: (member.peerURLs ?? []).compactMap(Self.address)
             )
         }
         self.alarms = (alarms.alarms ?? []).map { Alarm(member: Self.hexadecimal($0.memberID), name: $0.alarm ?? "") }
+    }
+
+    /// The members that etcd lists, and from which none of these reports has come.
+    package static func membersWithoutReport(among reports: [EtcdStatusReport]) -> [Member] {
+        let members = reports.first { !$0.members.isEmpty }?.members ?? []
+        return members.filter { member in !reports.contains { $0.id == member.id } }
     }
 
     /// etcd's JSON encodes 64-bit numbers as decimal strings, and omits zero values.
@@ -97,7 +108,7 @@ package struct EtcdStatusReport: Hashable, Sendable {
         return String(number, radix: 16)
     }
 
-    /// Normalizes a client URL. Nil for a loopback or wildcard address, and for a URL without a plain host and a port.
+    /// Normalizes a URL. Nil for a loopback or wildcard address, and for a URL without a plain host and a port.
     private static func address(_ text: String) -> String? {
         guard let url = URL(string: text), let scheme = url.scheme, let host = url.host(), let port = url.port,
             !["127.0.0.1", "0.0.0.0", "localhost", "::1", "::"].contains(host),

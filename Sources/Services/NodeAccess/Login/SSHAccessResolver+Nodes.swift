@@ -35,10 +35,11 @@ extension SSHAccessResolver {
         SSHNodeShell(try await options(), time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
-    /// Creates a runner that works on these nodes in parallel.
-    package func parallelRunner(_ nodes: [Node]) async throws -> ParallelNodeRunner {
+    /// Creates a runner that works on these nodes and machines in parallel.
+    package func parallelRunner(_ nodes: [Node], machines: [ExternalMachine] = []) async throws -> ParallelNodeRunner {
         var access = self
-        let targets = nodes.map { access.target(of: $0) }
+        var targets = nodes.map { access.target(of: $0) }
+        targets += machines.map { access.target(of: $0) }
         return ParallelNodeRunner(
             targets,
             try await access.options(),

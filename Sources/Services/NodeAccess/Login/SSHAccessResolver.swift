@@ -9,6 +9,8 @@ import Synchronization
 /// Resolves how to reach nodes, in the same way as `ssh HOST`. The command line overrides `evenkeel.yaml`, which
 /// overrides the SSH configuration.
 package struct SSHAccessResolver: Sendable {
+    /// The variables that lead scripts on the operator's computer to the same cluster as Evenkeel.
+    package var clusterVariables: [String: String] = [:]
     private let settings: Settings
     private let flags: SSHAccessFlags
     private let config: SSHConfig
@@ -81,6 +83,13 @@ package struct SSHAccessResolver: Sendable {
             failure = failure ?? error
             return NodeSSHTarget(node: node, ssh: NodeSSHAddress(host: address ?? node, port: 22, user: NSUserName()))
         }
+    }
+
+    /// Resolves the SSH host, port and user of a machine that is no Node. The machine may come from a plan that was
+    /// made elsewhere, so the address in the settings comes first.
+    package mutating func target(of machine: ExternalMachine) -> NodeSSHTarget {
+        let local = settings.machines.first { $0.name == machine.name } ?? machine
+        return target(local.name, labels: local.labels, address: local.address)
     }
 
     private static func target(_ resolved: ResolvedSSHHost) -> NodeSSHTarget {

@@ -149,7 +149,7 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
     }
 
     private func runCommand(_ arguments: [String]) async throws {
-        if let failure = try await program.run(arguments + program.options).failure { throw UserError(failure) }
+        if let failure = try await program.run(arguments + program.runOptions).failure { throw UserError(failure) }
     }
 
     // MARK: Planning
@@ -202,10 +202,13 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
             let node = obstacle.node.flatMap { obstacle.message.contains($0) ? nil : "\($0): " } ?? ""
             return "\(node)\(obstacle.message). Fix: \(obstacle.fix)"
         }
-        var planned = MaintenancePlanSummary(nodes: plan.nodes, blockingFindings: texts)
+        var planned = MaintenancePlanSummary(
+            nodes: plan.request.machines.map(\.name) + plan.nodes,
+            blockingFindings: texts
+        )
         planned.blockedNodes = Set(plan.obstacles.compactMap(\.node)).sorted()
         planned.upToDate = try JSONDecoder().decode(UpToDateNodeList.self, from: data).upToDate ?? []
-        planned.isUnknown = plan.nodes.isEmpty && !unknown.isEmpty
+        planned.isUnknown = planned.nodes.isEmpty && !unknown.isEmpty
         if planned.isUnknown { planned.blockingFindings = Array(texts.prefix(1)) }
         return planned
     }

@@ -154,4 +154,6 @@ private struct FakeEtcdQuorum: QuorumChecker {
         }
         return down.first.map { "etcd does not answer on \($0)" }
     }
+
+    func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String? { nil }
 }

@@ -42,7 +42,7 @@ struct PlanWarningsRenderer {
             return switch finding.severity {
             case .obstacle: false
             case .warning: true
-            case .note: isVerbose || finding.rule == .jobRunning
+            case .note: isVerbose || finding.rule == .jobRunning || finding.rule == .controlPlaneQuorum
             }
         }
         let all = FindingsWithSameCause.all(findings) { finding in
@@ -173,7 +173,8 @@ struct PlanWarningsRenderer {
 extension Finding {
     /// The message, if this finding may only be grouped with findings that have the same message. Otherwise empty.
     fileprivate var ungroupedMessage: LocalizableMessage {
-        [.inconsistentObject, .notChecked].contains(rule) || Rule.machineRules.contains(rule) ? problem : ""
+        let hasOwnAdvice = Rule.machineRules.contains(rule) || !addOnUpgrades.isEmpty
+        return [.inconsistentObject, .notChecked].contains(rule) || hasOwnAdvice ? problem : ""
     }
 
     /// True if the finding is about a pod that fits on no other node. That pod stays Pending until its own node is

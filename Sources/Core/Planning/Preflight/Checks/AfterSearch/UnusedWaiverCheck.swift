@@ -31,6 +31,7 @@ struct UnusedWaiverCheck: PreflightCheck {
         guard context.waivers.moment < waiver.expires else { return false }
         return [.machineCheck, .machineUnknown].contains(waiver.rule)
             || waiver.rule == .controlPlaneQuorum && context.indexed.controlPlane.members[waiver.subject] != nil
+            || waiver.rule == .controlPlaneQuorum && context.request.hasMachine(named: waiver.subject)
     }
 
     /// Explains why the waiver (the user's acceptance of a finding) can have no effect in this plan. Nil if it can have

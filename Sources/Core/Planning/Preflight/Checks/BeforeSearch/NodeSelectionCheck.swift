@@ -48,7 +48,7 @@ struct NodeSelectionCheck: PreflightCheck {
                     fix: "choose Linux nodes"
                 )
             )
-        } else if result.ignoredNodes.count == nodes.count {
+        } else if result.ignoredNodes.count == nodes.count, context.request.machines.isEmpty {
             let isUpToDate = supportedCount > 0
             result.add(
                 Finding(

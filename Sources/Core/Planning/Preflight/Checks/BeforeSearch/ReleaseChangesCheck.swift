@@ -37,8 +37,10 @@ struct ReleaseChangesCheck: PreflightCheck {
             to: target.minor
         )
         let selectedServers = nodes.filter(context.indexed.servesAPI)
+        // Controllers that are no Nodes are not upgraded if all nodes are blocked.
+        let affected = selectedServers.isEmpty && context.request.upgradesControllers ? nodes : selectedServers
         for concern in concerns {
-            report(concern, on: selectedServers, isShared: selectedServers.count > 1, into: &result)
+            report(concern, on: affected, isShared: affected.count > 1, into: &result)
         }
         let changesMinor = nodes.contains { oldestMinor(on: $0).map { $0 < target.minor } ?? true }
         checkAddOns(target, isManaged: servers.isEmpty, changesMinor: changesMinor, into: &result)

@@ -12,7 +12,8 @@ struct UnknownNodeNameCheck: PreflightCheck {
             names.append((name, .obstacle))
             if let replacement { names.append((replacement, .obstacle)) }
         }
-        for (name, severity) in names where context.indexed.nodeIndex[name] == nil {
+        for (name, severity) in names
+        where context.indexed.nodeIndex[name] == nil && !context.request.hasMachine(named: name) {
             result.add(
                 Finding(
                     rule: .missingNode,

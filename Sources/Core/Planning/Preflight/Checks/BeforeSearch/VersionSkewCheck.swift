@@ -212,7 +212,8 @@ struct VersionSkewCheck: PreflightCheck {
     /// Blocks the workers if their kubelets would become newer than the oldest API server. Assumes that the API server
     /// nodes in `servers` are upgraded before the workers.
     private func checkWorkers(_ servers: [Int], _ target: Version, into result: inout PreflightCheckResult) {
-        let oldest = (serverVersions(except: Set(servers)) + (servers.isEmpty ? [] : [target])).min()
+        let raisesServers = !servers.isEmpty || context.request.upgradesControllers
+        let oldest = (serverVersions(except: Set(servers)) + (raisesServers ? [target] : [])).min()
         // If no API server version is known, assume that the API server is at least as new as the newest kubelet.
         let known = oldest ?? cluster.nodes.compactMap(\.kubeletVersion).max()
         if let known, !target.hasLaterMinor(than: known) { return }
@@ -236,15 +237,20 @@ struct VersionSkewCheck: PreflightCheck {
             return "name the API server's version with --server-version, or add what `kubectl version -o json` writes "
                 + "to --snapshot"
         }
+        let hasControllers = context.request.allMachines.contains { $0.role == .controller }
+        if context.indexed.controlPlane.servers.isEmpty, hasControllers || context.upgradeRules.hasExternalControllers {
+            return "upgrade the controllers \(toMinor), or let the plan do it: list them under `machines` in the "
+                + "settings, and use a playbook with steps for the role controller"
+        }
         if context.indexed.controlPlane.servers.isEmpty { return "upgrade the managed control plane \(toMinor)" }
         return "upgrade the control plane \(toMinor), or choose its nodes too"
     }
 
-    /// Returns the versions of the API servers that are not in `upgraded`. If `upgraded` is empty, adds the version
-    /// that the API reports.
+    /// Returns the versions of the API servers that are not in `upgraded`. If no API server is upgraded, adds the
+    /// version that the API reports.
     private func serverVersions(except upgraded: Set<Int>) -> [Version] {
         let members = cluster.nodes.indices.filter { context.indexed.servesAPI($0) && !upgraded.contains($0) }
-        let reported = upgraded.isEmpty ? cluster.serverVersion : nil
+        let reported = upgraded.isEmpty && !context.request.upgradesControllers ? cluster.serverVersion : nil
         return members.compactMap { cluster.apiVersion(on: cluster.nodes[$0]) } + (reported.map { [$0] } ?? [])
     }
 

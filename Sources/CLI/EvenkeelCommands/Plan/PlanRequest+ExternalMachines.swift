@@ -1,0 +1,20 @@
+import ClusterModel
+import Config
+import Planning
+import Support
+
+extension PlanRequest {
+    /// Decides which machines that are no Nodes the plan maintains with this playbook.
+    ///
+    /// - Throws: ``UserError`` if an upgrade would take only some of the controllers.
+    mutating func selectMachines(for playbook: Playbook?, in cluster: Cluster) throws {
+        let withSteps = allMachines.filter { playbook?.steps(for: PlaybookNodeRole(of: $0)).isEmpty == false }
+        selectMachines(withRoles: Set(withSteps.map(\.role)), in: cluster)
+        guard upgradesControllers, let left = otherMachines.first(where: { $0.role == .controller }) else { return }
+        throw UserError(
+            "the plan leaves out the controller \(left.name), and no kubelet may be newer than its API server: "
+                + "take all controllers into an upgrade, or none",
+            isUsageError: true
+        )
+    }
+}

@@ -1,0 +1,60 @@
+import ClusterModel
+
+/// Tells the user about the machines of the control plane that are no Nodes, and that the plan leaves as they are.
+struct ExternalEtcdCheck {
+    let cluster: Cluster
+    /// The request before the planner has taken blocked machines out. These have findings of their own.
+    let request: PlanRequest
+
+    func findings(of plan: Plan) -> [Finding] {
+        if cluster.datastoreHosts.isEmpty, request.otherMachines.isEmpty { return [] }
+        let plane = cluster.controlPlane
+        let server = plan.nodes.filter { plane.servers[$0] != nil }.min()
+        guard server != nil || !plan.request.machines.isEmpty || plane.servers.isEmpty && !plan.waves.isEmpty else {
+            return []
+        }
+        let leftOut = plan.playbook == nil ? nil : machinesLeftOut()
+        return [unlistedHosts(plane, on: server), leftOut].compactMap(\.self)
+    }
+
+    /// A node may have further addresses, so a drained node might still be one of these hosts.
+    private func unlistedHosts(_ plane: ControlPlane, on server: String?) -> Finding? {
+        let hosts = ExternalControlPlane(of: cluster, plane, machines: request.allMachines).unlistedHosts
+        if hosts.isEmpty { return nil }
+        let list = hosts.joined(separator: ", ")
+        let message: LocalizableMessage =
+            plane.members.isEmpty && request.allMachines.isEmpty
+            ? "\(cluster.datastore) runs on \(list), and no node has such an address: its majority is not checked"
+            : "\(cluster.datastore) also runs on \(list), and no node has such an address: it is not maintained there"
+        let names = (1...).lazy.map { "etcd-\($0)" }.filter {
+            cluster.node($0) == nil && !request.hasMachine(named: $0)
+        }
+        let entries = zip(names, hosts).map { name, host in
+            "{name: \(name), address: \(host.contains(":") ? "\"\(host)\"" : host), role: etcd}"
+        }
+        let line = LocalizableMessage("machines: [\(entries.joined(separator: ", "))]" as String)
+        let isServerDown = plane.members.isEmpty && cluster.nodes.contains { plane.contains($0.name) && !$0.ready }
+        return Finding(
+            rule: .controlPlaneQuorum,
+            severity: isServerDown ? .warning : .note,
+            node: server,
+            message: message,
+            fix: "if these machines are no nodes of this cluster, add them to the settings: \(command: line)"
+        )
+    }
+
+    /// Reports the machines that a plan for the whole cluster lacks, unless the user has skipped them.
+    private func machinesLeftOut() -> Finding? {
+        guard request.returnsNodes, request.selector.isEmpty, request.nodeNames == nil else { return nil }
+        let machines = request.otherMachines.filter { !request.skippedNodes.contains($0.name) }
+        if machines.isEmpty { return nil }
+        let roles = Set(machines.map(\.role.rawValue)).sorted().joined(separator: ", ")
+        return Finding(
+            rule: .controlPlaneQuorum,
+            severity: .note,
+            message: "this plan does not maintain \(machines.map(\.name).joined(separator: ", ")): "
+                + "the playbook has no steps for the role \(roles)",
+            fix: "maintain them by other means, or give the playbook a stage with `roles: [\(roles)]`"
+        )
+    }
+}
