@@ -76,7 +76,8 @@ check_reboot() (
   units="kubelet containerd crio docker k3s k3s-agent rke2-server rke2-agent k0sworker k0scontroller"
   case ${ROLE:-} in etcd | controller) units="$units etcd kube-apiserver" ;; esac
   for unit in $units; do
-    state=$(systemctl show --property ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy $unit 2>/dev/null || :)
+    state=$(systemctl show --property ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy "$unit" 2>/dev/null) ||
+      continue
     echo "$state" | grep -qx ActiveState=active || continue
     if echo "$state" | grep -qx UnitFileState=masked ||
       { echo "$state" | grep -qx UnitFileState=disabled && ! echo "$state" | grep -q 'By=.'; }; then
