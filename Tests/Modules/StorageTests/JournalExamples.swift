@@ -1,4 +1,5 @@
 import ClusterModel
+import Planning
 import Rollout
 
 /// One example of each kind of record, with text that is hard to encode.
@@ -72,6 +73,14 @@ enum JournalExamples {
         .nodeReadyAgain(node: "w-1"),
         .stepNotice(node: "w-1", step: "kernel", text: "a file waits"),
         .stepRetried(node: "w-1", step: "kernel", failedAttempt: 1, attempts: 3, reason: "exit 1"),
+    ]
+
+    private static let task = RunTask(name: "the \"network\"", point: .afterLastNode, version: Version("v1.36.2"))
+
+    static let taskEvents: [RunEvent] = [
+        .taskStarted(task: task),
+        .taskStepFinished(task: task, step: 0, report: failure),
+        .taskFailed(task: task, reason: "exit 1"),
     ]
 
     static let effects: [RunEffect] = [

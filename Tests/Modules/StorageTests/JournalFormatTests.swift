@@ -26,6 +26,17 @@ struct JournalFormatTests {
     private static let (pod, web) = (JournalExamples.pod, JournalExamples.web)
     private static let health = WorkloadHealth(workload: web, healthy: 3, waiting: 1)
 
+    private static let task = RunTask(
+        name: "etcd-1",
+        point: .beforeFirstNode,
+        version: Version("v1.36.2"),
+        fromVersion: Version("v1.35.6"),
+        machine: ExternalMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
+    )
+    private static let taskJSON =
+        #""task":{"fromVersion":"v1.35.6","machine":{"address":"10.0.0.5","name":"etcd-1","role":"etcd"},"#
+        + #""name":"etcd-1","point":"beforeFirstNode","version":"v1.36.2"}"#
+
     private static var report: PlaybookStepResult {
         var report = PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, output: "out", failure: "exit 1")
         (report.isUndone, report.bootID, report.machineID) = (true, "b", "m")
@@ -119,6 +130,12 @@ struct JournalFormatTests {
                 after: NodeUtilizationRange(highest: 60, lowest: 40)
             )
         ),
+        .taskStarted(task: task),
+        .taskRebooting(task: task, bootID: "b"),
+        .taskStepFinished(task: task, step: 1, report: report),
+        .taskFinished(task: task),
+        .taskFailed(task: task, reason: "why"),
+        .taskSkipped(task: task, reason: "why"),
     ]
 
     private static func json(of event: RunEvent) -> String {
@@ -199,6 +216,14 @@ struct JournalFormatTests {
         case .relocated: #"{"relocated":{"hasLeft":true,"pod":"shop/web-0"}}"#
         case .rebalanced:
             #"{"rebalanced":{"_0":{"after":{"least":40,"most":60},"before":{"least":10,"most":90},"pods":4}}}"#
+        case .taskStarted: #"{"taskStarted":{\#(taskJSON)}}"#
+        case .taskRebooting: #"{"taskRebooting":{"bootID":"b",\#(taskJSON)}}"#
+        case .taskStepFinished:
+            #"{"taskStepFinished":{"report":{"attempts":3,"bootID":"b","failure":"exit 1","isUndone":true,"#
+                + #""machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1,\#(taskJSON)}}"#
+        case .taskFinished: #"{"taskFinished":{\#(taskJSON)}}"#
+        case .taskFailed: #"{"taskFailed":{"reason":"why",\#(taskJSON)}}"#
+        case .taskSkipped: #"{"taskSkipped":{"reason":"why",\#(taskJSON)}}"#
         }
     }
 
@@ -219,6 +244,7 @@ struct JournalFormatTests {
         .deleteNode(node: "w-1"),
         .steer(nodes: ["w-1"], taint: ["w-2"], untaint: ["w-3"]),
         .rebalance(mayMove: true),
+        .runTask(task: task),
         .record(.resumed),
         .wake(at: Instant(milliseconds: 5000)),
         .conclude(.aborted),
@@ -242,6 +268,7 @@ struct JournalFormatTests {
         case .deleteNode: #"{"deleteNode":{"node":"w-1"}}"#
         case .steer: #"{"steer":{"mark":["w-2"],"nodes":["w-1"],"unmark":["w-3"]}}"#
         case .rebalance: #"{"rebalance":{"mayMove":true}}"#
+        case .runTask: #"{"runTask":{\#(taskJSON)}}"#
         case .record: #"{"record":{"_0":{"resumed":{}}}}"#
         case .wake: #"{"wake":{"at":5000}}"#
         case .conclude: #"{"conclude":{"_0":{"aborted":{}}}}"#

@@ -117,7 +117,7 @@ struct ObservationDatabaseTests {
     @Test func `an exported history can be imported elsewhere, and a second import changes nothing`() async throws {
         let (journal, seen, elsewhere) = (try await site.begun(), try await filled(), TemporaryStateFolder())
         for effect in JournalExamples.effects { try await journal.intend(effect) }
-        for event in JournalExamples.events { try await journal.record(event, second: 2) }
+        for event in JournalExamples.events + JournalExamples.taskEvents { try await journal.record(event, second: 2) }
         try await journal.recordSamples(JournalExamples.samples, run: "r-1")
         let (lines, counts) = try await export(journal, seen)
         #expect(counts.runs == 1 && counts.samples == 4 && counts.observations == 6)
