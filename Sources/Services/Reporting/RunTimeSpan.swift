@@ -25,6 +25,8 @@ struct RunTimeSpan {
         var lastSeen = start
         var followsSessionStart = false
         for entry in events {
+            // A user can skip a task of a halted run. The run observes nothing at that time.
+            if case .skipRequested = entry.event, state != .running { continue }
             let isSessionStart = if case .sessionStarted = entry.event { true } else { false }
             // A process that resumes the run records two events: `sessionStarted`, and then `resumed`. Count only one pause
             // for both events.
@@ -71,7 +73,7 @@ struct RunTimeSpan {
         case .halted(let reason, _): end(interruptedFirst ? .interrupted : .halted, reason: reason, at: entry.at)
         case .aborted: end(.interrupted, reason: SingleRunReport.Run.State.aborted, at: entry.at)
         case .interrupted: interruptedFirst = !failedFirst
-        case .nodeFailed: failedFirst = !interruptedFirst
+        case .nodeFailed, .taskFailed: failedFirst = !interruptedFirst
         case .resumed:
             state = .running
             reason = nil

@@ -26,9 +26,10 @@ extension SingleRunReport {
         let time = window.interval
         self.run = Run(run, window)
         nodes = timelines.map(\.summary)
-        let maintenance = timelines.flatMap { $0.outOfServicePeriods.map(\.interval) }.compactMap {
-            $0.intersection(window.interval)
-        }.union
+        tasks = history.runs[0].taskSummaries(about: .everything)
+        let taskPeriods = history.runs[0].taskPeriods
+        let nodePeriods = timelines.flatMap { $0.outOfServicePeriods.map(\.interval) }
+        let maintenance = (nodePeriods + taskPeriods).compactMap { $0.intersection(window.interval) }.union
         self.probes = probes.sorted { $0.id < $1.id }.map { record in
             let ready = history.workloads.first { "\($0.key.namespace)/\($0.key.name)" == record.id.workload }
                 .map { AvailabilityTotals(own: $0.value, window: time, maintenance: maintenance) }
@@ -36,7 +37,8 @@ extension SingleRunReport {
         }
         workloads = history.workloads(in: time)
         let firstCordon = events.first { if case .cordoned = $0.event { true } else { false } }?.at
-        before = history.preexistingDowntime(since: firstCordon ?? time.end, in: time)
+        let firstChange = [firstCordon, taskPeriods.first?.start].compactMap(\.self).min()
+        before = history.preexistingDowntime(since: firstChange ?? time.end, in: time)
         leftOut = SkippedNodeEntry.all(of: plan, events)
         nodesNotReady = history.runs[0].nodesNotReady(about: .everything) ?? []
         nodesUnproven = timelines.unprovenNodes ?? []

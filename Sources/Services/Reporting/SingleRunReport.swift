@@ -9,6 +9,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     package var run: Run
     /// The nodes of the run, in the order in which the plan lists them.
     package var nodes: [Node]
+    /// The steps that run once, and the machines that are no Nodes. Nil if the run has none.
+    package var tasks: [TaskSummary]?
     /// Affected workloads come first, by descending downtime. The rest is sorted by namespace and name.
     package var workloads: [Workload]
     /// The nodes that the user selected for the run, but that were skipped.
@@ -148,11 +150,12 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var duration: Double
     }
 
-    /// Encodes nil values as `null`. The synthesized encoding would omit their keys.
+    /// Encodes nil values as `null`. The synthesized encoding would omit their keys. Only `tasks` is omitted.
     package func encode(to encoder: any Encoder) throws {
         var container = encoder.container(keyedBy: CodingKeys.self)
         try container.encode(run, forKey: .run)
         try container.encode(nodes, forKey: .nodes)
+        try container.encodeIfPresent(tasks, forKey: .tasks)
         try container.encode(workloads, forKey: .workloads)
         try container.encode(leftOut, forKey: .leftOut)
         try container.encode(nodesNotReady, forKey: .nodesNotReady)

@@ -1,3 +1,4 @@
+import ClusterModel
 package import Planning
 package import Rollout
 
@@ -10,13 +11,13 @@ package struct SkippedNodeEntry: Hashable, Sendable, Codable {
 
 extension SkippedNodeEntry {
     /// Returns the nodes that the plan skipped, followed by those that the run skipped. Omits nodes that are gone or up
-    /// to date.
+    /// to date, and machines that are no Nodes.
     package static func all(of plan: Plan, _ events: [RecordedEvent]) -> [SkippedNodeEntry] {
-        let planned = Set(plan.nodes)
+        let unlisted = Set(plan.nodes + plan.request.allMachines.map(\.name))
         var found: [SkippedNodeEntry] = []
         var named: Set<String> = []
         for finding in plan.obstacles {
-            guard let node = finding.node, !planned.contains(node), named.insert(node).inserted else { continue }
+            guard let node = finding.node, !unlisted.contains(node), named.insert(node).inserted else { continue }
             found.append(SkippedNodeEntry(node: node, reason: finding.message))
         }
         // A node does not count as skipped if a resumed run has completed it later.

@@ -31,6 +31,14 @@ struct PeriodSchemaTests {
         #expect(schemaErrors(try TestJSON(of: report), schema, at: "report") == [])
     }
 
+    @Test func `the schema knows tasks, their states and their outages`() throws {
+        for journal in [TaskReportTests.finishedRun, TaskReportTests.failedMachine] {
+            #expect(schemaErrors(try TestJSON(of: AvailabilityReport([journal])), schema, at: "report") == [])
+        }
+        let states = schema["$defs"]["task"]["properties"]["state"]["enum"].strings
+        #expect(states == TaskSummary.State.allCases.map(\.rawValue))
+    }
+
     @Test func `the schema check finds missing keys, unknown keys and wrong types`() {
         #expect(schemaErrors(.object(["cluster": .number(1), "x": .null]), schema, at: "r").count > 3)
     }

@@ -11,7 +11,11 @@ struct RunReportSchemaTests {
 
     @Test func `the schema names exactly the keys of a report`() throws {
         let report = try TestJSON(file: GoldenFile.folder().appending(path: "felt.json"))
-        #expect(Self.differences(report, schema, at: "report") == [])
+        var members = Dictionary(uniqueKeysWithValues: report.keys.map { ($0, report[$0]) })
+        // Only a run with tasks has this key, and a failed machine has all keys of a task.
+        let task = try #require(TaskReportTests.failedMachine.report().tasks?.first)
+        members["tasks"] = .array([try TestJSON(of: task)])
+        #expect(Self.differences(.object(members), schema, at: "report") == [])
     }
 
     @Test func `the schema requires exactly the keys that every report has`() throws {

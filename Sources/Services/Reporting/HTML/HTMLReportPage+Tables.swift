@@ -90,6 +90,9 @@ extension HTMLReportPage {
             return
                 ": \(page.localize("… moved a pod from …", page.untranslated(cause.run), page.untranslated(cause.node)))"
         }
+        if let task = outage.duringTask {
+            return ": \(page.localize("… was working on …", page.untranslated(task.run), page.untranslated(task.task)))"
+        }
         guard let nodes = outage.nodesNotReady else { return "" }
         return ": \(page.localize("… was not Ready", page.untranslated(nodes.joined(separator: ", "))))"
     }
@@ -101,7 +104,7 @@ extension HTMLReportPage {
             let path = "runs.\(position)"
             let notReady = [false, true].map { run.nodesNotReady?.summary(inMaintenance: $0).map(page.translate) }
             let outcome = [
-                run.reason.map(page.translate), run.skippedNodes.summaryText, run.unfinishedNodesText,
+                run.reason.map(page.translate), run.skippedText, run.unfinishedNodesText,
                 run.unprovenNodesText.map(page.translate),
             ]
             let remarks = (outcome + notReady).compactMap(\.self)
@@ -142,6 +145,29 @@ extension HTMLReportPage {
         }
         return
             "<h3>\(page.localize("Nodes"))</h3>\(page.table("Nodes", ReportColumns.nodes, listed, of: "nodes"))\(page.truncatedTableNote(isTruncated))"
+    }
+
+    /// The steps that run once, and the machines that are no Nodes.
+    var tasks: HTMLMarkup {
+        let rows = report.runs.enumerated().flatMap { position, run in
+            (run.tasks ?? []).enumerated().map { row(of: $1, in: run, at: "runs.\(position).tasks.\($0)") }
+        }
+        if rows.isEmpty { return "" }
+        let title = "Other machines, and steps that run once"
+        let table = page.table(title, ["Work", "State", "Step", "Began", "Took"], left: 4, rows)
+        return "<h3>\(page.localize(title))</h3>\(table)"
+    }
+
+    private func row(of task: TaskSummary, in run: AvailabilityReport.Run, at path: String) -> HTMLMarkup {
+        let style = task.state == .done ? "good" : task.needsAttention ? "bad" : "plain"
+        let note = [run.id, task.reason.map(page.translate)].compactMap(\.self).joined(separator: ": ")
+        let began: HTMLMarkup = task.startedAt.map(page.time) ?? ""
+        let took: HTMLMarkup = task.startedAt == nil ? "" : page.duration(task.seconds, at: path + ".seconds")
+        return """
+            <th scope="row" class="l">\(page.untranslated(task.label))<span class="sub" translate="no">\(note)</span></th>\
+            <td class="l">\(page.badge(task.state.label, style))</td>\
+            <td class="l wrap">\(page.untranslated(task.stepsText))</td><td class="l">\(began)</td><td>\(took)</td>
+            """
     }
 
     /// A table that compares two measurements of availability: by external probes, and by the readiness of the pods.

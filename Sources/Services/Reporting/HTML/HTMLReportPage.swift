@@ -26,7 +26,7 @@ package struct HTMLReportPage {
                 \(verdict)\(tiles)
                 \(page.section("Objectives", objectives))\
                 \(page.section("What was down", "\(workloads)\(outages)"))\
-                \(page.section("What was done", "\(runs)\(notices)\(nodes)"))\
+                \(page.section("What was done", "\(runs)\(notices)\(nodes)\(tasks)"))\
                 <div class="details">\(details)</div>\(page.section("What the figures mean", glossary))
                 """,
             footer:

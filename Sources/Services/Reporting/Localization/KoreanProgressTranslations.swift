@@ -57,6 +57,11 @@ package enum KoreanProgressTranslations {
     /// Phrases about the steps on a node.
     private static let nodes = [
         Phrase("done", "완료"),
+        Phrase("…: FAILED: …", "$1: 실패: $2"),
+        Phrase("runs before the first node", "첫 노드보다 먼저 실행합니다"),
+        Phrase("runs after the control plane", "컨트롤 플레인 다음에 실행합니다"),
+        Phrase("runs after the last node", "마지막 노드 다음에 실행합니다"),
+        Phrase("has started, and is not finished", "시작했지만 끝내지 못했습니다"),
         Phrase("waits for wave …", "웨이브 $1 차례를 기다립니다"),
         Phrase("step … of …, “…”: the machine reboots", "단계 $1/$2 “$3”: 머신이 다시 시작됩니다"),
         Phrase("step … of …, “…”", "단계 $1/$2 “$3”"),
@@ -134,6 +139,8 @@ package enum KoreanProgressTranslations {
         Phrase("has nothing to be done, as the playbook says", "플레이북에 따르면 할 일이 없습니다"),
         Phrase("is at … already", "이미 $1 버전입니다"),
         Phrase("was cordoned by … meanwhile, and is left as it is", "그사이 다른 사람이 코든하여 그대로 둡니다: $1"),
+        Phrase("… …: … of … nodes and … of … machines done", "$1 $2: 노드 $4개 중 $3개, 머신 $6개 중 $5개 완료"),
+        Phrase("… …: … of … machines done", "$1 $2: 머신 $4개 중 $3개 완료"),
         Phrase("… …: … of … nodes done", "$1 $2: 노드 $4개 중 $3개 완료"),
         Phrase("not done: …", "끝내지 못한 노드: $1"),
         Phrase("Drain of …", "노드 드레인: $1"),
@@ -319,6 +326,9 @@ package enum KoreanProgressTranslations {
         Phrase("…: …: attempt … of … failed, and is retried: …", "$1: $2: $4회 중 $3번째 시도가 실패하여 다시 시도합니다: $5"),
         Phrase("…: …: nothing to do", "$1: $2: 할 일이 없습니다"),
         Phrase("…: …: done", "$1: $2: 완료"),
+        Phrase("…: starts", "$1: 시작합니다"),
+        Phrase("…: nothing to do", "$1: 할 일이 없습니다"),
+        Phrase("…: done", "$1: 완료"),
         Phrase("…: …: …", "$1: $2: $3"),
     ]
 }

@@ -53,7 +53,7 @@ package struct AvailabilityHistory: Sendable {
     /// The intervals in which runs had any node out of service. Each interval is slightly extended, because it is
     /// compared with times from other clocks.
     private let outOfServiceIntervals: [TimeRange]
-    /// The intervals in which a node with an API server or an etcd member was out of service.
+    /// The intervals in which a node with an API server or an etcd member was out of service, or a task ran.
     let controlPlaneMaintenance: [TimeRange]
     /// The out-of-service periods of each node, by node name.
     private let outOfServiceByNode: [String: [NodeCordonPeriod]]
@@ -145,11 +145,13 @@ package struct AvailabilityHistory: Sendable {
     }
 
     /// Returns the intervals in which an outage of the workload counts as planned. Each begins with the eviction of one
-    /// of its pods.
+    /// of its pods, or with a task.
     ///
     /// DaemonSet pods are never evicted. For a DaemonSet, any time with a node out of service counts.
     func plannedOutageIntervals(of workload: WorkloadID) -> [TimeRange] {
-        workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
+        let ofNodes = workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
+        let ofTasks = disruptions.taskIntervals(workload)
+        return ofTasks.isEmpty ? ofNodes : (ofNodes + ofTasks).union
     }
 
     /// Returns how far back records must be loaded for a report that begins at `start`.
@@ -252,6 +254,7 @@ struct AnalyzedRun: Sendable {
     let evictionRequests: [EvictionRequest]
     let window: RunTimeSpan
     let nodeTimelines: [NodeTimeline]
+    let taskTimelines: [TaskTimeline]
     private(set) var workloads: [WorkloadID: HealthTimeline] = [:]
     private(set) var budgets: [BudgetID: HealthTimeline] = [:]
     private(set) var selections: [BudgetID: Set<WorkloadID>] = [:]
@@ -270,6 +273,7 @@ struct AnalyzedRun: Sendable {
             isActive: entry.isActive
         )
         nodeTimelines = NodeTimelines(of: entry.plan, events: entry.events, until: window.interval.end, now: now).all
+        taskTimelines = TaskTimeline.all(of: entry.plan, entry.events, in: window)
         for (subject, samples) in Dictionary(grouping: entry.samples, by: \.subject) {
             addSamples(samples, of: subject)
         }
@@ -277,15 +281,18 @@ struct AnalyzedRun: Sendable {
     }
 
     /// The out-of-service intervals of nodes that ran an API server or an etcd member as a static pod. Other static
-    /// pods do not count.
+    /// pods do not count. Every task counts, because it works on a machine of the control plane or on the whole cluster.
     fileprivate var controlPlaneMaintenance: [TimeRange] {
         let nodes = events.compactMap { entry -> String? in
             guard case .readinessRecorded(let node, let fitness) = entry.event else { return nil }
             let pods = fitness.staticPods.map { Pod(id: $0, node: node, isMirror: true) }
             return pods.contains { !ControlPlane.Components(of: $0).isEmpty } ? node : nil
         }
-        return outOfServiceIntervals { nodes.contains($0) }
+        return outOfServiceIntervals { nodes.contains($0) } + taskPeriods
     }
+
+    /// The intervals in which the run worked on a task, the earliest first.
+    var taskPeriods: [TimeRange] { taskTimelines.flatMap(\.workPeriods).union }
 
     /// True for a manual drain of one node, without a plan.
     var isManualDrain: Bool { plan.request.awaitsUncordon }

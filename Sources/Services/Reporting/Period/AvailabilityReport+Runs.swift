@@ -41,12 +41,14 @@ extension AvailabilityReport {
         package var movesPerPod: Double?
         package var waves: [Wave]
         package var maintenances: [NodeMaintenance]
+        /// The steps that run once, and the machines that are no Nodes. Nil if the run has none.
+        package var tasks: [TaskSummary]?
 
         private enum CodingKeys: String, CodingKey {
             case id, purpose, label, startedBy, startedAt, endedAt, state, reason, seconds, nodes, returned, failed
             case skippedNodes = "leftOut"
             case nodesNotReady, nodesUnproven, notices, evictions, refusals, retries, secondsWaiting, nodeMeanTimeOut,
-                movesPerPod, waves
+                movesPerPod, waves, tasks
             case maintenances = "services"
         }
     }
@@ -137,8 +139,13 @@ extension AnalyzedRun {
             movesPerPod: window.state == .finished && focus.isEverything
                 ? SingleRunReport.movesPerPod(plan, evicted) : nil,
             waves: waves,
-            maintenances: timelines.map(\.reportEntry)
+            maintenances: timelines.map(\.reportEntry),
+            tasks: taskSummaries(about: focus)
         )
+    }
+
+    func taskSummaries(about focus: ReportScope) -> [TaskSummary]? {
+        focus.isNode || taskTimelines.isEmpty ? nil : taskTimelines.map(\.summary)
     }
 
     func nodesNotReady(about focus: ReportScope) -> [NodeNotReadyPeriod]? {
@@ -177,7 +184,7 @@ extension AnalyzedRun {
         return waves
     }
 
-    /// The total time from the end of each wave to the start of the next, while the run was active.
+    /// The total time from the end of each wave to the start of the next, while the run was active and ran no task.
     private var timeBetweenWaves: Duration {
         var since: Instant?
         var sum = Duration.zero
@@ -185,7 +192,10 @@ extension AnalyzedRun {
             switch entry.event {
             case .waveFinished: since = entry.at
             case .waveAdmitted:
-                if let begun = since { sum += entry.at.since(begun) }
+                if let begun = since {
+                    let gap = TimeRange(from: begun, to: max(begun, entry.at))
+                    sum += entry.at.since(begun) - taskPeriods.compactMap { $0.intersection(gap) }.duration
+                }
                 since = nil
             // The run is resumed. The time while it was stopped must not count as waiting between waves.
             case .resumed: since = since.map { _ in entry.at }

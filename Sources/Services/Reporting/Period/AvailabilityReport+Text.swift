@@ -28,10 +28,13 @@ extension AvailabilityReport {
 }
 
 extension AvailabilityReport {
-    /// The outages that began before the run cordoned its first node. The run did not cause these outages.
+    /// The outages that began before the run cordoned its first node or started its first task. The run did not cause
+    /// these outages.
     var preexistingOutages: [(path: String, workload: String, outage: Outage)] {
-        let cordon = run?.maintenances.flatMap { $0.spans.map(\.from) }.min() ?? period.to
-        return outages.filter { $0.outage.from <= cordon }
+        let cordons = run?.maintenances.flatMap { $0.spans.map(\.from) } ?? []
+        let taskStarts = run?.tasks?.compactMap(\.startedAt) ?? []
+        let firstChange = (cordons + taskStarts).min() ?? period.to
+        return outages.filter { $0.outage.from <= firstChange }
     }
 }
 
@@ -46,6 +49,7 @@ extension AvailabilityReport.Outage {
     /// Empty if the cause of the outage is unknown.
     var causeText: String {
         if let cause { return "a pod moved from \(cause.node), by \(cause.run)" }
+        if let duringTask { return "began during \(duringTask.task), by \(duringTask.run)" }
         return nodesNotReady.map { "\($0.joined(separator: ", ")) was not Ready" } ?? ""
     }
 }
@@ -71,13 +75,19 @@ extension AvailabilityReport.Run {
     var totalNodeCount: Int { Set(skippedNodes.map(\.node)).subtracting(maintenances.map(\.node)).count + nodes }
 
     /// The run's result and progress, such as `Upgrade to v1.36.2 halted: 6 of 11 nodes done`.
-    var headline: String { "\(title) \(stateLabel): \(returned) of \(totalNodeCount) nodes done" }
+    var headline: String {
+        "\(title) \(stateLabel): \((tasks ?? []).progressText(nodesDone: returned, nodesTotal: totalNodeCount)) done"
+    }
 
-    /// A text that names the unfinished nodes of a run that stopped early. These nodes were in progress or had failed.
-    /// Nil if there are none.
+    /// A text that names the skipped nodes and tasks. Nil if there are none.
+    var skippedText: String? { (skippedNodes + (tasks ?? []).skippedEntries).summaryText }
+
+    /// A text that names the unfinished nodes and tasks of a run that stopped early. They were in progress or had
+    /// failed. Nil if there are none.
     var unfinishedNodesText: String? {
         if [.finished, .running].contains(state) { return nil }
-        let open = maintenances.filter { ![.returned, .recovered, .skipped, .pending].contains($0.state) }.map(\.node)
+        let nodes = maintenances.filter { ![.returned, .recovered, .skipped, .pending].contains($0.state) }.map(\.node)
+        let open = nodes + (tasks ?? []).filter(\.needsAttention).map(\.label)
         let rest = open.count > 3 ? " and \(open.count - 3) more" : ""
         return open.isEmpty ? nil : "not done: \(open.prefix(3).joined(separator: ", "))\(rest)"
     }

@@ -28,6 +28,8 @@ extension AvailabilityReport {
         package var over: Bool
         /// The run that caused the outage by evicting a pod of the workload. Nil if no run caused it.
         package var cause: OutageCause?
+        /// The task during which the outage began. Nil if there was none, or if `cause` is set.
+        package var duringTask: TaskReference?
         /// The nodes that became NotReady when the outage began. Nil if there were none, or if Evenkeel caused the
         /// outage.
         package var nodesNotReady: [String]?
@@ -37,6 +39,12 @@ extension AvailabilityReport {
     package struct OutageCause: Hashable, Sendable, Codable {
         package var run: String
         package var node: String
+    }
+
+    package struct TaskReference: Hashable, Sendable, Codable {
+        package var run: String
+        /// The name of the task, with its version.
+        package var task: String
     }
 
     /// A workload's readiness at one instant. The values are valid until the time of the next sample.
@@ -89,7 +97,9 @@ extension AvailabilityHistory {
         guard let start = Instant(text: outage.from) else { return outage }
         var outage = outage
         outage.cause = disruptions.cause(of: id, at: start)
-        if outage.cause == nil { outage.nodesNotReady = nodesTurnedNotReady(around: start) }
+        if outage.cause != nil { return outage }
+        outage.duringTask = disruptions.task(affecting: id, at: start)
+        if outage.duringTask == nil { outage.nodesNotReady = nodesTurnedNotReady(around: start) }
         return outage
     }
 

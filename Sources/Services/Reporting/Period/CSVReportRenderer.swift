@@ -1,8 +1,8 @@
 import ClusterModel
 import Foundation
 
-/// Renders a report as CSV (RFC 4180). The cluster and each objective, workload, outage, run, zone, node and probe has
-/// a row. Times are in the report's time zone.
+/// Renders a report as CSV (RFC 4180). The cluster and each objective, workload, outage, run, zone, node, probe and task
+/// has a row. Times are in the report's time zone.
 package enum CSVReportRenderer {
     package static func render(_ report: AvailabilityReport) -> String {
         var rows: [Row] = []
@@ -31,6 +31,9 @@ package enum CSVReportRenderer {
         if let api = report.controlPlane { add("control-plane", api.name, kind: api.source, Row(api.figures)) }
         for probe in report.probes {
             add("probe", "\(probe.workload) \(probe.name)", kind: probe.source, Row(probe.figures))
+        }
+        for task in report.runs.flatMap({ $0.tasks ?? [] }) {
+            add("task", task.label, kind: task.role?.rawValue ?? "once", Row(task))
         }
         return text(rows, report)
     }
@@ -111,12 +114,19 @@ package enum CSVReportRenderer {
             ])
         }
 
+        init(_ task: TaskSummary) {
+            self.init([
+                "from": task.startedAt ?? "", "to": task.endedAt ?? "", "state": task.state.label.lowercased(),
+                "seconds_out_of_service": number(task.role == nil ? nil : task.seconds), "reason": task.reason,
+            ])
+        }
+
         init(_ run: AvailabilityReport.Run) {
             self.init([
                 "from": run.startedAt, "to": run.endedAt ?? "", "state": run.stateLabel,
                 "nodes_done": "\(run.returned)",
                 "nodes": "\(run.totalNodeCount)",
-                "reason": [run.reason, run.unfinishedNodesText, run.skippedNodes.summaryText].compactMap(\.self).joined(
+                "reason": [run.reason, run.unfinishedNodesText, run.skippedText].compactMap(\.self).joined(
                     separator: "; "
                 ),
             ])

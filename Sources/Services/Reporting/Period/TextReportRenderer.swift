@@ -11,8 +11,8 @@ package enum TextReportRenderer {
         let (outages, probes) = (outages(report), TextTable(ReportColumns.probes, report.probes))
         var tables =
             report.run == nil
-            ? [objectives(report), workloads, outages, runs(report), nodes(report), probes]
-            : [objectives(report), workloads, nodes(report), outages, probes]
+            ? [objectives(report), workloads, outages, runs(report), nodes(report), tasks(report), probes]
+            : [objectives(report), workloads, nodes(report), tasks(report), outages, probes]
         tables.removeAll(where: \.rows.isEmpty)
         let rest = footer(report)
         // Reserve four terminal lines below the tables: an empty line, two lines of text and the shell prompt.
@@ -40,7 +40,7 @@ package enum TextReportRenderer {
                 ("\(run.headline) in \(length(run.seconds)), and workloads were down for \(length(down))", .bold),
                 before.isEmpty ? nil : ("\(subject): \(names(before.map(\.workload)))", .warning),
                 run.reason.map { ("it stopped: \($0)", .warning) }, run.unfinishedNodesText.map { ($0, .warning) },
-                run.skippedNodes.summaryText.map { ($0, .warning) }, run.unprovenNodesText.map { ($0, .warning) },
+                run.skippedText.map { ($0, .warning) }, run.unprovenNodesText.map { ($0, .warning) },
                 run.nodesNotReady?.summary(inMaintenance: false).map { ($0, .warning) },
                 run.nodesNotReady?.summary(inMaintenance: true).map { ($0, .plain) },
                 ("\(run.id) on \(report.cluster) by \(run.startedBy), \(times(period, page))", .dim),
@@ -185,6 +185,23 @@ package enum TextReportRenderer {
         let moved = run.maintenances.filter { $0.outOfService > 0 || $0.state != .pending }
         let isDone: (AvailabilityReport.NodeMaintenance) -> Bool = { [.returned, .recovered].contains($0.state) }
         return TextTable(ReportColumns.maintenances(of: run), moved.filter { !isDone($0) } + moved.filter(isDone))
+    }
+
+    /// Returns the table of tasks. For a period, it omits the tasks that have not begun.
+    private static func tasks(_ report: AvailabilityReport) -> TextTable {
+        var table = TextTable([
+            .left("TASK", mayShrink: true), .left("STATE"), .left("BEGAN"), .right("TOOK"),
+            .left("STEPS", mayShrink: true),
+        ])
+        let page = HTMLPageFormatter(report, .en)
+        for task in report.runs.flatMap({ $0.tasks ?? [] }) where report.run != nil || task.state != .waiting {
+            let began = task.startedAt.map { page.timeText($0) }
+            table.add([
+                .init(task.label), .init(task.state.label, task.state.style), .init(began ?? "—"),
+                .init(began == nil ? "—" : length(task.seconds)), .init(task.role == nil ? "" : task.stepsText),
+            ])
+        }
+        return table
     }
 
     private static func runs(_ report: AvailabilityReport) -> TextTable {

@@ -2,11 +2,12 @@ package import Availability
 import ClusterModel
 import Rollout
 
-/// The intervals in which runs disrupted each workload by evicting its pods. An outage counts as planned only if it
-/// begins in such an interval.
+/// The intervals in which runs disrupted each workload by evicting its pods or by running a task. An outage counts as
+/// planned only if it begins in such an interval.
 package struct VoluntaryDisruptions {
     private var times: [WorkloadID: [TimeRange]] = [:]
     private var causes: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
+    private var tasks: [WorkloadID: [(time: TimeRange, task: AvailabilityReport.TaskReference)]] = [:]
 
     /// The tolerance for comparing the times of health samples and run events. They are recorded independently, so a
     /// sample can show an eviction slightly too early.
@@ -29,6 +30,34 @@ package struct VoluntaryDisruptions {
             causes[id, default: []].append((time, evictedPod.cause))
         }
         times = times.mapValues(\.union)
+        for run in runs {
+            for timeline in run.taskTimelines {
+                let task = AvailabilityReport.TaskReference(run: run.run.id, task: timeline.summary.label)
+                for period in timeline.workPeriods { add(task, during: period, to: workloadsWithReplicas) }
+            }
+        }
+    }
+
+    /// A task can affect any workload, for example when it upgrades the network plugin. Its effect lasts until the
+    /// workload has a healthy pod again. It does not explain the outage of a workload that was already down.
+    private mutating func add(
+        _ task: AvailabilityReport.TaskReference,
+        during period: TimeRange,
+        to workloads: [WorkloadID: HealthTimeline]
+    ) {
+        let (start, end) = (period.start + (.zero - Self.clockTolerance), period.end + Self.clockTolerance)
+        let limit = period.end + Self.recoveryTimeout
+        for (id, seen) in workloads where seen.maxHealthy(from: start, through: period.start) != 0 {
+            let recovery = seen.firstTime(withHealthy: 1, from: end) ?? limit
+            tasks[id, default: []].append((TimeRange(from: start, to: min(recovery, limit)), task))
+        }
+    }
+
+    func taskIntervals(_ workload: WorkloadID) -> [TimeRange] { tasks[workload, default: []].map(\.time) }
+
+    /// Returns the task that may have disrupted the workload at `moment`. If there were several, returns the latest.
+    func task(affecting workload: WorkloadID, at moment: Instant) -> AvailabilityReport.TaskReference? {
+        tasks[workload, default: []].last { $0.time.containsInstant(moment) }?.task
     }
 
     /// Returns the run's interval, extended by the time that workloads need to recover, and by a margin for slow
