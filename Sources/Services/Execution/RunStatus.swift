@@ -18,6 +18,8 @@ package struct RunStatus: Hashable, Sendable, Codable {
     package var wait: WaitDescription?
     /// The run's progress at the moment when the current Evenkeel process started or resumed the run.
     package var start: SessionStart?
+    /// The task that the run is working on between two waves.
+    package var task: RunningTaskStatus?
 
     package struct SessionStart: Hashable, Sendable, Codable {
         package var at: Instant
@@ -36,7 +38,8 @@ package struct RunStatus: Hashable, Sendable, Codable {
         total: Int,
         nodes: [NodeRunStatus],
         wait: WaitDescription? = nil,
-        start: SessionStart? = nil
+        start: SessionStart? = nil,
+        task: RunningTaskStatus? = nil
     ) {
         self.at = at
         self.startedAt = startedAt
@@ -47,6 +50,7 @@ package struct RunStatus: Hashable, Sendable, Codable {
         self.nodes = nodes
         self.wait = wait
         self.start = start
+        self.task = task
     }
 }
 

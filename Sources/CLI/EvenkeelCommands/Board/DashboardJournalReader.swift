@@ -86,7 +86,7 @@ actor DashboardJournalReader {
         let report = status(following)
         let state = DashboardState(
             head: head(report, following.history),
-            nodes: nodes(report, following.bars.bars(at: now), now: now),
+            nodes: nodes(report, following.bars.bars(at: now), now: now) + (report.tasks ?? []).map { row(of: $0) },
             workloads: Self.workloads(following.health),
             log: following.log
         )
@@ -213,6 +213,30 @@ actor DashboardJournalReader {
                 }
             )
         }
+    }
+
+    /// Shows a task as a row without a wave. The page lists the row while the task runs or needs the user.
+    private func row(of task: RunStatusReport.TaskEntry) -> DashboardState.Node {
+        let summary = task.summary
+        let start = summary.startedAt.flatMap { Instant(text: $0)?.milliseconds }
+        let end = summary.endedAt.flatMap { Instant(text: $0)?.milliseconds }
+        let phase: NodePhase =
+            switch summary.state {
+            case .running, .unfinished: .inMaintenance
+            case .failed: .failed
+            case .done: .recovered
+            case .skipped, .notNeeded: .skipped
+            case .waiting: .pending
+            }
+        return DashboardState.Node(
+            node: summary.label,
+            wave: 0,
+            phase: phase.rawValue,
+            state: text(summary.state.label),
+            since: end ?? start,
+            text: text(task.explanation),
+            bars: start.map { [DashboardState.PhaseBar(part: "service", from: $0, to: end)] } ?? []
+        )
     }
 
     private static func workloads(

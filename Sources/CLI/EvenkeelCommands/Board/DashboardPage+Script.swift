@@ -98,7 +98,7 @@ extension DashboardPage {
           const drawNext = () => {
             const waves = new Map();
             for (const node of nodes.values()) {
-              if (node.phase === 'waiting') waves.set(node.wave, [...(waves.get(node.wave) || []), node.node]);
+              if (node.phase === 'waiting' && node.wave) waves.set(node.wave, [...(waves.get(node.wave) || []), node.node]);
             }
             const coming = [...waves].sort((one, other) => one[0] - other[0]).slice(0, 3);
             get('waves').replaceChildren(...(coming.length ? coming : [[0, []]]).map(([number, names]) => {

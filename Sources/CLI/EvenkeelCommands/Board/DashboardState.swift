@@ -33,6 +33,7 @@ struct DashboardState: Hashable, Sendable {
 
     struct Node: Hashable, Sendable, Encodable {
         var node: String
+        /// 0 for a task, which runs between the waves.
         var wave: Int
         /// The node's phase, as in `evenkeel status --output json`.
         var phase: String

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Planning
 import Rollout
 import Storage
 import Support
@@ -35,7 +36,9 @@ struct HistoryShowCommand: AsyncParsableCommand {
             let isRun = histories.contains { $0.record.id == subject }
             let logs = histories.sorted { $0.record.startedAt < $1.record.startedAt }.filter { history in
                 if isRun { return history.record.id == subject }
-                return (runID == nil || history.record.id == runID) && history.stateMachine.nodes[subject] != nil
+                let isTask = history.plan.tasks.contains { $0.name == subject }
+                let isKnown = isTask || history.stateMachine.nodes[subject] != nil
+                return (runID == nil || history.record.id == runID) && isKnown
             }.map { RunEventLog($0, of: isRun ? nil : subject) }
             if logs.isEmpty {
                 throw CommandError("\(journals[0].file): knows no run and no node \(subject): see `evenkeel history`")

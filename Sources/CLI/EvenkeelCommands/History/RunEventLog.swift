@@ -24,7 +24,7 @@ struct RunEventLog: Encodable, Sendable {
     var nodeState: String?
     var entries: [Entry]
 
-    /// - Parameter node: the node whose events are listed. Nil for the whole run.
+    /// - Parameter node: the node or task whose events are listed. Nil for the whole run.
     init(_ history: RunHistory, of node: String?) {
         entries = history.events.flatMap { entry -> [Entry] in
             guard node == nil || entry.event.concerns(node ?? "", in: history) else { return [] }
@@ -40,7 +40,11 @@ struct RunEventLog: Encodable, Sendable {
         state = history.state
         reason = history.reason
         waivers = history.waivers.filter { node == nil || $0.contains(node ?? "") }
-        nodeState = node.map { history.nodeStatusText.text(of: $0) }
+        nodeState = node.map { name in
+            if history.stateMachine.nodes[name] != nil { return history.nodeStatusText.text(of: name) }
+            let tasks = RunStatusReport.taskEntries(history).map(\.summary).filter { $0.name == name }
+            return tasks.map { "\($0.label): \($0.state.label)" }.joined(separator: ", ")
+        }
     }
 
     /// Renders one line for each event, with its time in the clock's time zone.
@@ -67,7 +71,7 @@ struct RunEventLog: Encodable, Sendable {
 extension RunEvent {
     /// True if the event belongs in the node's log: events of the node, of its wave, and of the whole run.
     fileprivate func concerns(_ node: String, in history: RunHistory) -> Bool {
-        if let subject = self.node { return subject == node }
+        if let subject = self.node ?? task?.name { return subject == node }
         switch self {
         case .waveAdmitted(let wave, _), .waveFinished(let wave):
             return history.stateMachine.spec.waves.first { $0.number == wave }?.nodes.contains(node) == true

@@ -45,13 +45,16 @@ struct RunResultPrinter {
             return try result.show(as: launch.output)
         }
         try await printReport()
+        let events = try await context.journal.events(of: choice.record.id)
+        let tasks = TaskTimeline.all(of: choice.plan, events, isRunning: false).map(\.summary)
         guard case .halted(let reason) = conclusion.conclusion else {
             if choice.plan.request.trialPhase?.kind == .back {
                 try await PodCreationDryRunCheck.runAndPrint(context.backend)
             }
-            let leftOut = SkippedNodeEntry.all(of: choice.plan, try await context.journal.events(of: choice.record.id))
+            let leftOut = SkippedNodeEntry.all(of: choice.plan, events) + tasks.skippedEntries
             guard launch.failsOnSkippedNodes, !leftOut.isEmpty else { return }
-            throw CommandError("finished, but not with all nodes; \(leftOut.summaryText ?? "")", code: .incomplete)
+            let missing = tasks.skippedEntries.isEmpty ? "nodes" : "its work"
+            throw CommandError("finished, but not with all \(missing); \(leftOut.summaryText ?? "")", code: .incomplete)
         }
         if await run.awaitsWindow {
             return Console.printNote("evenkeel: \(reason); the service continues the run then")
@@ -61,8 +64,12 @@ struct RunResultPrinter {
         }
         let isGate = await run.failedGate != nil
         let subject = choice.plan.request.trialOrRollback.map { "\($0) " } ?? ""
+        let nextSteps = launch.nextStepsMessage(cordoned: await run.cordonedNodes)
+        let skipHint = tasks.first { $0.state == .failed && $0.role == nil }.map {
+            "; to continue without the step, first run `\(launch.commands.skip($0.name))`"
+        }
         throw CommandError(
-            "\(subject)halted safely: \(reason); \(launch.nextStepsMessage(cordoned: await run.cordonedNodes))",
+            "\(subject)halted safely: \(reason); \(nextSteps)\(skipHint ?? "")",
             code: isGate ? .gate : conclusion.isInterrupted ? .interrupted : .halted
         )
     }

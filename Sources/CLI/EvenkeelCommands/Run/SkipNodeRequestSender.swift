@@ -1,10 +1,12 @@
+import ClusterModel
 import Execution
 import Foundation
+import Planning
 import Rollout
 import Storage
 import Support
 
-/// Asks the run that is executing on this computer to skip a node.
+/// Asks the run that is executing on this computer to skip a node or a task.
 struct SkipNodeRequestSender {
     private let location: JournalLocation
     /// How long to wait until the run has read the request to skip a node. A run checks for requests every second.
@@ -22,17 +24,55 @@ struct SkipNodeRequestSender {
             throw CommandError("no run is recorded: there is nothing to skip")
         }
         let history = try await RunHistory.read(record, from: journal, isLast: true)
-        guard history.processID != nil else {
-            let commands = SuggestedCommands(location: location, journal: journal.file)
-            throw CommandError("no run is active: see `evenkeel status`, and continue with `\(commands.resume)`")
+        if history.stateMachine.nodes[node] == nil, history.plan.tasks.contains(where: { $0.name == node }) {
+            return try await skipTask(named: node, in: history, journal: journal.file)
         }
+        guard history.processID != nil else { throw noActiveRun(journal: journal.file) }
         guard let progress = history.stateMachine.nodes[node] else {
             throw CommandError("\(node): is not in the plan of \(record.id): see `evenkeel status --verbose`")
         }
         guard history.stateMachine.maySkip(node) || progress.phase == .failed else {
             throw CommandError("\(node): is done already: see `evenkeel status`")
         }
-        let file = try SkipNodeRequest(node: node, user: CurrentUser.name).write(beside: journal.file)
+        try await send(node, beside: journal.file)
+        let work = history.status?.nodes.first { $0.node == node }?.runningStep
+        return work.map { "\(node): \u{201C}\($0.name)\u{201D} is told to end, and the run continues without the node" }
+            ?? "the run continues without \(node)"
+    }
+
+    /// Skips a task in the active run, or records the request in a halted run.
+    ///
+    /// A killed run is refused: its script may still be at work, and only a resumed run can end it.
+    private func skipTask(named name: String, in history: RunHistory, journal: String) async throws -> String {
+        guard let task = history.stateMachine.remainingTasks.first(where: { $0.name == name }) else {
+            throw CommandError("\(name): is done or skipped already: see `evenkeel status`")
+        }
+        let hasStarted = history.stateMachine.progress(of: task).startedAt != nil
+        let warning = hasStarted ? "; it has started, so check what it has changed" : ""
+        if history.processID != nil {
+            try await send(name, beside: journal)
+            return "the run continues without \(task.title)\(warning)"
+        }
+        if history.state == .aborted { throw CommandError("\(history.record.id) is aborted: there is nothing to skip") }
+        guard case .halted = history.stateMachine.conclusion else { throw noActiveRun(journal: journal) }
+        let lock = try RunLock(journal: journal)
+        let writer = try SQLiteJournal.open(path: journal)
+        let now = max(MonotonicWallClock().now, history.events.last?.at ?? history.record.startedAt)
+        try await writer.record(.skipRequested(node: name, by: CurrentUser.name), run: history.record.id, at: now)
+        try writer.close()
+        _ = consume lock
+        let resume = SuggestedCommands(location: location, journal: journal).resume
+        return "`\(resume)` continues the run without \(task.title)\(warning)"
+    }
+
+    private func noActiveRun(journal: String) -> CommandError {
+        let commands = SuggestedCommands(location: location, journal: journal)
+        return CommandError("no run is active: see `evenkeel status`, and continue with `\(commands.resume)`")
+    }
+
+    /// Writes the request, and waits until the run has read it.
+    private func send(_ name: String, beside journal: String) async throws {
+        let file = try SkipNodeRequest(node: name, user: CurrentUser.name).write(beside: journal)
         let end = ContinuousClock.now + Self.timeout
         while FileManager.default.fileExists(atPath: file) {
             guard ContinuousClock.now < end else {
@@ -41,8 +81,5 @@ struct SkipNodeRequestSender {
             }
             try await ContinuousClock().sleep(for: .milliseconds(100))
         }
-        let work = history.status?.nodes.first { $0.node == node }?.runningStep
-        return work.map { "\(node): \u{201C}\($0.name)\u{201D} is told to end, and the run continues without the node" }
-            ?? "the run continues without \(node)"
     }
 }

@@ -114,7 +114,7 @@ struct RunHistory: Sendable {
         case nil: break
         }
         return stateMachine.stopReason ?? status?.wait?.reason
-            ?? (stateMachine.isAdmitted ? nil : stateMachine.pauseReason)
+            ?? (stateMachine.isAdmitted || status?.task != nil ? nil : stateMachine.pauseReason)
     }
 
     /// Describes the state of each node.
@@ -139,13 +139,13 @@ struct RunHistory: Sendable {
         }
     }
 
-    /// True if the run was interrupted, for example by Ctrl-C. False if the run was resumed or a node failed after the
+    /// True if the run was interrupted, for example by Ctrl-C. False if the run was resumed or something failed after the
     /// interruption.
     private var wasInterrupted: Bool {
         for entry in events.reversed() {
             switch entry.event {
             case .interrupted: return true
-            case .resumed, .nodeFailed: return false
+            case .resumed, .nodeFailed, .taskFailed: return false
             default: continue
             }
         }
@@ -156,13 +156,14 @@ struct RunHistory: Sendable {
 extension RunHistory {
     /// Creates the history of a run without any events.
     init(_ record: RunMetadata, _ plan: Plan) {
-        let spec = RunSpec(
+        var spec = RunSpec(
             waves: plan.waves,
             steps: [:],
             targetVersion: plan.request.targetVersion,
             soak: plan.policy.canary?.soak ?? .zero,
             returnsNodes: plan.request.returnsNodes
         )
+        (spec.tasks, spec.controlPlaneNodes) = (plan.tasks, plan.controlPlaneNodes)
         self.init(record: record, plan: plan, events: [], stateMachine: RunStateMachine(spec))
     }
 }

@@ -31,11 +31,19 @@ struct RunStatusRenderer {
 
     var lines: [String] {
         let (head, end) = (verdict + startedByLines, nextCommands)
+        let taskTable = taskRenderer.table
         // Reserve seven lines for the empty lines and for the table's header and footer.
-        let maxLines = max(8, style.height - head.count - end.count - 7)
+        let maxLines = max(8, style.height - head.count - end.count - taskTable.count - 7)
         let needs = folded(actionItems, into: maxLines * 2 / 3)
-        let parts = [head, table(rows: max(3, maxLines - needs.count)), needs + end]
+        let nodeTable = report.nodes.isEmpty && !tasks.isEmpty ? [] : table(rows: max(3, maxLines - needs.count))
+        let parts = [head, nodeTable, taskTable, needs + end]
         return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
+    }
+
+    private var tasks: [TaskSummary] { report.tasks?.map(\.summary) ?? [] }
+
+    private var taskRenderer: TaskStatusRenderer {
+        TaskStatusRenderer(tasks: report.tasks ?? [], runState: report.state, commands: commands, style: style)
     }
 
     // MARK: The summary line
@@ -43,7 +51,8 @@ struct RunStatusRenderer {
     private var verdict: [String] {
         let (word, textStyle) = report.state.label
         let indent = String(repeating: " ", count: word.count + 2)
-        var text = "\(plan.request.title): \(report.nodesDone) of \(report.nodesTotal) nodes done"
+        let progress = tasks.progressText(nodesDone: report.nodesDone, nodesTotal: report.nodesTotal)
+        var text = "\(plan.request.title): \(progress) done"
         if report.state == .running {
             let left = RemainingTimeEstimator(estimate: plan.estimate, start: start)
             text += left.text(at: now, done: report.nodesDone, of: report.nodesTotal).map { ", \($0)" } ?? ""
@@ -56,9 +65,11 @@ struct RunStatusRenderer {
         return lines
     }
 
-    /// Why the run has stopped, without the nodes' failure messages. Those are shown further down.
+    /// Why the run has stopped, without the failure messages of nodes and tasks. Those are shown further down.
     private var shortReason: String? {
-        report.nodes.reduce(report.reason) { reason, node in
+        let failure = tasks.first { $0.state == .failed }?.reason
+        let reason = failure.flatMap { report.reason?.replacing(": \($0)", with: " has failed") } ?? report.reason
+        return report.nodes.reduce(reason) { reason, node in
             guard let failure = node.failure else { return reason }
             return reason == failure
                 ? "\(node.node) has failed" : reason?.replacing(": \(failure)", with: " has failed")
@@ -121,7 +132,10 @@ struct RunStatusRenderer {
         for (nodes, why, output) in failures {
             let others = nodes.count - 1
             let subject = others == 0 ? "\(nodes[0]) needs" : "\(nodes[0]) and \(others.counted("other node")) need"
-            need("\(subject) you: \(why)", quoted(output) + ["    see its history:  \(commands.history(of: nodes[0]))"])
+            need(
+                "\(subject) you: \(why)",
+                style.quoted(output) + ["    see its history:  \(commands.history(of: nodes[0]))"]
+            )
         }
         for left in report.skippedNodes { need("\(left.node) was skipped: \(left.reason)") }
         for node in report.nodes {
@@ -134,7 +148,7 @@ struct RunStatusRenderer {
                 ["    \(commands.uncordon(drained.node))"]
             )
         }
-        return needs + slowStepLines
+        return needs + slowStepLines + taskRenderer.actionItems
     }
 
     /// The failed nodes, grouped by identical reason and output.
@@ -168,17 +182,13 @@ struct RunStatusRenderer {
         return lines
     }
 
-    private func quoted(_ output: [String]) -> [String] {
-        output.map { "    | \(TerminalText.truncated(TerminalText.sanitized($0), to: style.textWidth - 6))" }
-    }
-
     /// Shows each playbook step that takes far longer than on other nodes, with the command to skip its node.
     private var slowStepLines: [[String]] {
         report.nodes.compactMap { node -> [String]? in
             guard let work = node.runningStep, work.isSlow || report.state == .stopping else { return nil }
             let text = "\(node.node) is still at work: \(node.explanation)"
             return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
-                + quoted(work.output.dropLast())
+                + style.quoted(work.output.dropLast())
                 + ["    end the step, and continue without \(node.node):  \(commands.skip(node.node))"]
         }
     }
@@ -186,11 +196,15 @@ struct RunStatusRenderer {
     private var nextCommands: [String] {
         switch report.state {
         case .running: ["Nothing to do. To stop it safely:  \(commands.pause)"]
+        case .stopping where tasks.contains(where: { $0.state == .running }):
+            ["It stops once the running task has ended."]
         case .stopping, .aborting: ["It stops once the nodes in maintenance are done."]
         case .crashed where report.next == commands.abort:
             ["Finish the abort:   \(commands.abort)", "Or resume the run:  \(commands.resume)"]
         case .paused, .halted, .crashed: ["Resume it:  \(commands.resume)", "Or abort:   \(commands.abort)"]
         case .finished: hintsAfterTrial + ["See the downtime:  \(commands.report)"]
+        case .aborted where tasks.contains(where: { $0.needsAttention && $0.startedAt != nil }):
+            ["An abort does not undo a task: check what it has changed."] + cordonedNodeLines + hintsAfterAbortedFinish
         case .aborted:
             (cordonedNodeLines.isEmpty ? ["Nothing to do: its nodes are back in service."] : cordonedNodeLines)
                 + hintsAfterAbortedFinish

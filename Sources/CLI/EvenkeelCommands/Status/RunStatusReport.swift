@@ -96,6 +96,8 @@ struct RunStatusReport: Encodable {
     var nodesDone: Int
     var nodesTotal: Int
     var nodes: [NodeEntry]
+    /// The steps that run once, and the machines that are no Nodes. Nil if the run has none.
+    var tasks: [TaskEntry]?
     /// The nodes that the user has selected for maintenance, but that the plan or the run skips.
     var skippedNodes: [SkippedNodeEntry]
     var sessions: [StartOrResumeEntry]
@@ -132,6 +134,8 @@ struct RunStatusReport: Encodable {
         plan = history.planDigest
         (wave, waves) = stateMachine.waveNumbers
         nodes = Self.entries(history)
+        let taskEntries = Self.taskEntries(history)
+        tasks = taskEntries.isEmpty ? nil : taskEntries
         skippedNodes = SkippedNodeEntry.all(of: history.plan, history.events)
         let missing = Set(skippedNodes.map(\.node))
         nodesDone = nodes.count {
@@ -191,12 +195,17 @@ struct RunStatusReport: Encodable {
         }
     }
 
-    /// Returns the last three output lines of each node's failed step. The very last line alone is often not helpful.
+    /// Returns the last three lines of a step's output. The very last line alone is often not helpful.
+    static func lastLines(of output: String) -> [String]? {
+        let lines = output.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
+        return lines.isEmpty ? nil : lines.suffix(3).map(String.init)
+    }
+
+    /// Returns the last output lines of each node's failed step.
     private static func failedStepOutput(_ events: [RecordedEvent]) -> [String: [String]] {
         events.reduce(into: [:]) { outputByNode, entry in
             guard case .stepFinished(let node, _, let report) = entry.event else { return }
-            let lines = report.output.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
-            outputByNode[node] = report.outcome == .failed && !lines.isEmpty ? lines.suffix(3).map(String.init) : nil
+            outputByNode[node] = report.outcome == .failed ? lastLines(of: report.output) : nil
         }
     }
 
@@ -214,7 +223,7 @@ struct RunStatusReport: Encodable {
 
     private enum CodingKeys: String, CodingKey {
         case run, cluster, state, reason, wait, process, startedAt, startedBy, plan, wave, waves, nodesDone, nodesTotal,
-            nodes
+            nodes, tasks
         case skippedNodes = "leftOut"
         case sessions = "hands"
         case waivers

@@ -57,9 +57,12 @@ extension RunStateMachine {
     }
 
     /// Describes what keeps the current wave from starting or ending, such as a NotReady node or missing pods. Nil
-    /// while the wave's nodes are in maintenance.
+    /// while the wave's nodes are in maintenance, and while a task runs.
     package func waveWaitDescription() -> WaitDescription? {
-        guard conclusion == nil, let currentWave, let cluster else { return nil }
+        guard conclusion == nil, runningTask == nil, let cluster else { return nil }
+        guard let currentWave else {
+            return remainingTasks.isEmpty ? nil : pauseReason.map { WaitDescription($0, since: waitingSince ?? now) }
+        }
         if awaitedWindowStart == nil, let reasonToPauseNodeStarts { return reasonToPauseNodeStarts }
         let began = waitingSince ?? lastNodeEventAt ?? now
         if let node = beingPrepared.first {

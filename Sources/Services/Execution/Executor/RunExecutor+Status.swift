@@ -1,4 +1,5 @@
 import ClusterModel
+import Planning
 import Rollout
 import Support
 
@@ -28,8 +29,18 @@ extension RunExecutor {
             total: stateMachine.nodes.count,
             nodes: counts.unrecovered.compactMap(status),
             wait: waits.run,
-            start: start
+            start: start,
+            task: runningTaskStatus
         )
+    }
+
+    var runningTaskStatus: RunningTaskStatus? {
+        guard let task = stateMachine.runningTask else { return nil }
+        if let wait = stepWaits[task.name] { return RunningTaskStatus(task: task, wait: wait) }
+        var step = steps.runningStep(on: task.name)
+        // A step that runs once has no other nodes to compare with.
+        if task.machine == nil { step?.medianDuration = nil }
+        return RunningTaskStatus(task: task, runningStep: step)
     }
 
     private func status(of node: String) -> NodeRunStatus? {

@@ -1,4 +1,5 @@
 import ClusterModel
+import Planning
 import Rollout
 import Support
 
@@ -49,6 +50,11 @@ extension RunExecutor {
             }
             reportWait(.node(node, reason: reason, until: wait.until))
         }
+        if let status = runningTaskStatus, let work = status.runningStep, work.isSlow(at: now) || work.isBlocked {
+            let quotedName = ShellQuoting.quoted(status.task.name)
+            let reason = "\(work.text(at: now)); end it, and continue without it, with `evenkeel skip \(quotedName)`"
+            reportWait(.node(status.task.name, reason: reason, until: nil))
+        }
         if let wait = waits.run, now.since(wait.since) >= Self.minReportedWait, waitThrottle.current.isEmpty {
             reportWait(.run(reason: wait.reason, until: wait.until))
         }
@@ -58,6 +64,8 @@ extension RunExecutor {
     /// Stops repeating a "waiting for …" message once an event shows that the wait is over.
     func endWait(after event: RunEvent) {
         if case .gatePassed(let gate, _) = event { waitThrottle.gatePassed(gate) }
+        // A task makes progress only when the run waits for nothing else, such as a maintenance window.
+        if event.task != nil { waitThrottle.waveBegan() }
         guard let node = event.node, setup.showsWaitReasons, !event.isReadinessChange else { return }
         waits.nodes[node] = event.isEvictionEvent ? stateMachine.waitDescription(of: node) : nil
         if event.isEvictionEvent { return }

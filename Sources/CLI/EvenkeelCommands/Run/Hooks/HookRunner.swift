@@ -2,6 +2,7 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import Reporting
 import Rollout
 import Support
 
@@ -45,7 +46,8 @@ struct HookRunner: Sendable {
             (nodesDone, nodesTotal) = (ending.nodesDone, ending.nodesTotal)
             (secondsDown, next) = (ending.secondsDown, ending.nextCommand)
             let down = DurationFormatter.text(.seconds(ending.secondsDown))
-            text += "; \(ending.nodesDone) of \(ending.nodesTotal) nodes are done, and workloads were down for \(down)"
+            let progress = ending.tasks.progressText(nodesDone: ending.nodesDone, nodesTotal: ending.nodesTotal)
+            text += "; \(progress) are done, and workloads were down for \(down)"
             if let next { text += "; next: `\(next)`" }
         }
     }
@@ -58,6 +60,7 @@ struct HookRunner: Sendable {
         var secondsDown: Double
         /// The command that the user should run next, if any.
         var nextCommand: String?
+        var tasks: [TaskSummary] = []
     }
 
     /// How long queued messages are still delivered after the run has ended. Enough for a receiver that hangs for a

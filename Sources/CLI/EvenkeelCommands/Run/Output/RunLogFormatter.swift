@@ -133,6 +133,20 @@ struct RunLogFormatter {
             "gate \u{201C}\(gate)\u{201D} stays closed \(Self.gateText(position)): \(reason)"
         case .relocating(let relocation, _): "\(relocation.node): \(relocation.pod) moves to an emptier node"
         case .rebalanced(let sum): sum.text
+        default: event.task.flatMap { line(for: event, of: $0) }
+        }
+    }
+
+    private func line(for event: RunEvent, of task: RunTask) -> String? {
+        let subject = task.titleWithVersion
+        return switch event {
+        case .taskStarted: "\(subject): starts"
+        case .taskRebooting: "\(task.title): reboots"
+        case .taskStepFinished(_, _, let report) where task.machine != nil: step(report, on: task.name)
+        case .taskStepFinished(_, _, let report) where report.outcome == .alreadyDone: "\(subject): nothing to do"
+        case .taskFinished: "\(subject): done"
+        case .taskFailed(_, let reason): "\(subject): FAILED: \(reason)"
+        case .taskSkipped(_, let reason): "\(subject): skipped: \(reason)"
         default: nil
         }
     }
@@ -158,6 +172,9 @@ struct RunLogFormatter {
         switch event {
         case .podGone(let node, let pod, _): ["\(node): \(pod) is gone"]
         case .stepFinished(let node, _, let report): output(of: report, on: node)
+        case .taskStepFinished(let task, _, let report) where task.machine != nil: output(of: report, on: task.name)
+        case .taskStepFinished(let task, _, let report):
+            report.output.split(separator: "\n").map { "\(task.name) | \($0)" }
         case .prepared(let node, let steps): steps.flatMap { output(of: $0, on: node) }
         default: []
         }
@@ -191,6 +208,10 @@ struct RunLogFormatter {
         let left = DurationFormatter.text(deadline.since(instant))
         return "; waits until \(clock.time(deadline)) (another \(left)), then halts safely"
     }
+}
+
+extension RunTask {
+    fileprivate var titleWithVersion: String { version.map { "\(title) (\($0))" } ?? title }
 }
 
 extension [PlaybookStepResult] {

@@ -16,7 +16,7 @@ struct RunProgressTable: Hashable, Sendable {
     func lines(at now: Instant, in size: TerminalSize) -> [String] {
         // Leave the last column empty, because a terminal may wrap a line that fills it.
         let width = max(1, size.columns - 1)
-        let head = [headline(now)] + waiting(now)
+        let head = [headline(now)] + waiting(now) + runningTask(now)
         let maxRows = max(1, size.rows - 3 - head.count)
         var table = TextTable([
             .left("NODE", mayShrink: true), .left("STATE", mayShrink: true), .right("PODS LEFT"), .right("FOR"),
@@ -28,7 +28,9 @@ struct RunProgressTable: Hashable, Sendable {
             .sorted { (Self.rank($0.element), $0.offset) < (Self.rank($1.element), $1.offset) }.map(\.element)
         for node in nodes.prefix(maxRows) { table.add(cells(node, now)) }
         var lines = head
-        lines += table.render(width: width, color: false).split(separator: "\n").map(String.init)
+        if status.total > 0, status.task == nil || !nodes.isEmpty {
+            lines += table.render(width: width, color: false).split(separator: "\n").map(String.init)
+        }
         if nodes.count > maxRows { lines.append("and \(nodes.count - maxRows) more nodes") }
         return lines.prefix(max(1, size.rows - 1)).map { TerminalText.truncated($0, to: width) }
     }
@@ -38,9 +40,8 @@ struct RunProgressTable: Hashable, Sendable {
         let left = RemainingTimeEstimator(estimate: estimate, start: status.start)
             .text(at: now, done: status.done, of: status.total)
         let elapsed = DurationFormatter.text(.seconds(now.since(status.startedAt).components.seconds))
-        let parts = [
-            title, "\(status.done) of \(status.total) nodes done", left, "started \(elapsed) ago",
-        ]
+        let done: String? = status.total > 0 ? "\(status.done) of \(status.total) nodes done" : nil
+        let parts = [title, done, left, "started \(elapsed) ago"]
         return parts.compactMap(\.self).joined(separator: "   ")
     }
 
@@ -49,6 +50,13 @@ struct RunProgressTable: Hashable, Sendable {
             return ["waits for \(Self.age(wait.since, now)) already: \(wait.reason)"]
         }
         return status.wait.map { ["waits for \(Self.age($0.since, now)) already: \($0.reason)"] } ?? []
+    }
+
+    private func runningTask(_ now: Instant) -> [String] {
+        guard let running = status.task, let activity = running.activity(at: now) else { return [] }
+        // The text of a running step already has its name.
+        let hasName = running.task.machine == nil && running.runningStep != nil
+        return [TerminalText.sanitized(hasName ? activity : "\(running.task.title): \(activity)")]
     }
 
     private func cells(_ node: NodeRunStatus, _ now: Instant) -> [TextTable.Cell] {

@@ -48,7 +48,7 @@ struct RunProgressTracker: Hashable, Sendable {
     mutating func record(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .cordoned(let node): cordonTimes[node] = instant
-        case .waveAdmitted, .startedEarly, .gatePassed: currentWait = nil
+        case .waveAdmitted, .startedEarly, .gatePassed, .taskStarted: currentWait = nil
         default: break
         }
     }
