@@ -65,7 +65,7 @@ import Testing
         let step = PlaybookStep(name: "s", run: "x")
         #expect(playbook == Playbook(name: "a", stages: [StepsForNodeRoles(steps: [step])], file: "p.yaml"))
         #expect(step.timeout == .seconds(300) && step.retries == 0 && step.become && !step.reboot)
-        for role in PlaybookNodeRole.allCases { #expect(playbook.steps(for: role) == [step]) }
+        for role in PlaybookNodeRole.ofNodes { #expect(playbook.steps(for: role) == [step]) }
     }
 
     @Test func `an anchor shares steps between stages`() throws {

@@ -20,6 +20,7 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var requires = PlaybookRequirements()
     /// The included files of shell functions. Every script of the playbook loads them in this order.
     package var functions: [PlaybookShellLibrary] = []
+    package var onceSteps: [PlaybookOnceStep] = []
 
     package static let defaultRebootTimeout: Duration = .seconds(600)
 
@@ -97,7 +98,7 @@ package struct StepsForNodeRoles: Codable, Hashable, Sendable {
     package var steps: [PlaybookStep]
 
     package init(
-        roles: Set<PlaybookNodeRole> = Set(PlaybookNodeRole.allCases),
+        roles: Set<PlaybookNodeRole> = Set(PlaybookNodeRole.ofNodes),
         preflight: [PlaybookStep] = [],
         prepare: [PlaybookStep] = [],
         steps: [PlaybookStep] = []
@@ -133,8 +134,26 @@ extension Playbook {
     /// All steps of the playbook, in the order of the file. A step that the playbook repeats for several node roles is
     /// listed only once.
     package var distinctSteps: [PlaybookStep] {
-        stages.flatMap { $0.preflight + $0.prepare + $0.steps }.reduce(into: []) {
+        (stageSteps + onceSteps.map(\.step)).reduce(into: []) {
             if !$0.contains($1) { $0.append($1) }
         }
     }
+
+    private var stageSteps: [PlaybookStep] { stages.flatMap { $0.preflight + $0.prepare + $0.steps } }
+
+    /// The roles of all Nodes, and the roles of other machines for which the playbook has steps.
+    package var roles: [PlaybookNodeRole] {
+        PlaybookNodeRole.allCases.filter { PlaybookNodeRole.ofNodes.contains($0) || !steps(for: $0).isEmpty }
+    }
+
+    /// The checks and steps that run on the operator's computer.
+    package var operatorSteps: [PlaybookStep] { distinctSteps.filter { $0.location == .operator } }
+
+    /// Where the `needed` script runs, and where the programs of `requires` must be. This is the operator's computer if
+    /// no check or step runs on the nodes.
+    package var mainLocation: PlaybookStep.Location {
+        operatorSteps.isEmpty || stageSteps.contains { $0.location == .node } ? .node : .operator
+    }
+
+    package var needsSSH: Bool { mainLocation == .node || onceSteps.contains { $0.step.location == .node } }
 }

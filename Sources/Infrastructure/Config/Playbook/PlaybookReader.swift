@@ -63,6 +63,7 @@ struct PlaybookReader {
         Self.readSettings(document, into: &playbook)
         let reader = PlaybookStepReader(inputs: playbook.inputs, includes: includes)
         playbook.needed = document["needed"].flatMap(reader.script) ?? playbook.needed
+        playbook.onceSteps += document["once"].flatMap { reader.onceSteps($0, after: playbook.onceSteps) } ?? []
         guard let ownStages = Self.stages(document, reader, needsSteps: needsSteps), name != nil else { return nil }
         for other in reader.includedPlaybooks {
             playbook.add(functions: other.functions)
@@ -132,11 +133,15 @@ struct PlaybookReader {
             guard let steps = document["steps"].flatMap(reader.steps) else { return nil }
             stages = [(StepsForNodeRoles(steps: steps.map(\.step)), steps.map(\.name))]
         }
+        let everyRole = Set(PlaybookNodeRole.allCases)
         if let prepare = document["prepare"].flatMap(reader.preparations) {
-            stages.insert((StepsForNodeRoles(prepare: prepare.map(\.step)), prepare.map(\.name)), at: 0)
+            stages.insert(
+                (StepsForNodeRoles(roles: everyRole, prepare: prepare.map(\.step)), prepare.map(\.name)),
+                at: 0
+            )
         }
         if let preflight = document["preflight"].flatMap(reader.preflight) {
-            stages.insert((StepsForNodeRoles(preflight: preflight), []), at: 0)
+            stages.insert((StepsForNodeRoles(roles: everyRole, preflight: preflight), []), at: 0)
         }
         return stages
     }
@@ -178,8 +183,9 @@ struct PlaybookReader {
     private static func reportRepeatedNames(_ stages: [LocatedStepsForRoles]) {
         var seen: [PlaybookNodeRole: Set<String>] = [:]
         for (stage, nodes) in stages {
+            let roles = stage.roles.sorted { $0.rawValue < $1.rawValue }
             for (step, node) in zip(stage.prepare + stage.steps, nodes) {
-                let repeated = stage.roles.sorted { $0.rawValue < $1.rawValue }.filter {
+                let repeated = roles.filter {
                     !seen[$0, default: []].insert(step.name).inserted
                 }
                 guard let role = repeated.first else { continue }
@@ -239,6 +245,7 @@ extension Playbook {
         requires.include(other.requires)
         add(inputs: other.inputs)
         add(functions: other.functions)
+        onceSteps += other.onceSteps.filter { !onceSteps.contains($0) }
     }
 
     /// Adds inputs. A new input replaces an existing input with the same name.

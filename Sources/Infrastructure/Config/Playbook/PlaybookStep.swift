@@ -20,6 +20,14 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
     package var retries: Int
     /// If true, the step's scripts run as root. The setting `ssh.become` says how, for example with sudo.
     package var become: Bool
+    package var location: Location
+
+    /// Where the scripts of a step run.
+    package enum Location: String, CaseIterable, Codable, Hashable, Sendable {
+        case node
+        /// The computer on which Evenkeel runs. The scripts have the account and the keys of its user.
+        case `operator`
+    }
 
     package static let defaultTimeout: Duration = .seconds(300)
     package static let maxRetries = 10
@@ -34,7 +42,8 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
         reboot: Bool = false,
         timeout: Duration = defaultTimeout,
         retries: Int = 0,
-        become: Bool = true
+        become: Bool = true,
+        location: Location = .node
     ) {
         self.name = name
         self.check = check
@@ -45,7 +54,8 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
         self.reboot = reboot
         self.timeout = timeout
         self.retries = retries
-        self.become = become
+        self.become = become && location == .node
+        self.location = location
     }
 
     /// The scripts that this step defines, in the order in which they run.

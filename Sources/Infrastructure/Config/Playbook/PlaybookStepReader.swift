@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// Parses the steps of a playbook.
 final class PlaybookStepReader {
     private let uploads: PlaybookUploadReader
@@ -41,7 +43,7 @@ final class PlaybookStepReader {
         }
         guard let node = keys["include"], let content = includes.content(node) else { return nil }
         guard case .playbook(let other) = content, other.needed == nil, other.nodes == nil,
-            other.requires == PlaybookRequirements(),
+            other.requires == PlaybookRequirements(), other.onceSteps.isEmpty,
             other.stages.allSatisfy({ $0 == StepsForNodeRoles(steps: $0.steps) })
         else {
             return node.reportProblem(
@@ -75,14 +77,48 @@ final class PlaybookStepReader {
             reboot: keys["reboot"]?.boolean() ?? false,
             timeout: keys["timeout"]?.duration() ?? PlaybookStep.defaultTimeout,
             retries: keys["retries"]?.integer(in: 0...PlaybookStep.maxRetries) ?? 0,
-            become: keys["become"]?.boolean() ?? true
+            become: keys["become"]?.boolean() ?? true,
+            location: keys["on"]?.choice(PlaybookStep.Location.self) ?? .node
         )
+        if step.location == .operator { refuseNodeKeys(keys, of: step) }
         if !step.reboot, !["check", "upload", "run", "verify"].contains(where: keys.has) {
             let fix = "give it `check`, `upload`, `run`, `verify` or `reboot: true`"
             keys.node.reportProblem("the step does nothing", fix: fix)
         }
         guard let name, text != nil else { return nil }
         return (step, name)
+    }
+
+    /// Reports the keys that have no meaning on the operator's computer.
+    private func refuseNodeKeys(_ keys: YAMLMapping, of step: PlaybookStep) {
+        let fix = "move it to a step of its own, without `on: operator`"
+        keys["upload"]?.reportProblem("a step on the operator's computer cannot upload", fix: fix)
+        if step.reboot { keys["reboot"]?.reportProblem("a step on the operator's computer cannot reboot", fix: fix) }
+        if keys["become"]?.boolean() == true {
+            keys["become"]?.reportProblem(
+                "a step on the operator's computer runs as the user of Evenkeel",
+                fix: "take out `become`"
+            )
+        }
+    }
+
+    /// Parses the steps that run once.
+    ///
+    /// - Parameter included: the steps of included playbooks. Their names are taken.
+    func onceSteps(_ node: YAMLValueWithLocation, after included: [PlaybookOnceStep]) -> [PlaybookOnceStep]? {
+        guard let items = node.items(of: "steps") else { return nil }
+        guard !items.isEmpty else { return node.reportProblem("has no step") }
+        var names = Set(included.map(\.step.name))
+        return items.compactMap { item in
+            guard let keys = item.mapping(keys: PlaybookYAMLSection.once.keys) else { return nil }
+            let point = keys.required("when")?.choice(PointInRun.self)
+            let minors = keys["minors"].flatMap(PlaybookOnceStep.MinorSelection.read)
+            guard let (step, name) = step(keys), let point else { return nil }
+            guard names.insert(step.name).inserted else {
+                return name.reportProblem("`once` has a step `\(step.name)` already", fix: "name it otherwise")
+            }
+            return PlaybookOnceStep(step, at: point, minors: minors)
+        }
     }
 
     func script(_ node: YAMLValueWithLocation) -> String? {

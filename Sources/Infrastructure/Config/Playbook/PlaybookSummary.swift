@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// A playbook in the form that is printed for the user, as text or as JSON.
 package struct PlaybookSummary: Encodable, Sendable {
     struct Input: Encodable, Sendable {
@@ -29,6 +31,15 @@ package struct PlaybookSummary: Encodable, Sendable {
         var timeout: String
         var retries: Int
         var become: Bool
+        /// Nil for a step that runs on the node.
+        var on: PlaybookStep.Location?
+    }
+
+    struct OnceStep: Encodable, Sendable {
+        var when: PointInRun
+        /// The minor versions for which the step runs, or only the word `each`.
+        var minors: [String]?
+        var step: Step
     }
 
     struct NodeRoleSteps: Encodable, Sendable {
@@ -51,6 +62,7 @@ package struct PlaybookSummary: Encodable, Sendable {
     var needed: String?
     var rebootTimeout: String
     var roles: [NodeRoleSteps]
+    var once: [OnceStep]?
 
     /// Creates the printable summary of a playbook.
     ///
@@ -72,6 +84,7 @@ package struct PlaybookSummary: Encodable, Sendable {
                 secret: $0.secret
             )
         }
+        once = playbook.onceSteps.isEmpty ? nil : playbook.onceSteps.map(OnceStep.init)
         roles = wanted.map { role in
             NodeRoleSteps(
                 role: role.rawValue,
@@ -103,8 +116,32 @@ extension PlaybookSummary.Step {
             undo: step.undo,
             timeout: DurationSyntax.format(step.timeout),
             retries: step.retries,
-            become: step.become
+            become: step.become,
+            on: step.location == .node ? nil : step.location
         )
+    }
+}
+
+extension PlaybookSummary.OnceStep {
+    fileprivate init(_ once: PlaybookOnceStep) {
+        let minors: [String]? =
+            switch once.minors {
+            case .each: ["each"]
+            case .only(let minors): minors
+            case nil: nil
+            }
+        self.init(when: once.point, minors: minors, step: PlaybookSummary.Step(once.step))
+    }
+
+    fileprivate var title: String {
+        let point =
+            switch when {
+            case .beforeFirstNode: "before the first node"
+            case .afterControlPlane: "after the control plane"
+            case .afterLastNode: "after the last node"
+            }
+        let minors = minors.map { $0 == ["each"] ? " of each minor" : " of \($0.joined(separator: ", "))" }
+        return "once, \(point)\(minors ?? "")"
     }
 }
 
@@ -127,6 +164,9 @@ extension PlaybookSummary {
         lines += formatSection("before any node leaves service", \.prepare, withScripts)
         let isPrepared = roles.contains { !$0.prepare.isEmpty || !$0.preflight.isEmpty }
         lines += formatSection(isPrepared ? "while the node is out of service" : nil, \.steps, withScripts)
+        for (index, entry) in (once ?? []).enumerated() {
+            lines += ["", entry.title] + entry.step.lines(number: index + 1, withScripts: withScripts)
+        }
         for file in functions where withScripts {
             lines += ["", "functions of \(file.file):"] + file.text.split(separator: "\n").map { "  \($0)" }
         }
@@ -195,7 +235,8 @@ extension PlaybookSummary.Step {
             ("check", check != nil), ("upload", !upload.isEmpty), ("run", run != nil), ("reboot", reboot),
             ("verify", verify != nil), ("undo", undo != nil),
         ]
-        let limits = ["timeout \(timeout)", retries > 0 ? "retries \(retries)" : nil, become ? nil : "not as root"]
+        let account = on == .operator ? "on the operator's computer" : become ? nil : "not as root"
+        let limits = ["timeout \(timeout)", retries > 0 ? "retries \(retries)" : nil, account]
         return [parts.filter(\.1).map(\.0).joined(separator: " \u{2192} ")] + limits.compactMap(\.self)
     }
 }

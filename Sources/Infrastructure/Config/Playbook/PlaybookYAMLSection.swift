@@ -6,6 +6,7 @@ package enum PlaybookYAMLSection: String, CaseIterable, Sendable {
     case stage = "stages[]"
     case preflight = "preflight[]"
     case step = "steps[]"
+    case once = "once[]"
     case upload = "steps[].upload"
 
     package var keys: [String] {
@@ -13,14 +14,18 @@ package enum PlaybookYAMLSection: String, CaseIterable, Sendable {
         case .document:
             [
                 "name", "description", "inputs", "needed", "prepare", "stages", "steps", "rebootTimeout", "nodes",
-                "needsPatch", "requires", "include", "preflight",
+                "needsPatch", "requires", "include", "preflight", "once",
             ]
         case .input: ["description", "default", "required", "secret"]
         case .requires: ["purpose", "distributions", "systems", "programs"]
         case .stage: ["roles", "preflight", "prepare", "steps"]
-        case .preflight: ["name", "run", "timeout", "become"]
+        case .preflight: ["name", "run", "timeout", "become", "on"]
         case .step:
-            ["name", "check", "upload", "run", "reboot", "verify", "undo", "timeout", "retries", "become", "include"]
+            [
+                "name", "check", "upload", "run", "reboot", "verify", "undo", "timeout", "retries", "become", "include",
+                "on",
+            ]
+        case .once: ["name", "when", "minors", "on", "check", "run", "verify", "undo", "timeout", "retries", "become"]
         case .upload: ["file", "folder", "to", "sha256", "mode"]
         }
     }

@@ -4,9 +4,15 @@
 /// `flock`, or hard links if the node has no `flock` command.
 package struct NodeScriptLock: Hashable, Sendable {
     let fileName: String
+    /// The folders that may hold the lock file, as shell words. The first writable one is used.
+    private let folderWords: [String]
 
     /// Creates the lock for the node with this name.
-    package init(node: String) {
+    ///
+    /// - Parameter folders: absolute paths in place of the usual folders on a node.
+    package init(node: String, folders: [String] = []) {
+        let usualFolders = [#""${HOME:-/run}/.evenkeel-locks""#, "/run/evenkeel-locks"]
+        folderWords = folders.isEmpty ? usualFolders : folders.map(RemoteScriptRenderer.quoted)
         let isPlain = { (byte: UInt8) in
             (byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7A || (byte >= 0x30 && byte <= 0x39) || byte == 0x2D
                 || byte == 0x2E
@@ -20,7 +26,7 @@ package struct NodeScriptLock: Hashable, Sendable {
     var findFileLines: [String] {
         [
             "_evenkeel_lock=",
-            "for _evenkeel_folder in \"${HOME:-/run}/.evenkeel-locks\" /run/evenkeel-locks; do",
+            "for _evenkeel_folder in \(folderWords.joined(separator: " ")); do",
             "if mkdir -p -m 700 \"$_evenkeel_folder\" 2>/dev/null"
                 + " && ( : >>\"$_evenkeel_folder/\(fileName)\" ) 2>/dev/null; then",
             "_evenkeel_lock=$_evenkeel_folder/\(fileName)",

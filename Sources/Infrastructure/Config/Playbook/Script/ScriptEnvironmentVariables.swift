@@ -39,6 +39,13 @@ package struct ScriptEnvironmentVariables: Hashable, Sendable {
     /// The names of the environment variables that Evenkeel sets, in the same order as in the documentation.
     package static let names = ["NODE", "ROLE", fromVersionName, targetVersionName, "RUN_ID", "UPGRADE_STEP"]
 
+    /// The names of further variables that Evenkeel sets. An input of the same name replaces such a variable.
+    package static let replaceableNames = [
+        addressName, machinesName, "KUBECONFIG", "KUBE_CONTEXT", "HELM_KUBECONTEXT",
+    ]
+
+    package static let addressName = "NODE_ADDRESS"
+    package static let machinesName = "MACHINES"
     package static let fromVersionName = "FROM_VERSION"
     package static let targetVersionName = "TARGET_VERSION"
 

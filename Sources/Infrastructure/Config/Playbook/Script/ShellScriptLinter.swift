@@ -39,7 +39,8 @@ package struct ShellScriptLinter: Sendable {
     package init(of playbook: Playbook) {
         let ofFunctions = playbook.functions.flatMap { Self.assignedNames(in: $0.text) }
         predefinedVariables = Self.standardVariables.union(
-            ScriptEnvironmentVariables.names + playbook.inputs.map(\.name) + ofFunctions
+            ScriptEnvironmentVariables.names + ScriptEnvironmentVariables.replaceableNames + playbook.inputs.map(\.name)
+                + ofFunctions
         )
     }
 
