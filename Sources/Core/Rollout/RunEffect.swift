@@ -1,4 +1,5 @@
 package import ClusterModel
+package import Planning
 
 /// An action that the run's state machine requests, such as a cordon or an eviction. The code that executes the run
 /// performs the action. Every such action is idempotent.
@@ -36,6 +37,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// After the last wave, measure how full the nodes are. If `mayMove` is true, also choose the next pod to move to
     /// an emptier node.
     case rebalance(mayMove: Bool)
+    /// Run the remaining steps of a task between two waves.
+    case runTask(task: RunTask)
     /// Write the event to the journal, and pass it back to the state machine.
     case record(RunEvent)
     /// Call the state machine again at this time, unless something else happens first.
@@ -53,7 +56,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case runProbePod = "probe"
         case uncordon
         case copyNodeMetadata = "inherit"
-        case evacuate, deleteNode, steer, rebalance, record, wake, conclude
+        case evacuate, deleteNode, steer, rebalance, runTask, record, wake, conclude
     }
 
     private enum CheckGateCodingKeys: String, CodingKey {
@@ -82,13 +85,19 @@ extension RunEffect {
             .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
             .deleteNode(let node), .runProbePod(let node):
             node
-        case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .record, .wake, .conclude: nil
+        case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .record, .wake, .conclude:
+            nil
         }
     }
 
     /// True if the effect changes the cluster or a node's machine. Such an effect must be written to the journal before
     /// it is performed.
-    package var isMutating: Bool { if case .steer = self { true } else { node != nil } }
+    package var isMutating: Bool {
+        switch self {
+        case .steer, .runTask: true
+        default: node != nil
+        }
+    }
 
     /// True if the event is the outcome of this effect.
     func isCompleted(by event: RunEvent) -> Bool {
@@ -120,6 +129,9 @@ extension RunEffect {
             (.runProbePod(let node), .probeUnavailable(let other, _)),
             (.runProbePod(let node), .leftCordoned(let other, _)):
             node == other
+        case (.runTask(let task), .taskFinished(let other)), (.runTask(let task), .taskFailed(let other, _)),
+            (.runTask(let task), .taskSkipped(let other, _)):
+            task == other
         case (.steer(let nodes, _, _), .steered(let others, _)): nodes == others
         case (.runStep(let node, _, _), .nodeFailed(let other, _, _)),
             (.undoStep(let node, _), .leftCordoned(let other, _)),

@@ -125,6 +125,17 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case relocated(pod: PodID, hasLeft: Bool)
     /// Rebalancing has ended: no more pods are moved.
     case rebalanced(RebalanceSummary)
+    /// The first step of a task is about to start. A task is work between two waves.
+    case taskStarted(task: RunTask)
+    /// A step is about to reboot the task's machine. `bootID` is the boot ID from before the reboot.
+    case taskRebooting(task: RunTask, bootID: String)
+    case taskStepFinished(task: RunTask, step: Int, report: PlaybookStepResult)
+    /// All steps of the task are done. If its machine has an etcd member, that member is healthy again.
+    case taskFinished(task: RunTask)
+    /// The task has failed, and the run stops. A resumed run tries the task again.
+    case taskFailed(task: RunTask, reason: String)
+    /// The run continues without the task.
+    case taskSkipped(task: RunTask, reason: String)
 
     private enum CodingKeys: String, CodingKey {
         case waveAdmitted, replanned
@@ -151,6 +162,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case gatePassed = "gateOpened"
         case gateFailed = "gateClosed"
         case drifted, skipped, relocating, relocated, rebalanced
+        case taskStarted, taskRebooting, taskStepFinished, taskFinished, taskFailed, taskSkipped
     }
 
     private enum ReadinessRecordedCodingKeys: String, CodingKey {
@@ -208,6 +220,16 @@ extension RunEvent {
             .skipped(let node, _, _), .skipRequested(let node, _),
             .startedEarly(let node, _), .gatePassed(_, .node(let node)), .gateFailed(_, .node(let node), _):
             node
+        default: nil
+        }
+    }
+
+    /// The task that the event is about.
+    package var task: RunTask? {
+        switch self {
+        case .taskStarted(let task), .taskRebooting(let task, _), .taskStepFinished(let task, _, _),
+            .taskFinished(let task), .taskFailed(let task, _), .taskSkipped(let task, _):
+            task
         default: nil
         }
     }

@@ -4,6 +4,10 @@ package import Planning
 /// The plan and the settings that the state machine needs for one run.
 package struct RunSpec: Hashable, Sendable {
     package var waves: [Wave]
+    /// The work between the waves, in the order in which it runs.
+    package var tasks: [RunTask] = []
+    /// The control-plane nodes of the waves. They decide when a task is due.
+    package var controlPlaneNodes: Set<String> = []
     /// The run's ID. The run annotates each cordoned node with it, to recognize its own cordons. If nil, the cordons of
     /// all Evenkeel runs count as its own.
     package var run: String?

@@ -150,6 +150,10 @@ extension RecordedEvent {
         if case .probeUnavailable(let node, _) = event {
             return RecordedEvent(at: at, event: .probeUnavailable(node: node, reason: nil))
         }
+        if case .taskStepFinished(let task, let step, var report) = event {
+            report.output = ""
+            return RecordedEvent(at: at, event: .taskStepFinished(task: task, step: step, report: report))
+        }
         guard case .stepFinished(let node, let step, var report) = event else { return self }
         report.output = ""
         return RecordedEvent(at: at, event: .stepFinished(node: node, step: step, report: report))
@@ -196,7 +200,7 @@ extension RunEvent {
 
     fileprivate var outlivesWave: Bool {
         switch self {
-        case .sessionStarted, .stopRequested: true
+        case .sessionStarted, .stopRequested, .taskStarted, .taskFinished, .taskSkipped: true
         default: isSteering
         }
     }

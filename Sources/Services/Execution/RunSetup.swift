@@ -8,6 +8,8 @@ package struct RunSetup: Sendable {
     package var run: RunMetadata
     package var spec: RunSpec
     package var jobs: [String: NodePlaybookSteps]
+    /// The steps that run once. There is one entry for each place where they run.
+    package var onceJobs: [NodePlaybookSteps] = []
     /// The time after which the Lease expires unless it is renewed.
     package var leaseDuration: Duration
     /// The user and the process that start or resume the run. They are written to the journal in a `sessionStarted` event. If
@@ -79,6 +81,8 @@ package struct NodePlaybookSteps: Sendable {
     package var steps: [PlaybookStep]
     package var variables: [String: String]
     package var rebootTimeout: Duration
+    /// False if everything runs on the operator's computer, so that Evenkeel never logs in to the node.
+    package var usesSSH = true
 
     package init(
         target: NodeSSHTarget,

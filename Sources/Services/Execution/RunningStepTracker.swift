@@ -49,7 +49,7 @@ final class RunningStepTracker: Sendable {
                 (step.until, step.output, step.isBlocked) = (now + limit, output, false)
             case .busyMachine: (step.until, step.isBlocked) = (nil, true)
             case .reboot(let limit): (step.until, step.isBlocked) = (now + limit, false)
-            case .notice, .retry: break
+            case .notice, .retry, .output: break
             }
             state.steps[node] = step
         }

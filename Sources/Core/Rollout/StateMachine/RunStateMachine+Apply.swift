@@ -42,6 +42,8 @@ extension RunStateMachine {
             nodes[node]?.enter(.failed, at: instant)
             notReadySince[node] = nil
             if hasFailedTooOften { stopReason = stopReason ?? "\(node): \(reason)" }
+        case .taskStarted, .taskRebooting, .taskStepFinished, .taskFinished, .taskFailed, .taskSkipped:
+            applyToTask(event, at: instant)
         case .relocating, .relocated, .rebalanced: rebalanceProgress.apply(event, at: instant)
         case .evictionAdmitted(_, _, let uid), .evictionRefused(_, _, let uid, _, _), .podGone(_, _, let uid):
             if rebalanceProgress.relocation?.uid == uid {
@@ -94,6 +96,7 @@ extension RunStateMachine {
             finish(step, on: node, report, at: instant)
         case .uncordoned(let node):
             applyUncordon(of: node, at: instant)
+        case .skipRequested(let name, let who) where nodes[name] == nil: requestSkip(ofTask: name, by: who)
         case .skipRequested(let node, let who): requestSkip(of: node, by: who)
         case .undoing(let node, let step): beginUndo(of: step, on: node)
         case .undone(let node, let step, let report):
@@ -340,7 +343,7 @@ extension RunStateMachine {
     }
 
     /// True if a resumed run retries the node: it has failed, or it was skipped and still needs maintenance.
-    private func needsRetry(_ node: String) -> Bool {
+    func needsRetry(_ node: String) -> Bool {
         guard let progress = nodes[node] else { return false }
         if progress.phase == .skipped { return progress.skipCode?.leavesNothingToDo != true }
         return progress.phase == .failed && progress.failure?.phase != .returned

@@ -83,7 +83,9 @@ extension RunStateMachine {
         let coming = spec.waves.dropFirst(waveIndex + 1).prefix {
             !$0.isCanary && $0.version == wave.version && $0.number <= last
         }
-        return spec.gates.waves.isEmpty ? coming : coming.prefix(1)
+        // No node starts ahead of a task that comes before its wave.
+        let firstAfterTask = coming.indices.first { dueTask(before: spec.waves[$0...]) != nil }
+        return coming[..<(firstAfterTask ?? coming.endIndex)].prefix(spec.gates.waves.isEmpty ? coming.count : 1)
     }
 
     /// Other nodes that could go first while the current wave is unsafe. Empty if the waves must keep their order, as

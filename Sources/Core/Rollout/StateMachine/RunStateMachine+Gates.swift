@@ -29,6 +29,10 @@ extension RunStateMachine {
         return checkGates(first + spec.gates.waves.map { TriggeredHealthGate(gate: $0, point: .wave(wave.number)) })
     }
 
+    func awaitGatesAtStart() -> [RunEffect]? {
+        checkGates(waveIndex == 0 ? spec.gates.start.map { TriggeredHealthGate(gate: $0, point: .start) } : [])
+    }
+
     func awaitGates(beforeReturnOf node: String) -> [RunEffect]? {
         checkGates(spec.gates.nodes.map { TriggeredHealthGate(gate: $0, point: .node(node)) })
     }

@@ -5,28 +5,32 @@ import Planning
 extension RunStateMachine {
     /// Returns the actions that make the run wait for a maintenance window. Nil if the wave may start now.
     mutating func awaitWindow(for wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
+        let duration = spec.windows.isAlwaysOpen ? .zero : estimatedMaxDuration(of: wave, cluster)
+        return awaitWindow(for: "wave \(wave.number)", nodes: wave.nodes, duration: duration)
+    }
+
+    /// - Parameter title: the wave or task that has to fit into the window, as messages call it.
+    mutating func awaitWindow(for title: String, nodes: [String], duration: Duration) -> [RunEffect]? {
         awaitedWindowStart = nil
-        if spec.onlyFinishesStartedNodes { return haltUntilWindow(wave, "wave \(wave.number) does not start now") }
+        if spec.onlyFinishesStartedNodes { return haltUntilWindow(nodes, "\(title) does not start now") }
         guard !spec.windows.isAlwaysOpen else { return nil }
-        let duration = estimatedMaxDuration(of: wave, cluster)
         guard let start = spec.windows.earliestStart(for: duration, from: now) else {
             let reason =
-                "wave \(wave.number) is expected to take \(DurationFormatter.text(duration)), longer than every maintenance window"
+                "\(title) is expected to take \(DurationFormatter.text(duration)), longer than every maintenance window"
             return [.record(.halted(reason: reason))]
         }
         if start <= now { return nil }
         waitingSince = nil
         awaitedWindowStart = start
-        let reason =
-            "wave \(wave.number) waits for the maintenance window that opens at \(spec.windows.text(start))"
-        if spec.isUnattended { return haltUntilWindow(wave, reason) }
+        let reason = "\(title) waits for the maintenance window that opens at \(spec.windows.text(start))"
+        if spec.isUnattended { return haltUntilWindow(nodes, reason) }
         return (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [.wake(at: start)]
     }
 
     /// Halts an automatically started run until the next maintenance window. The process exits instead of sleeping.
     /// Nodes in maintenance are finished first.
-    private func haltUntilWindow(_ wave: Wave, _ reason: String) -> [RunEffect] {
-        let isFinishing = wave.nodes.contains { node in
+    private func haltUntilWindow(_ waveNodes: [String], _ reason: String) -> [RunEffect] {
+        let isFinishing = waveNodes.contains { node in
             (nodes[node]?.needsUncordon == true || nodes[node]?.phase == .admitted) && !isFinished(node)
         }
         return isFinishing || !hasOnlyCancellableEffects ? [] : [.record(.halted(reason: reason, code: .awaitsWindow))]
@@ -41,7 +45,7 @@ extension RunStateMachine {
         guard spec.isUnattended, now < end, canaryProblem(in: cluster) == nil else { return nil }
         let endsInWindow = spec.windows.isAlwaysOpen || spec.windows.closingTime(after: now).map { end < $0 } == true
         if endsInWindow, !spec.onlyFinishesStartedNodes { return nil }
-        return haltUntilWindow(wave, "wave \(wave.number) waits for the canary until \(spec.windows.text(end))")
+        return haltUntilWindow(wave.nodes, "wave \(wave.number) waits for the canary until \(spec.windows.text(end))")
     }
 
     private var hasOnlyCancellableEffects: Bool { !inFlight.contains { !$0.isCancellable } }

@@ -52,6 +52,8 @@ package struct RunStateMachine: Sendable {
     var haltCode: HaltReasonCode?
     /// The progress of moving pods to emptier nodes after the last wave. Restored from the journal.
     var rebalanceProgress = RebalanceProgress()
+    /// The progress of the work between the waves. Restored from the journal.
+    var taskProgress: [RunTask: RunTaskProgress] = [:]
 
     /// The live state of the cluster. Nil before the first snapshot, and while the watch on the cluster is down. Not
     /// restored from the journal.

@@ -28,6 +28,7 @@ extension RunExecutor {
         case .steer(let nodes, let mark, let unmark): try await updateTaints(nodes, addTo: mark, removeFrom: unmark)
         case .rebalance(let mayMove):
             await inBackground { [stateMachine] in [stateMachine.nextRelocation(mayMove: mayMove)].compactMap(\.self) }
+        case .runTask(let task): try await run(task)
         case .record, .wake, .conclude: []
         }
     }
@@ -164,7 +165,7 @@ extension RunExecutor {
     private func machineSkipReason(for node: String) async throws -> NodeSkipReason? {
         guard let job = setup.jobs[node], !job.steps.isEmpty else { return nil }
         do {
-            _ = try await requireMachine(of: node, at: job.target)
+            _ = try await requireMachine(of: job)
             return nil
         } catch is CancellationError {
             throw CancellationError()
@@ -255,7 +256,7 @@ extension RunExecutor {
             var before = MachineIdentity(bootID: rebootedFrom ?? "")
             if rebootedFrom == nil {
                 try await stepGuard.requestPermission()
-                before = try await requireMachine(of: node, at: job.target)
+                before = try await requireMachine(of: job)
                 if let events = resetIfMachineReplaced(before, on: node) { return events }
                 if step == 0 { try await control.closeForMaintenance(node: node, owner: setup.run.id) }
             }
@@ -281,7 +282,9 @@ extension RunExecutor {
                     .nodeFailed(node: node, phase: .inMaintenance, reason: reason),
                 ]
             }
-            report.recordIdentity(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
+            if job.usesSSH {
+                report.recordIdentity(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
+            }
             return [.stepFinished(node: node, step: step, report: report)]
         } catch let refusedError as PlaybookStepRefusedError {
             return refusedError.events
@@ -318,7 +321,7 @@ extension RunExecutor {
     ///
     /// The token is the time when the Lease was acquired. So either another process took the Lease, or a clock was set
     /// back. If this run still holds the Lease, it continues with a new token.
-    private func handleLargerToken(on node: String) async throws -> [RunEvent] {
+    func handleLargerToken(on node: String) async throws -> [RunEvent] {
         leaseConfirmedAt = Instant(milliseconds: 0)
         do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).requestPermission() } catch let
             refusedError
@@ -331,7 +334,7 @@ extension RunExecutor {
         guard next - last > 1000 else {
             let reason =
                 "its machine has served a later run, by the record in .evenkeel-locks there: \(StepSupersededError())"
-            return [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)]
+            return [failure(on: node, reason)]
         }
         fencingToken = next
         return []
@@ -354,9 +357,15 @@ extension RunExecutor {
         let stepGuard = makeStepGuard(for: "\(step)/undo", step: step, on: node)
         do {
             try await stepGuard.requestPermission()
-            _ = try await requireMachine(of: node, at: job.target)
+            _ = try await requireMachine(of: job)
             try await recordEvent(.undoing(node: node, step: step))
-            let undo = PlaybookStep(name: name, run: script, timeout: done.timeout, become: done.become)
+            let undo = PlaybookStep(
+                name: name,
+                run: script,
+                timeout: done.timeout,
+                become: done.become,
+                location: done.location
+            )
             let variables = job.variables(
                 towards: stateMachine.currentWave?.version,
                 from: stateMachine.cluster?.node(node)?.kubeletVersion

@@ -23,7 +23,9 @@ extension RunExecutor {
 
     /// Returns the playbook script that an earlier Evenkeel process left running on the node, if any.
     private func leftoverScript(on node: String) async -> RunningScript? {
-        guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node], let step = job.steps.first else {
+        guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node],
+            let step = job.steps.dropFirst(stateMachine.nodes[node]?.stepsDone ?? 0).first ?? job.steps.last
+        else {
             return nil
         }
         return await tryOrLog {

@@ -10,7 +10,7 @@ extension RunExecutor {
         reportPreparationStart()
         var reports: [PlaybookStepResult] = []
         do {
-            _ = try await requireMachine(of: node, at: job.target)
+            _ = try await requireMachine(of: job)
             for version in versions(of: node) {
                 let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)
                 if reports.isEmpty, let script = job.needed {
@@ -51,7 +51,7 @@ extension RunExecutor {
         return versions.isEmpty ? [nil] : versions
     }
 
-    private func perform(
+    func perform(
         _ step: PlaybookStep,
         of job: NodePlaybookSteps,
         _ variables: [String: String],

@@ -17,7 +17,8 @@ extension RunExecutor {
 
     /// False if the node is skipped, or if a user has asked to skip it.
     func shouldRunSteps(on node: String) -> Bool {
-        stateMachine.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
+        if let task = stateMachine.runningTask(named: node) { return stateMachine.progress(of: task).skippedBy == nil }
+        return stateMachine.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
     }
 
     /// Runs a playbook step, and terminates its script if a user skips the node.

@@ -1,6 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Config
+import Planning
 import Rollout
 import Support
 
@@ -29,7 +30,8 @@ extension RunExecutor {
             },
             willReboot: { bootID in try await self.recordEvent(.rebooting(node: node, step: step, bootID: bootID)) },
             mayRetry: { await self.shouldRunSteps(on: node) },
-            onActivity: { [steps, time] activity in
+            onActivity: { [steps, time, report] activity in
+                if case .output(let line) = activity { return report(.notice("\(node) | \(line)")) }
                 steps.record(activity, on: node, at: time.now)
                 if let event = Self.event(for: activity, on: node) { self.enqueue(.outcome([event], of: nil)) }
             }
@@ -42,7 +44,7 @@ extension RunExecutor {
         case .notice(let step, let text): .stepNotice(node: node, step: step, text: text)
         case .retry(let step, let attempt, let attempts, let reason):
             .stepRetried(node: node, step: step, failedAttempt: attempt, attempts: attempts, reason: reason)
-        case .script, .busyMachine, .reboot: nil
+        case .script, .busyMachine, .reboot, .output: nil
         }
     }
 
@@ -83,6 +85,9 @@ extension RunExecutor {
     private func reasonToDelayStep(on node: String) async throws -> String? {
         guard let cluster = stateMachine.cluster, livenessCheck == nil || !watchFreshness.isStale(at: time.now) else {
             return "the cluster cannot be seen"
+        }
+        if stateMachine.runningTask(named: node) != nil {
+            return try await quorum?.reasonToStayUp(leaving: [node], in: cluster.snapshot)
         }
         // A node that is no longer in the cluster has no pods to protect.
         guard let liveNode = cluster.node(node) else { return nil }
@@ -126,13 +131,15 @@ extension RunExecutor {
     /// Reports why a playbook step cannot start yet, and sleeps briefly.
     ///
     /// - Throws: `PlaybookStepRefusedError` to give up waiting, for example after the deadline.
-    private func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
-        let isNeedless = stateMachine.nodes[node]?.isUntouched ?? true
+    func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
+        let isTaskUntouched = stateMachine.runningTask(named: node).map {
+            stateMachine.progress(of: $0).startedAt == nil
+        }
+        let isNeedless = isTaskUntouched ?? stateMachine.nodes[node]?.isUntouched ?? true
         let isOver = stateMachine.stopsAfterCurrentStep || stateMachine.stopReason != nil && isNeedless
         if isOver || !shouldRunSteps(on: node) { throw PlaybookStepRefusedError(events: []) }
         if let deadline, time.now > deadline {
-            let reason = "its next step would do harm: \(reason)"
-            throw PlaybookStepRefusedError(events: [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)])
+            throw PlaybookStepRefusedError(events: [failure(on: node, "its next step would do harm: \(reason)")])
         }
         stepWaits[node] = WaitDescription(reason, since: stepWaits[node]?.since ?? time.now, until: deadline)
         reportWait(.step(node: node, reason: reason))
@@ -142,7 +149,9 @@ extension RunExecutor {
     /// Checks that the SSH address still leads to the machine of this node.
     ///
     /// - Throws: `SSHAddressMismatchError`.
-    func requireMachine(of node: String, at target: NodeSSHTarget) async throws -> MachineIdentity {
+    func requireMachine(of job: NodePlaybookSteps) async throws -> MachineIdentity {
+        guard job.usesSSH else { return MachineIdentity() }
+        let (node, target) = (job.target.node, job.target)
         let identity = try await shell.identity(of: target)
         guard let cluster = stateMachine.cluster?.snapshot, let liveNode = cluster.node(node) else { return identity }
         let isFresh = stateMachine.nodes[node]?.isUntouched ?? true

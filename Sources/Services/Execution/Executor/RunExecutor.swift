@@ -182,6 +182,7 @@ package actor RunExecutor {
         }
         if setup.abortsRun {
             try await recordEvent(.aborting(by: setup.session?.user ?? setup.run.startedBy))
+            reportUnfinishedTasks()
         } else if !isNew {
             try await recordEvent(.resumed)
         }
@@ -189,6 +190,7 @@ package actor RunExecutor {
         where stateMachine.nodes[node]?.phase == .pending {
             try await recordEvent(.skipped(node: node, because: .unreachable(reason)))
         }
+        try await skipUnreachableMachines()
     }
 
     /// Asks the run to halt safely: the nodes that are in maintenance are finished first.

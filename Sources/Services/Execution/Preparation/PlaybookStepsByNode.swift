@@ -5,7 +5,10 @@ import Support
 
 /// The playbook steps for each node of a plan.
 package struct PlaybookStepsByNode: Sendable {
+    /// The steps of each node, and of each machine that is no Node.
     package private(set) var byNode: [String: NodePlaybookSteps] = [:]
+    /// The steps that run once. There is one entry for each place where they run.
+    package private(set) var once: [NodePlaybookSteps] = []
     /// The node that runs the playbook's cluster-wide upgrade steps, such as `kubeadm upgrade apply`. Nil if the
     /// playbook has no such steps.
     package let leader: String?
@@ -21,34 +24,68 @@ package struct PlaybookStepsByNode: Sendable {
         run: String,
         offNode: String? = nil,
         skipsMissing: Bool = false,
+        machineTargets: [String: NodeSSHTarget] = [:],
         target: (Node) -> NodeSSHTarget
     ) throws {
+        let playbook = work.playbook
         let servers = cluster.controlPlane.servers.keys
         let first = plan.nodes.first(where: servers.contains)
-        leader = work.playbook.hasFirstControlPlaneSteps ? first : nil
+        leader = playbook.hasFirstControlPlaneSteps ? first : nil
+        let machines = plan.request.machines.compactMap { machineTargets[$0.name] }
+        let machineList = machines.map { "\($0.node) \($0.ssh.host)" }.joined(separator: " ")
+
+        func makeJob(on target: NodeSSHTarget, as role: PlaybookNodeRole, from version: Version?) -> NodePlaybookSteps {
+            var environment = ScriptEnvironmentVariables(
+                node: target.node,
+                role: role,
+                fromVersion: version?.description ?? "",
+                targetVersion: plan.request.installedVersion?.description ?? "",
+                runID: run
+            )
+            environment.upgradeStep = plan.request.trialPhase?.kind.rawValue ?? ""
+            let replaceable = [
+                ScriptEnvironmentVariables.addressName: target.ssh.host,
+                ScriptEnvironmentVariables.machinesName: machineList,
+            ]
+            var job = NodePlaybookSteps(
+                target: target,
+                steps: [],
+                variables: replaceable.merging(playbook.variables(environment, inputs: work.inputs)) { $1 },
+                rebootTimeout: playbook.rebootTimeout
+            )
+            job.usesSSH = playbook.mainLocation == .node
+            return job
+        }
+
         for name in plan.nodes where byNode[name] == nil {
             guard let node = cluster.node(name) else {
                 if skipsMissing { continue }
                 throw UserError("\(name) is in the plan, but no longer in the cluster: plan again")
             }
             let role = PlaybookNodeRole(of: name, firstControlPlaneNode: first, runsAPIServer: servers.contains(name))
-            var environment = ScriptEnvironmentVariables(
-                node: name,
-                role: role,
-                fromVersion: node.kubeletVersion?.description ?? "",
-                targetVersion: plan.request.installedVersion?.description ?? "",
-                runID: run
-            )
-            environment.upgradeStep = plan.request.trialPhase?.kind.rawValue ?? ""
-            byNode[name] = NodePlaybookSteps(
-                target: target(node),
-                needed: name == offNode ? nil : work.playbook.needed,
-                preparations: name == offNode ? [] : work.playbook.preparations(for: role),
-                steps: name == offNode ? [] : work.playbook.steps(for: role),
-                variables: work.playbook.variables(environment, inputs: work.inputs),
-                rebootTimeout: work.playbook.rebootTimeout
-            )
-            if name != offNode { byNode[name]?.preflight = work.playbook.preflight(for: role) }
+            byNode[name] = makeJob(on: target(node), as: role, from: node.kubeletVersion)
+            if name != offNode { byNode[name]?.addSteps(of: playbook, for: role) }
+        }
+        let startVersion = plan.tasks.first?.fromVersion ?? cluster.nodes.compactMap(\.kubeletVersion).min()
+        for machine in plan.request.machines {
+            guard let target = machineTargets[machine.name] else { continue }
+            var job = makeJob(on: target, as: PlaybookNodeRole(of: machine), from: startVersion)
+            job.addSteps(of: playbook, for: PlaybookNodeRole(of: machine))
+            // The etcd check needs SSH, even if all steps run on the operator's computer.
+            job.usesSSH = true
+            byNode[machine.name] = job
+        }
+        let onceSteps = Dictionary(grouping: plan.onceSteps(of: playbook), by: \.location)
+        if let steps = onceSteps[.operator] {
+            var job = makeJob(on: .operatorComputer, as: .worker, from: startVersion)
+            (job.steps, job.usesSSH, job.variables["ROLE"]) = (steps, false, "")
+            once.append(job)
+        }
+        let readyServer = cluster.nodes.filter { $0.ready && servers.contains($0.name) }.min { $0.name < $1.name }
+        if let steps = onceSteps[.node], let node = first.flatMap(cluster.node) ?? readyServer {
+            var job = makeJob(on: target(node), as: .firstControlPlane, from: startVersion)
+            (job.steps, job.usesSSH) = (steps, true)
+            once.append(job)
         }
     }
 
@@ -57,6 +94,21 @@ package struct PlaybookStepsByNode: Sendable {
         byNode.values.filter(\.hasWork).sorted { $0.target.node < $1.target.node }
     }
 
+    /// The steps for which Evenkeel logs in to a machine. A node that also has steps which run once is listed twice.
+    package var jobsOverSSH: [NodePlaybookSteps] { (jobsWithWork + once).filter(\.usesSSH) }
+
     /// True if any step uploads a file.
     package var hasUploads: Bool { byNode.values.contains { job in job.steps.contains { !$0.uploads.isEmpty } } }
+}
+
+extension NodePlaybookSteps {
+    fileprivate mutating func addSteps(of playbook: Playbook, for role: PlaybookNodeRole) {
+        (needed, preflight) = (playbook.needed, playbook.preflight(for: role))
+        (preparations, steps) = (playbook.preparations(for: role), playbook.steps(for: role))
+    }
+}
+
+extension NodeSSHTarget {
+    /// The target of a step that runs once on the operator's computer. Such a step is about no node.
+    fileprivate static let operatorComputer = NodeSSHTarget(node: "", ssh: NodeSSHAddress(host: "", port: 0, user: ""))
 }

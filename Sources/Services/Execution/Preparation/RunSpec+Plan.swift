@@ -1,3 +1,4 @@
+import ClusterModel
 package import Config
 package import Planning
 package import Rollout
@@ -12,7 +13,7 @@ extension RunSpec {
         _ timeouts: TimeoutSettings,
         expecting times: WaveDurationEstimates
     ) {
-        let all = jobs.byNode
+        let all = jobs.byNode.filter { job in !plan.request.machines.contains { $0.name == job.key } }
         self.init(
             waves: plan.waves,
             steps: all.mapValues { $0.steps.map(\.name) },
@@ -42,6 +43,7 @@ extension RunSpec {
             expected: ExpectedDurations(times),
             timeouts: RunTimeouts(timeouts)
         )
+        (tasks, controlPlaneNodes) = (plan.tasks, plan.controlPlaneNodes)
         maxConcurrentEvictions = rules.maxConcurrentEvictions
         (isUnattended, onlyFinishesStartedNodes) = (rules.startSettings.maintenance != nil, rules.startsNoWave)
     }

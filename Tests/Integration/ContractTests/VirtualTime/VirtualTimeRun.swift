@@ -240,6 +240,7 @@ struct VirtualTimeRun {
             // Every second node has no probe pod, so its first regular pod proves that pods can start.
             let hasProbe = (node.utf8.last ?? 0).isMultiple(of: 2)
             return [hasProbe ? .podStarted(node: node, pod: nil) : .probeUnavailable(node: node, reason: nil)]
+        case .runTask(let task): return [.taskFinished(task: task)]
         case .record(let event): return [event]
         case .rebalance(let mayMove):
             if let event = machine.nextRelocation(mayMove: mayMove) { return [event] }

@@ -27,6 +27,10 @@ struct RunSimulation {
     let externallyCordoned: Set<String>
     var gates: (any HealthGateChecker)?
     var quorum: (any QuorumChecker)?
+    /// The steps of the machines that are no Nodes, by machine name.
+    var machineJobs: [String: NodePlaybookSteps] = [:]
+    /// Lets a test run the steps of such machines.
+    var wrapShell: @Sendable (any NodeShell) -> any NodeShell = { $0 }
     var gateSettings: [HealthGateSettings] = []
     /// True if the run state is also stored in the cluster.
     var storesStateInCluster = false
@@ -145,7 +149,7 @@ struct RunSimulation {
         let setup = RunSetup(
             run: .first,
             spec: outline,
-            jobs: outline.nodeJobs(steps, after: preparations),
+            jobs: outline.nodeJobs(steps, after: preparations).merging(machineJobs) { $1 },
             session: hand,
             abortsRun: aborts,
             holder: holder,
@@ -155,7 +159,7 @@ struct RunSimulation {
         return RunExecutor(
             setup,
             control: ports,
-            shell: ports,
+            shell: wrapShell(ports),
             journal: ports,
             time: stage,
             validator: validator,

@@ -1,0 +1,26 @@
+package import ClusterModel
+
+/// The progress of one task between the waves of a run.
+package struct RunTaskProgress: Hashable, Sendable {
+    /// The time when the first step started. Nil if no step has started.
+    package internal(set) var startedAt: Instant?
+    package internal(set) var stepsDone = 0
+    /// The machine's boot ID from before the reboot that the current step has started.
+    package internal(set) var rebootedFrom: String?
+    /// The user who asked to skip the task.
+    package internal(set) var skippedBy: String?
+    /// True if the task is finished or skipped.
+    package internal(set) var hasEnded = false
+
+    mutating func apply(_ event: RunEvent, at instant: Instant) {
+        switch event {
+        case .taskStarted: startedAt = startedAt ?? instant
+        case .taskRebooting(_, let bootID): rebootedFrom = bootID
+        case .taskStepFinished(_, let step, let report):
+            if report.outcome != .failed { stepsDone = step + 1 }
+            if report.outcome != .failed || report.isUndone == true { rebootedFrom = nil }
+        case .taskFinished, .taskSkipped: hasEnded = true
+        default: break
+        }
+    }
+}

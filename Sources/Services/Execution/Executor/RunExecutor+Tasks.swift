@@ -1,0 +1,159 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Planning
+import Rollout
+import Support
+
+/// Runs the work between two waves: a step that runs once, or the maintenance of a machine that is no Node.
+extension RunExecutor {
+    /// Runs the remaining steps of the task.
+    ///
+    /// - Returns: the event that ends the task. Empty if the task was interrupted, and can be continued.
+    func run(_ task: RunTask) async throws -> [RunEvent] {
+        guard let job = job(for: task) else {
+            return [.taskFailed(task: task, reason: "the playbook does not have it")]
+        }
+        defer { stepWaits[task.name] = nil }
+        do {
+            if stateMachine.progress(of: task).startedAt == nil {
+                if let end = try await prepare(task, job) { return [end] }
+                try await makeStepGuard(for: task, step: 0).requestPermission()
+                guard stateMachine.stopReason == nil else { return [] }
+                try await recordEvent(.taskStarted(task: task))
+            }
+            for index in job.steps.indices.dropFirst(stateMachine.progress(of: task).stepsDone) {
+                if stateMachine.stopsAfterCurrentStep || !shouldRunSteps(on: task.name) { return [] }
+                let report = try await performStep(index, of: task, job)
+                try await recordEvent(.taskStepFinished(task: task, step: index, report: report))
+                guard report.outcome == .failed else { continue }
+                // A skip ends the script, which then looks like a failure.
+                guard shouldRunSteps(on: task.name) else { return [] }
+                return [.taskFailed(task: task, reason: task.machine == nil ? report.cause : report.failureMessage)]
+            }
+            if task.machine != nil { try await waitUntilRejoined(task.name) }
+            return [.taskFinished(task: task)]
+        } catch let refusedError as PlaybookStepRefusedError {
+            return refusedError.events
+        } catch is PlaybookStepSkippedError {
+            return []
+        } catch is StepSupersededError {
+            return try await handleLargerToken(on: task.name)
+        } catch let error where error is CancellationError || error is FatalRunError || error is ClusterAPIError {
+            throw error
+        } catch {
+            return [.taskFailed(task: task, reason: "\(error)")]
+        }
+    }
+
+    /// Returns the steps of the task, with the variables of its version.
+    func job(for task: RunTask) -> NodePlaybookSteps? {
+        let isOfTask = { (step: PlaybookStep) in task.machine != nil || step.name == task.name }
+        let candidates = task.machine == nil ? setup.onceJobs : [setup.jobs[task.name]].compactMap(\.self)
+        guard var job = candidates.first(where: { $0.steps.contains(where: isOfTask) }) else { return nil }
+        job.steps = job.steps.filter(isOfTask)
+        job.variables = job.variables(towards: task.version, from: task.fromVersion)
+        return job
+    }
+
+    /// Asks a machine whether it needs maintenance. Before its first version, also prepares it for all versions.
+    ///
+    /// - Returns: the event that ends the task before its first step. Nil if the task may start.
+    private func prepare(_ task: RunTask, _ job: NodePlaybookSteps) async throws -> RunEvent? {
+        if let script = job.needed {
+            let answer = try await shell.checkNeeded(script: script, on: job.target, variables: job.variables)
+            if answer.outcome == .alreadyDone { return .taskSkipped(task: task, reason: NodeSkipReason.notNeeded.text) }
+            if answer.outcome == .failed { return .taskFailed(task: task, reason: answer.failureMessage) }
+        }
+        let tasksOfMachine = stateMachine.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
+        guard tasksOfMachine.first == task else { return nil }
+        for hop in tasksOfMachine {
+            let variables = job.variables(towards: hop.version, from: hop.fromVersion)
+            for (index, step) in job.preparations.enumerated() {
+                if stateMachine.stopReason != nil { throw PlaybookStepRefusedError(events: []) }
+                let report = try await runSkippableStep(step, on: task.name, at: job.target) {
+                    try await self.perform(step, of: job, variables, as: "prepare/\(hop.scriptID)/\(index)")
+                }
+                guard shouldRunSteps(on: task.name) else { throw PlaybookStepSkippedError() }
+                if report.outcome == .failed { return .taskFailed(task: task, reason: report.failureMessage) }
+            }
+        }
+        return nil
+    }
+
+    private func performStep(
+        _ index: Int,
+        of task: RunTask,
+        _ job: NodePlaybookSteps
+    ) async throws -> PlaybookStepResult {
+        let stepGuard = makeStepGuard(for: task, step: index)
+        let rebootedFrom = stateMachine.progress(of: task).rebootedFrom
+        return try await runSkippableStep(job.steps[index], on: task.name, at: job.target) { [shell] in
+            try await shell.perform(
+                job.steps[index],
+                on: job.target,
+                variables: job.variables,
+                rebootTimeout: job.rebootTimeout,
+                rebootedFrom: rebootedFrom,
+                stepGuard: stepGuard
+            )
+        }
+    }
+
+    /// Creates the checks before each script of a task. For a machine they include the quorum of etcd.
+    private func makeStepGuard(for task: RunTask, step: Int) -> StepGuard {
+        var stepGuard = makeStepGuard(
+            for: "task/\(task.scriptID)/\(step)",
+            step: step,
+            on: task.name,
+            isInService: task.machine == nil
+        )
+        stepGuard.willReboot = { bootID in try await self.recordEvent(.taskRebooting(task: task, bootID: bootID)) }
+        return stepGuard
+    }
+
+    /// Waits until the machine's etcd member is healthy again, so that the next member may leave.
+    private func waitUntilRejoined(_ machine: String) async throws {
+        let deadline = time.now + stateMachine.spec.timeouts.nodeReady
+        while let reason = try await reasonNotRejoined(of: machine) {
+            if time.now > deadline {
+                throw PlaybookStepRefusedError(events: [failure(on: machine, "it is not back in service: \(reason)")])
+            }
+            try await wait(on: machine, because: reason, until: nil)
+        }
+    }
+
+    private func reasonNotRejoined(of machine: String) async throws -> String? {
+        guard let cluster = stateMachine.cluster else { return "the cluster cannot be seen" }
+        return try await quorum?.reasonNotRejoined(of: machine, in: cluster.snapshot)
+    }
+
+    /// Returns the event for a failure of the node, or of the running task that has this name.
+    func failure(on name: String, _ reason: String) -> RunEvent {
+        stateMachine.runningTask(named: name).map { .taskFailed(task: $0, reason: reason) }
+            ?? .nodeFailed(node: name, phase: .inMaintenance, reason: reason)
+    }
+
+    /// Skips the machines that Evenkeel cannot use now. A machine whose maintenance has started is never skipped.
+    func skipUnreachableMachines() async throws {
+        for task in stateMachine.remainingTasks where stateMachine.progress(of: task).startedAt == nil {
+            guard task.machine != nil, let reason = setup.unreachableNodes[task.name] else { continue }
+            try await recordEvent(.taskSkipped(task: task, reason: NodeSkipReason.unreachable(reason).text))
+        }
+    }
+
+    /// Names the task that an abort leaves half done.
+    func reportUnfinishedTasks() {
+        for task in stateMachine.remainingTasks where stateMachine.progress(of: task).startedAt != nil {
+            report(.notice("\(task.title) has started and is not finished: an abort does not undo it"))
+        }
+    }
+}
+
+extension RunTask {
+    /// Identifies the task in the record that a machine keeps of its last script.
+    fileprivate var scriptID: String {
+        // That record drops spaces, so they are encoded.
+        "\(version?.description ?? "")/\(name.replacing(" ", with: "%20"))"
+    }
+}
