@@ -1,4 +1,4 @@
-import Config
+package import Config
 import Execution
 package import SSH
 
@@ -21,6 +21,9 @@ extension SSHNodeShell {
         package var nodeRoutes: [String: NodeSSHRoute] = [:]
         /// The base folder for relative paths of files to upload.
         package var uploadFolder = "."
+        package var operatorComputer = OperatorComputer()
+        /// Where the playbook's `needed` script runs, and where the programs of its `requires` must be.
+        package var mainLocation = PlaybookStep.Location.node
         package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.
         package var secrets: [String]

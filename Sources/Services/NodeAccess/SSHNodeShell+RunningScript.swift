@@ -13,6 +13,7 @@ extension SSHNodeShell {
         on node: NodeSSHTarget,
         terminate: Bool
     ) async throws -> RunningScript? {
+        if step.location == .operator { return try await runningOperatorScript(for: node.node, terminate: terminate) }
         let (command, preamble) = RemoteScriptRenderer.shellCommand(options.sudoMode(for: step, user: node.ssh.user))
         let text = RemoteScriptRenderer.findRunningScript(under: NodeScriptLock(node: node.node), terminate: terminate)
         let result = try await reconnectingOnce(node) { connection in
@@ -25,7 +26,11 @@ extension SSHNodeShell {
         }
         if result.exit == .status(RemoteScriptRenderer.noScriptExitCode) { return nil }
         guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }
-        let words = result.standardOutput.text.split(whereSeparator: \.isWhitespace)
-        return RunningScript(process: words.last.flatMap { Int($0) })
+        return RunningScript(output: result.standardOutput.text)
     }
+}
+
+extension RunningScript {
+    /// Reads the output of `RemoteScriptRenderer.findRunningScript`, whose last word is the process ID.
+    init(output: String) { self.init(process: output.split(whereSeparator: \.isWhitespace).last.flatMap { Int($0) }) }
 }

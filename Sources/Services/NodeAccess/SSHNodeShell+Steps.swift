@@ -26,7 +26,9 @@ extension SSHNodeShell {
             if work.bootID == nil, try await isDone(work) {
                 return PlaybookStepResult(name: step.name, outcome: .alreadyDone)
             }
-            let notices = ScriptNoticeScanner(secrets: options.allSecrets) {
+            let printLine: @Sendable (String) -> Void = { stepGuard.onActivity(.output(line: $0)) }
+            let onLine = step.location == .operator ? printLine : nil
+            let notices = ScriptNoticeScanner(secrets: options.allSecrets, onLine: onLine) {
                 stepGuard.onActivity(.notice(step: step.name, text: $0))
             }
             var attempt = 1
@@ -71,7 +73,7 @@ extension SSHNodeShell {
         variables: [String: String],
         takesLock: Bool
     ) async throws -> PlaybookStepResult {
-        let step = PlaybookStep(name: "needed", check: script)
+        let step = PlaybookStep(name: "needed", check: script, location: options.mainLocation)
         var work = PlaybookStepExecution(step: step, node: node, variables: variables, rebootTimeout: .zero)
         (work.isYesNoScript, work.takesLock) = (true, takesLock)
         let tail = ScriptOutputTail(secrets: options.allSecrets)
@@ -230,6 +232,7 @@ extension SSHNodeShell {
         _ tail: ScriptOutputTail,
         _ ticket: ScriptFencingToken?
     ) async throws -> RemoteScriptResult {
+        if work.step.location == .operator { return try await executeOnOperatorComputer(script, work, tail, ticket) }
         let limit = work.step.timeout
         let text = try RemoteScriptRenderer.render(
             script,
@@ -250,11 +253,16 @@ extension SSHNodeShell {
                 command,
                 purpose: "step \(work.step.name)",
                 standardInput: preamble + text,
-                timeout: limit + RemoteScriptRenderer.killDelay + .seconds(5),
+                timeout: limit + Self.timeoutMargin,
                 outputLimit: 128,
                 onOutput: { if !$0.isFencingRejection { tail.append($0) } }
             )
-            if let rejection = result.fencingRejection { return .refused(rejection) }
+            if let rejection = ScriptFencingToken.RejectionReason(
+                exit: result.exit,
+                errorText: result.standardError.text
+            ) {
+                return .refused(rejection)
+            }
             return .exited(result.exit, elapsed: elapsed())
         } catch SSHError.commandTimedOut {
             await closeConnection(work.node)
@@ -265,7 +273,10 @@ extension SSHNodeShell {
         }
     }
 
-    private static func stopwatch(_ clock: some Clock<Duration>) -> () -> Duration {
+    /// How much longer than a script's timeout Evenkeel waits for its end.
+    static let timeoutMargin = RemoteScriptRenderer.killDelay + .seconds(5)
+
+    static func stopwatch(_ clock: some Clock<Duration>) -> () -> Duration {
         let start = clock.now
         return { start.duration(to: clock.now) }
     }
@@ -301,13 +312,12 @@ extension SSHOutputChunk {
     }
 }
 
-extension SSHCommandResult {
-    fileprivate var fencingRejection: ScriptFencingToken.RejectionReason? {
-        let errorText = standardError.text
-        return ScriptFencingToken.RejectionReason.allCases.first { rejection in
-            let expected = "\(rejection.marker)\n"
-            return exit == .status(rejection.exitCode) && errorText == expected
-        }
+extension ScriptFencingToken.RejectionReason {
+    /// Reads from the end of a script's shell why the script did not run. Nil if it ran.
+    init?(exit: SSHExitStatus, errorText: String) {
+        let reason = Self.allCases.first { exit == .status($0.exitCode) && errorText == "\($0.marker)\n" }
+        guard let reason else { return nil }
+        self = reason
     }
 }
 

@@ -10,6 +10,8 @@ package actor SSHNodeShell: NodeShell {
     let time: any WallClock
     private let group: any EventLoopGroup
     private let loginSemaphore: SSHLoginSemaphore
+    /// Limits the checks that run on the operator's computer at once. A program such as Ansible needs over 100 MB.
+    let operatorCheckSemaphore = SSHLoginSemaphore(slots: 4)
     var connections: [NodeSSHTarget: SSHConnection] = [:]
     /// The pools of connections to jump hosts: one pool for each chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]

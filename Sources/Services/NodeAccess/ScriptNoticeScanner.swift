@@ -18,12 +18,14 @@ final class ScriptNoticeScanner: Sendable {
 
     private let mask: SecretRedactor
     private let notify: @Sendable (String) -> Void
+    private let onLine: (@Sendable (String) -> Void)?
     private let state = Mutex(State())
 
-    init(secrets: [String], notify: @escaping @Sendable (String) -> Void) {
+    /// - Parameter onLine: receives each other line that is not empty, with secrets masked.
+    init(secrets: [String], onLine: (@Sendable (String) -> Void)? = nil, notify: @escaping @Sendable (String) -> Void) {
         // Treat each line of a multi-line secret as its own secret, because the output is masked line by line.
         mask = SecretRedactor(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
-        self.notify = notify
+        (self.notify, self.onLine) = (notify, onLine)
     }
 
     func append(_ output: SSHOutputChunk) {
@@ -40,6 +42,7 @@ final class ScriptNoticeScanner: Sendable {
     private func append(_ bytes: [UInt8], to stream: Int) {
         // Keep some extra bytes, so that a secret that crosses `maxLength` is still recognized and masked.
         let capacity = Self.prefix.count + Self.maxLength + mask.maxSecretBytes + 1
+        var otherLines: [[UInt8]] = []
         let notices = state.withLock { state in
             var notices: [String] = []
             for (index, piece) in bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -47,6 +50,9 @@ final class ScriptNoticeScanner: Sendable {
             {
                 if index > 0 {
                     if let notice = notice(in: state.lines[stream], seen: &state.seen) { notices.append(notice) }
+                    if onLine != nil, !state.lines[stream].starts(with: Self.prefix) {
+                        otherLines.append(state.lines[stream])
+                    }
                     state.lines[stream] = []
                 }
                 let remaining = capacity - state.lines[stream].count
@@ -54,19 +60,25 @@ final class ScriptNoticeScanner: Sendable {
             }
             return notices
         }
+        for text in otherLines.compactMap({ text(of: $0, from: 0) }) { onLine?(text) }
         for notice in notices { notify(notice) }
     }
 
     private func notice(in line: [UInt8], seen: inout Set<String>) -> String? {
         guard line.starts(with: Self.prefix), seen.count <= Self.maxCount else { return nil }
-        var end = min(line.count, Self.prefix.count + Self.maxLength)
+        guard let text = text(of: line, from: Self.prefix.count), seen.insert(text).inserted else { return nil }
+        return seen.count > Self.maxCount ? "more than \(Self.maxCount) notices: the others are not kept" : text
+    }
+
+    /// Returns at most `maxLength` bytes of the line, without secrets and control characters. Nil if they are blank.
+    private func text(of line: [UInt8], from start: Int) -> String? {
+        var end = min(line.count, start + Self.maxLength)
         // Move the end of the shortened line back to the start of a UTF-8 character, so that no character is cut in
         // two.
-        while end > Self.prefix.count, end < line.count, line[end] & 0xC0 == 0x80 { end -= 1 }
-        let parts = mask.text(of: line, in: Self.prefix.count..<end).unicodeScalars
+        while end > start, end < line.count, line[end] & 0xC0 == 0x80 { end -= 1 }
+        let parts = mask.text(of: line, in: start..<end).unicodeScalars
             .split { $0.properties.generalCategory == .control }.map { String(Substring($0)) }
         let text = parts.joined(separator: " ") + (end < line.count ? "…" : "")
-        guard !text.allSatisfy(\.isWhitespace), seen.insert(text).inserted else { return nil }
-        return seen.count > Self.maxCount ? "more than \(Self.maxCount) notices: the others are not kept" : text
+        return text.allSatisfy(\.isWhitespace) ? nil : text
     }
 }

@@ -177,6 +177,12 @@ package enum StateFolder {
         return " (there is a record in \(other)/\(name))"
     }
 
+    /// Returns the folders for the locks of scripts on this computer. The first does not depend on the journal, so that
+    /// a takeover into a new state folder finds the same locks.
+    package static func scriptLockFolders(beside journal: String) -> [String] {
+        [base + "/evenkeel-locks", folder(of: journal) + "/locks"].map { URL(fileURLWithPath: $0).path }
+    }
+
     private static var root: String { base + "/evenkeel" }
 
     private static var base: String {

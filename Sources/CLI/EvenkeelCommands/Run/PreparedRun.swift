@@ -46,7 +46,7 @@ struct PreparedRun {
             launch.access,
             at: context
         )
-        machines = try await SSHAccessForPlan(
+        var machines = try await SSHAccessForPlan(
             plan,
             work,
             in: context.cluster,
@@ -57,6 +57,9 @@ struct PreparedRun {
             offNode: offNode?.name,
             skipsMissing: !choice.isNew
         )
+        machines.options.operatorComputer.cluster = context.clusterIdentity
+        machines.options.operatorComputer.lockFolders = StateFolder.scriptLockFolders(beside: context.journal.file)
+        self.machines = machines
         let measured = await DurationHistoryLoader(playbook: plan.playbook).load { context.journal }
         var outline = RunSpec(
             plan,
@@ -104,15 +107,29 @@ struct PreparedRun {
         in cluster: Cluster,
         isQuiet: Bool
     ) async throws -> (files: [String: String], unreached: [String: String]) {
-        if !machines.jobs.jobsWithWork.isEmpty, !isQuiet {
-            Console.printNote("evenkeel: logging in to \(machines.jobs.byNode.count.counted("node"))")
+        if machines.jobs.jobsWithWork.contains(where: \.usesSSH), !isQuiet {
+            Console.printNote(
+                "evenkeel: logging in to \(machines.jobs.byNode.values.count(where: \.usesSSH).counted("node"))"
+            )
         }
-        if machines.jobs.jobsWithWork.isEmpty { return ([:], [:]) }
+        if machines.jobs.jobsWithWork.isEmpty, machines.jobs.once.isEmpty { return ([:], [:]) }
         var unreached = try await machines.checkAllLogins(through: shell)
+        try requireLoginsForTasks(failures: unreached)
         let failed = try await preflight(through: shell, in: cluster, without: Set(unreached.keys), isQuiet: isQuiet)
         unreached.merge(failed) { $1 }
         let done = startedNodes.union(unreached.keys)
         return (try await machines.uploadAllFiles(through: shell, skipping: done, isQuiet: isQuiet), unreached)
+    }
+
+    /// Refuses to start a run that would stop at a task. An upgrade cannot leave out a machine that is no Node.
+    private func requireLoginsForTasks(failures: [String: String]) throws {
+        let upgradedMachines = choice.plan.tasks.filter { $0.version != nil }.compactMap(\.machine?.name)
+        let required = machines.jobs.once.map(\.target.node) + upgradedMachines
+        guard choice.isNew, let failure = failures.filter({ required.contains($0.key) }).min(by: <) else { return }
+        throw CommandError(
+            "the run has not begun, as it cannot do without \(failure.key): \(failure.value)",
+            code: .nothingPlanned
+        )
     }
 
     func setup(
@@ -129,7 +146,7 @@ struct PreparedRun {
             release: launch.evenkeelVersion
         )
         session.conditions = conditions
-        return RunSetup(
+        var setup = RunSetup(
             run: run,
             spec: spec,
             jobs: machines.jobs.byNode,
@@ -142,5 +159,7 @@ struct PreparedRun {
             unreachableNodes: unreached,
             poweredOffNode: poweredOffNode.flatMap { node in node.proof.map { (node.name, $0) } }
         )
+        setup.onceJobs = machines.jobs.once
+        return setup
     }
 }

@@ -1,5 +1,6 @@
 import BackendAPI
 import ClusterModel
+import Config
 import Execution
 import Planning
 import Rollout
@@ -12,9 +13,12 @@ struct RunContext {
     let cluster: Cluster
     /// The name that records and reports use.
     let clusterName: String
+    /// Tells this cluster from others of the same name.
+    let clusterIdentity: String
     let journal: SQLiteJournal
     /// Where the run's journal is stored, as the user specified it.
     private let location: JournalLocation
+    private let allowsOperatorSteps: Bool
 
     /// The holder name for Evenkeel's Lease. It identifies the user, this computer and the journal.
     var holder: String { CurrentUser.holder(journal: journal.file) }
@@ -37,6 +41,8 @@ struct RunContext {
         }
         journal = try SQLiteJournal.open(path: file)
         try StateFolder.claim(file, for: name.identity)
+        allowsOperatorSteps = launch.settings.allowOperatorSteps
+        clusterIdentity = name.identity ?? name.name
         (self.backend, self.clusterName, location) = (
             backend, name.name, JournalLocation(stateFolder: launch.stateFolder)
         )
@@ -63,8 +69,15 @@ struct RunContext {
             guard let store = backend.runStateStore else {
                 throw UserError("\(backend.orchestratorName) keeps no run that another machine could take over")
             }
-            try await RunTakeover.importRun(from: store, into: journal, note: note) { plan in
-                if let playbook = plan.playbook { try approval.require(playbook) }
+            try await RunTakeover.importRun(from: store, into: journal, note: note) { plan, state in
+                guard let playbook = plan.playbook else { return }
+                try OperatorStepList(of: playbook)?.requirePermission(
+                    allowsOperatorSteps,
+                    from: "the run in the cluster"
+                )
+                try approval.require(playbook)
+                try await OldComputerScriptCheck(plan: plan, state: state)
+                    .requireEndOfOldScripts(on: backend, at: MonotonicWallClock().now)
             }
         }
         var last = try await LastRun.read(from: journal)

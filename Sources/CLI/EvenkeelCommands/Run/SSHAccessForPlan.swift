@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Execution
+import Foundation
 import NIOPosix
 import NodeAccess
 import Planning
@@ -35,20 +36,21 @@ struct SSHAccessForPlan: Sendable {
     ) async throws {
         var access = access
         requires = work.playbook.requires
-        jobs = try PlaybookStepsByNode(plan, work, in: cluster, run: run, offNode: offNode, skipsMissing: skipsMissing)
-        {
-            node in
-            access.target(of: node)
-        }
-        guard !jobs.jobsWithWork.isEmpty else {
-            options = SSHNodeShell.Options(credentials: [], hostKeys: .strict(KnownHosts(text: "", source: "")))
-            return
-        }
-        options = try await access.options()
+        let machines = plan.request.machines.map { ($0.name, access.target(of: $0)) }
+        jobs = try PlaybookStepsByNode(
+            plan,
+            work,
+            in: cluster,
+            run: run,
+            offNode: offNode,
+            skipsMissing: skipsMissing,
+            machineTargets: Dictionary(machines) { first, _ in first }
+        ) { access.target(of: $0) }
+        options = jobs.jobsOverSSH.isEmpty ? .withoutLogin : try await access.options()
+        options.configure(for: work.playbook, embedded: plan.playbook, access)
         options.usesSudo = become == .sudo
         options.sudoPassword = sudoPassword
         options.secrets = work.secrets
-        if let folder = plan.playbook?.uploadFolder { options.uploadFolder = folder }
     }
 
     func shell() -> SSHNodeShell {
@@ -59,7 +61,9 @@ struct SSHAccessForPlan: Sendable {
     /// by node, or throws if all nodes fail.
     func checkAllLogins(through shell: SSHNodeShell) async throws -> [String: String] {
         let failures = try await loginFailures(through: shell)
-        if failures.count == jobs.jobsWithWork.count, let first = failures.min(by: { $0.key < $1.key }) {
+        if failures.count == Set(jobs.jobsOverSSH.map(\.target.node)).count,
+            let first = failures.min(by: { $0.key < $1.key })
+        {
             throw UserError("\(first.key): \(first.value)")
         }
         return failures
@@ -68,8 +72,8 @@ struct SSHAccessForPlan: Sendable {
     /// Tests the SSH login and sudo on the nodes. Returns the reason of each failure, by node.
     func loginFailures(through shell: SSHNodeShell) async throws -> [String: String] {
         // A busy node may refuse an SSH login for a moment, so each failed login is retried once.
-        let first = try await Self.tryLogins(jobs.jobsWithWork, through: shell)
-        return try await Self.tryLogins(jobs.jobsWithWork.filter { first[$0.target.node] != nil }, through: shell)
+        let first = try await Self.tryLogins(jobs.jobsOverSSH, through: shell)
+        return try await Self.tryLogins(jobs.jobsOverSSH.filter { first[$0.target.node] != nil }, through: shell)
     }
 
     private static func tryLogins(
@@ -85,7 +89,7 @@ struct SSHAccessForPlan: Sendable {
             for _ in 0..<maxConcurrentLogins { add() }
             var failures: [String: String] = [:]
             while let (node, failure) = try await group.next() {
-                failures[node] = failure
+                failures[node] = failure ?? failures[node]
                 add()
             }
             return failures
@@ -105,5 +109,18 @@ struct SSHAccessForPlan: Sendable {
         } catch {
             return "\(error)"
         }
+    }
+}
+
+extension SSHNodeShell.Options {
+    /// The options for work that needs no SSH, and so no keys or known hosts.
+    static var withoutLogin: Self { Self(credentials: [], hostKeys: .strict(KnownHosts(text: "", source: ""))) }
+
+    /// Sets where the playbook's files are, and how its scripts run on the operator's computer.
+    mutating func configure(for playbook: Playbook, embedded: EmbeddedPlaybook?, _ access: SSHAccessResolver) {
+        if let folder = embedded?.uploadFolder { uploadFolder = folder }
+        // The playbook's folder may not exist here, if the plan comes from another computer.
+        if FileManager.default.fileExists(atPath: uploadFolder) { operatorComputer.folder = uploadFolder }
+        (operatorComputer.variables, mainLocation) = (access.clusterVariables, playbook.mainLocation)
     }
 }

@@ -1,4 +1,5 @@
 import Config
+import Foundation
 import NodeAccess
 
 extension SSHAccessResolver {
@@ -12,5 +13,13 @@ extension SSHAccessResolver {
         )
         let ask: @Sendable (String) throws -> String = { try SecretPrompt.ask($0) }
         try self.init(settings, flags, ask: SecretPrompt.canAsk ? ask : nil, note: Console.printNote)
+        // With `kubernetes.via`, the kubeconfig of the settings is a file on a node.
+        let kubeconfig =
+            clusterOptions.kubeconfig ?? (settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil)
+        let context = clusterOptions.context ?? settings.kubernetes.context
+        // The scripts have another working folder, so they need absolute paths.
+        let files = (kubeconfig ?? ProcessInfo.processInfo.environment["KUBECONFIG"])?.split(separator: ":")
+        clusterVariables["KUBECONFIG"] = files?.map { URL(fileURLWithPath: String($0)).path }.joined(separator: ":")
+        (clusterVariables["KUBE_CONTEXT"], clusterVariables["HELM_KUBECONTEXT"]) = (context, context)
     }
 }

@@ -1,6 +1,8 @@
+import ClusterModel
 import Config
 import Execution
 import NodeAccess
+import Planning
 import Rollout
 import SSH
 import Support
@@ -103,6 +105,7 @@ extension RunEvent {
         case .stepFinished(let node, _, _), .rebooting(let node, _, _), .verified(let node), .retired(let node),
             .uncordoned(let node):
             node
+        case .taskStarted(let task), .taskSkipped(let task, _): task.machine?.name
         default: nil
         }
     }

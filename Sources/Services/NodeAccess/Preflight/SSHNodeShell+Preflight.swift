@@ -43,7 +43,9 @@ extension SSHNodeShell {
     package func preflight(_ job: NodePreflightChecks) async throws -> PlaybookPreflightResult {
         var result = PlaybookPreflightResult()
         do {
-            try await checkRequirements(of: job, &result)
+            for location in PlaybookStep.Location.allCases {
+                try await checkRequirements(of: job, at: location, &result)
+            }
             // Stop after a finding about the operating system or a missing program. All further checks would fail for
             // the same reason.
             guard result.findings.isEmpty else { return result }
@@ -58,27 +60,39 @@ extension SSHNodeShell {
         return result
     }
 
-    private func checkRequirements(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
-        let scripts = (job.checks + job.steps).flatMap { $0.scripts.map(\.text) } + [job.needed].compactMap(\.self)
+    private func checkRequirements(
+        of job: NodePreflightChecks,
+        at location: PlaybookStep.Location,
+        _ result: inout PlaybookPreflightResult
+    ) async throws {
+        let isMain = location == options.mainLocation
+        let steps = (job.checks + job.steps).filter { $0.location == location }
+        let scripts = steps.flatMap { $0.scripts.map(\.text) } + [isMain ? job.needed : nil].compactMap(\.self)
         let interpreters = Set(scripts.map { ScriptInterpreter(of: $0).program }).subtracting(["sh"]).sorted()
-        let programs = job.requires.programs + interpreters.map { [$0] }
-        if programs.isEmpty, job.requires.systems.isEmpty { return }
+        let programs = (isMain ? job.requires.programs : []) + interpreters.map { [$0] }
+        let checksSystem = isMain && location == .node && !job.requires.systems.isEmpty
+        if programs.isEmpty, !checksSystem { return }
         let tests = programs.enumerated().map { index, names in
             names.map { "command -v \(RemoteScriptRenderer.quoted($0)) >/dev/null || " }.joined()
                 + "echo 'missing \(index)'"
         }
         let system = #"if [ -r /etc/os-release ]; then . /etc/os-release; fi; echo "system ${PRETTY_NAME-}""#
-        let needsRoot = (job.checks + job.steps).contains(where: \.become)
-        let step = PlaybookStep(name: "requires", run: (tests + [system]).joined(separator: "\n"), become: needsRoot)
+        let step = PlaybookStep(
+            name: "requires",
+            run: (tests + [system]).joined(separator: "\n"),
+            become: steps.contains(where: \.become),
+            location: location
+        )
         let lines = try await output(of: step, on: job.target).split(whereSeparator: \.isNewline)
         let name = lines.last { $0.hasPrefix("system ") }.map { String($0.dropFirst("system ".count)) } ?? ""
-        if !job.requires.allows(system: name) {
+        if checksSystem, !job.requires.allows(system: name) {
             let wanted = job.requires.systems.map(\.rawValue).joined(separator: " or ")
             let text = "the playbook is for \(wanted), and the machine runs \(name)"
             return result.add(.init(.problem, code: "systems", text, fix: "use a playbook for that system"))
         }
+        let owner = location == .node ? "the machine" : "this computer"
         for (index, names) in programs.enumerated() where lines.contains("missing \(index)") {
-            let text = "the playbook needs \(names.joined(separator: " or ")), which the machine does not have"
+            let text = "the playbook needs \(names.joined(separator: " or ")), which \(owner) does not have"
             result.add(.init(.problem, code: "programs/\(names[0])", text, fix: "install it, or use another playbook"))
         }
     }

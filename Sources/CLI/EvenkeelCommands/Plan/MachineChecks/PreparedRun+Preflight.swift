@@ -17,14 +17,16 @@ extension PreparedRun {
         isQuiet: Bool
     ) async throws -> [String: String] {
         let plan = choice.plan
-        let nodes = Set(plan.nodes).subtracting(startedNodes).subtracting(preparedNodes).subtracting(unreached)
+        let nodes = Set(machines.jobs.byNode.keys).subtracting(startedNodes).subtracting(preparedNodes).subtracting(
+            unreached
+        )
         let hasChecks = machines.jobs.jobsWithWork.contains { nodes.contains($0.target.node) && !$0.preflight.isEmpty }
         if hasChecks, !isQuiet {
             Console.printNote("evenkeel: checking \(nodes.count.counted("machine")), before any is cordoned")
         }
         let results = try await machines.preflight(
             of: nodes,
-            in: plan.waves,
+            in: plan,
             through: shell,
             asksNeeded: hasChecks,
             keepsUploads: true

@@ -13,13 +13,14 @@ extension SSHAccessForPlan {
     /// - Parameter asksNeeded: true to skip nodes on which the playbook's `needed` script finds nothing to do.
     func preflight(
         of nodes: Set<String>,
-        in waves: [Wave],
+        in plan: Plan,
         through shell: SSHNodeShell,
         asksNeeded: Bool,
         keepsUploads: Bool
     ) async throws -> [String: PlaybookPreflightResult] {
         var versions: [String: [Version]] = [:]
-        for wave in waves {
+        for machine in plan.request.machines { versions[machine.name] = plan.versions }
+        for wave in plan.waves {
             for node in wave.nodes { versions[node, default: []] += wave.version.map { [$0] } ?? [] }
         }
         let work = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }.map { job in

@@ -32,6 +32,7 @@ struct SSHPreflightChecks: Sendable {
             stages: [StepsForNodeRoles(steps: [PlaybookStep(name: "login", run: "true")])]
         )
         let work = playbook?.work ?? PlaybookWithInputs(playbook: login, inputs: [:])
+        try everything.addTasks(of: work.playbook, in: cluster)
         let machines = try await SSHAccessForPlan(
             everything,
             work,
@@ -43,8 +44,8 @@ struct SSHPreflightChecks: Sendable {
         let shell = machines.shell()
         let loginFailures = try await machines.loginFailures(through: shell)
         var results = try await machines.preflight(
-            of: Set(everything.nodes).subtracting(loginFailures.keys),
-            in: everything.waves,
+            of: Set(machines.jobs.byNode.keys).subtracting(loginFailures.keys),
+            in: everything,
             through: shell,
             asksNeeded: asksNeeded,
             keepsUploads: false
