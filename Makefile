@@ -4,7 +4,8 @@ SHELL := /bin/bash
 # The Debian packages that are needed to build and test.
 PACKAGES := libssh2-1-dev libcurl4-openssl-dev libsqlite3-dev zlib1g-dev pkg-config openssh-server openssh-client
 # The additional programs that the integration tests run.
-TEST_PACKAGES := socat:socat etcd-server etcd-client:etcdctl iproute2:ip curl:curl dnf:dnf rpm:rpmbuild createrepo-c:createrepo_c zypper:zypper
+TEST_PACKAGES := socat:socat etcd-server etcd-client:etcdctl iproute2:ip curl:curl dnf:dnf rpm:rpmbuild createrepo-c:createrepo_c zypper:zypper \
+  ansible-core:ansible-inventory
 # The additional packages for the lab with a real control plane.
 LAB_PACKAGES := etcd-server openssl curl git iptables iproute2 util-linux haproxy socat
 # The programs that read Evenkeel's output in tests, and the fonts of the recorded screenshots.
@@ -125,7 +126,7 @@ smoke: setup ## Run the demo, and maintain a real Kubernetes control plane and r
 CASES ?=
 e2e: ## Upgrade, patch and break real kubeadm clusters; needs root and micromamba. CASES="upgrade rollback" runs some
 	@Tests/Lab/kubeadm/lab.sh check
-	@scripts/debian-packages.sh python3:python3
+	@scripts/debian-packages.sh python3:python3 ansible-core
 	@Tests/Lab/kubeadm/e2e.py $(CASES)
 
 # The number of runs that are killed at random, the number of random runs on the real control plane, and their first seed.

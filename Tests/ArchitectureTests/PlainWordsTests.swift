@@ -40,10 +40,9 @@ struct PlainWordsTests {
         let pages = try MarkdownPage.all()
         let anchors = Dictionary(uniqueKeysWithValues: pages.map { ($0.path, $0.anchors) })
         for page in pages {
-            let folder = page.path.hasPrefix("docs/") ? "docs/" : ""
             for line in page.lines where ![.code, .screen].contains(line.kind) {
                 for match in line.text.matches(of: /\]\(([^)#]*)#?([^)]*)\)/) where !match.1.contains("://") {
-                    let path = match.1.isEmpty ? page.path : Self.resolved(folder + match.1)
+                    let path = match.1.isEmpty ? page.path : Self.resolved(match.1, from: page)
                     let location = "\(page.path):\(line.number): \(match.0)"
                     let file = Project.file(path).path
                     #expect(FileManager.default.fileExists(atPath: file), "\(location)")
@@ -53,6 +52,19 @@ struct PlainWordsTests {
         }
     }
 
-    /// The path without `docs/../`.
-    private static func resolved(_ path: String) -> String { path.replacing("docs/../", with: "") }
+    @Test func `each page is listed in the index of its folder`() throws {
+        for page in try MarkdownPage.all() where page.path.hasPrefix("docs/") && page.path != "docs/README.md" {
+            let index = page.path.hasPrefix("docs/sites/") ? "docs/sites.md" : "docs/README.md"
+            #expect(try Project.text(of: index).contains("](\(page.path.dropFirst("docs/".count)))"), "\(page.path)")
+        }
+    }
+
+    /// Returns the target of a link, relative to the project's folder.
+    private static func resolved(_ link: Substring, from page: MarkdownPage) -> String {
+        var parts = Array(page.path.split(separator: "/").dropLast())
+        for part in link.split(separator: "/") {
+            if part == "..", !parts.isEmpty { parts.removeLast() } else { parts.append(part) }
+        }
+        return parts.joined(separator: "/")
+    }
 }

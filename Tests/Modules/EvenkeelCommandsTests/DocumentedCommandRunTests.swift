@@ -20,6 +20,7 @@ import Testing
         "plan.json": "evenkeel plan maintenance --playbook playbooks/kernel-reboot.yaml --save plan.json",
         "secrets.txt": "echo LOCK_WAIT=300 > secrets.txt; chmod 600 secrets.txt",
         "hosts": "printf '127.0.79.4\\n127.0.79.5\\n' > hosts",
+        "inventory.ini": "echo worker-1 > inventory.ini",
         "kernel.yaml": "cp playbooks/kernel-reboot.yaml kernel.yaml",
         "customer-a.jsonl": "evenkeel history export > customer-a.jsonl",
         "patches.yaml": "echo 'maintenance: [{playbook: playbooks/kernel-reboot.yaml}]' > patches.yaml",
@@ -118,6 +119,10 @@ import Testing
         "reports/customer-a/00000002-snapshot.json.gz": "site.json.gz",
         // The page uses the host names of a Swarm.
         "replace m3 --with w2": "replace worker-7 --with worker-21",
+        // The test cluster runs upstream Kubernetes 1.35.
+        "+k3s1": "",
+        "+k0s.0": "",
+        "--through 1.34.3 --to 1.35.2": "--to 1.36.2",
         // The test has no terminal for the prompt.
         " --ask-sudo-password": "",
     ]

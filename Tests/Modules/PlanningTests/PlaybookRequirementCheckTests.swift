@@ -50,6 +50,10 @@ import Testing
         }
         #expect(try suggestion(Self.upgrade, cluster("1.35.1", "Ubuntu", isKubeadm: true)) == "kubeadm-upgrade")
         #expect(try suggestion(Self.upgrade, cluster("1.35.1+k3s1", "Ubuntu")) == "k3s-upgrade")
+        #expect(try suggestion(Self.upgrade, cluster("1.35.1", "Talos (v1.9.0)")) == "talos-upgrade")
+        #expect(
+            try suggestion(Self.upgrade, cluster("1.35.1", "Flatcar", isKubeadm: true)) == "kubeadm-upgrade-binaries"
+        )
         #expect(try suggestion(Self.upgrade, cluster("1.35.1", "Ubuntu")) == nil)
         #expect(try suggestion(PlanRequest(purpose: .maintenance), cluster("1.35.1", "Rocky Linux 9")) == "os-patch")
         #expect(try suggestion(PlanRequest(purpose: .maintenance), cluster("1.35.1", "Flatcar")) == "kernel-reboot")

@@ -24,9 +24,9 @@ package struct MarkdownPage: Sendable {
     package let path: String
     package let lines: [Line]
 
-    /// The README and every page of `docs/`.
+    /// The README and every page in `docs/` and its subfolders.
     package static func all() throws -> [MarkdownPage] {
-        let names = try FileManager.default.contentsOfDirectory(atPath: Project.file("docs").path)
+        let names = try FileManager.default.subpathsOfDirectory(atPath: Project.file("docs").path)
         let pages = names.filter { $0.hasSuffix(".md") }.sorted().map { "docs/\($0)" }
         return try (["README.md"] + pages).map(MarkdownPage.init)
     }

@@ -12,10 +12,12 @@ struct InitCommand: AsyncParsableCommand {
         abstract: "Reads your cluster and writes a settings file for it.",
         discussion: """
             Reads the cluster and logs in to its nodes once. It changes nothing there. If you do not say how to log \
-            in, it tries your user name, as `ssh NODE` does, and then root.
+            in, it tries your user name, as `ssh NODE` does, and then root. It names the kind of site, and prints the \
+            command that plans its upgrade.
 
               evenkeel init
               evenkeel init --context prod --user ops
+              evenkeel init --inventory inventory/mycluster/inventory.ini
               evenkeel init --swarm-via m1,m2,m3
 
             Exit codes: 0 done, 1 failed, 64 wrong usage.
@@ -28,6 +30,15 @@ struct InitCommand: AsyncParsableCommand {
     )
     var output = "evenkeel.yaml"
 
+    @Option(
+        help: ArgumentHelp(
+            "An Ansible inventory with the nodes' addresses, users and keys, or the output of ansible-inventory --list.",
+            valueName: "file"
+        ),
+        completion: .file()
+    )
+    var inventory: String?
+
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
@@ -38,44 +49,89 @@ struct InitCommand: AsyncParsableCommand {
                     code: .usage
                 )
             }
-            let settings = try clusterOptions.settings()
-            let progress = ProgressNotice.forTerminal(MonotonicWallClock())
-            let (cluster, name, system) = try await progress.during("reading the cluster") { [self] in
-                try await clusterOptions.withBackend(settings) {
-                    (try await $0.snapshot(), $0.clusterName, $0.orchestratorName)
-                }
-            }
-            let login = try await login(to: cluster.nodes, settings)
-            var draft = InitialSettingsFile(
-                name: settings.cluster ?? name,
-                nodeZones: Set(cluster.nodes.compactMap(\.zone)).sorted(),
-                timeZone: TimeZone.current.identifier
-            )
-            (draft.kubeconfig, draft.context, draft.swarmManagers) = (
-                clusterOptions.kubeconfig, clusterOptions.context, clusterOptions.swarmVia
-            )
-            (draft.user, draft.port, draft.identity) = (login.user, clusterOptions.port, clusterOptions.identity)
-            (draft.knownHosts, draft.jumps) = (clusterOptions.knownHosts, clusterOptions.jumps)
-            try write(draft.text)
-            Console.printResult(summary(of: cluster, system, login))
+            try await createSettings()
         }
     }
 
-    /// Returns a summary of the cluster and of the SSH login test, with the command that the user should run next.
-    private func summary(of cluster: Cluster, _ system: String, _ login: SSHLoginTestResult) -> String {
+    private func createSettings() async throws {
+        let settings = try clusterOptions.settings()
+        let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+        let hosts = try await progress.during("reading the inventory") { [self] in try await readInventory() }
+        let (cluster, name, system) = try await progress.during("reading the cluster") { [self] in
+            try await clusterOptions.withBackend(settings) { backend in
+                var cluster = try await backend.snapshot()
+                if let found = try await backend.health?.configuration() { cluster.upgradeCheckData.merge(found) }
+                return (cluster, backend.clusterName, backend.orchestratorName)
+            }
+        }
+        let match = try hosts.map { try matching($0, to: cluster) }
+        let machines = DiscoveredMachines(in: cluster, match)
+        let flags = NodeSSHSettings(
+            port: clusterOptions.port,
+            user: clusterOptions.user,
+            identity: clusterOptions.identity,
+            jump: clusterOptions.jumps.isEmpty ? nil : clusterOptions.jumps
+        )
+        let ssh = match?.sshSettings(overriddenBy: flags) ?? (shared: flags, own: [:])
+
+        // The login test uses what the new file will say.
+        var loginSettings = settings
+        let entries = ssh.own.map { NodeSettings(match: .name(GlobPattern($0.key)), ssh: $0.value) }
+        let fallback = NodeSettings(match: .name(GlobPattern("*")), ssh: ssh.shared)
+        loginSettings.nodes = entries + [fallback] + settings.nodes
+        let hasUser = ssh.shared.user != nil || ssh.own.values.contains { $0.user != nil }
+        let login = try await login(to: cluster, machines.confirmed, loginSettings, mayTryRoot: !hasUser)
+
+        var draft = InitialSettingsFile(
+            name: settings.cluster ?? name,
+            nodeZones: Set(cluster.nodes.compactMap(\.zone)).sorted(),
+            timeZone: TimeZone.current.identifier
+        )
+        (draft.kubeconfig, draft.context, draft.swarmManagers) = (
+            clusterOptions.kubeconfig, clusterOptions.context, clusterOptions.swarmVia
+        )
+        (draft.user, draft.port, draft.identity) = (login.user ?? ssh.shared.user, ssh.shared.port, ssh.shared.identity)
+        (draft.knownHosts, draft.jumps, draft.nodes) = (clusterOptions.knownHosts, ssh.shared.jump ?? [], ssh.own)
+        (draft.machines, draft.unconfirmedMachines) = (machines.confirmed, machines.unconfirmed)
+        try write(draft.text)
+
         let version = cluster.serverVersion.map { " \($0)" } ?? ""
         var lines = ["\(system)\(version), \(cluster.nodes.count.counted("node")). Settings are in \(output)."]
-        let reached = login.nodes - login.problems.count
-        if login.problems.isEmpty {
-            lines.append("Login works on all nodes.")
-        } else {
-            lines.append("Login works on \(reached) of \(login.nodes) nodes. Before you run a plan, repair this:")
-            lines += login.problems.prefix(5).map { "  \($0.node): \($0.reason)" }
-            if login.problems.count > 5 { lines.append("  and \(login.problems.count - 5) more nodes") }
+        lines += (match?.lines(nodeCount: cluster.nodes.count) ?? []) + machines.lines
+        lines += login.lines(noun: machines.confirmed.isEmpty ? "nodes" : "machines")
+        lines += try nextSteps(cluster, isKubernetes: system == "Kubernetes", hosts, login)
+        Console.printResult(lines.joined(separator: "\n"))
+    }
+
+    private func readInventory() async throws -> AnsibleInventory? {
+        guard let inventory else { return nil }
+        return try await AnsibleInventory.read(inventory)
+    }
+
+    private func matching(_ hosts: AnsibleInventory, to cluster: Cluster) throws -> InventoryMatch {
+        let match = InventoryMatch(hosts, cluster)
+        guard let node = cluster.nodes.first, match.missingNodes.count == cluster.nodes.count else { return match }
+        throw CommandError(
+            "\(inventory ?? ""): has no node of this cluster, such as \(node.name), by name or address: "
+                + "name the inventory file of this cluster, or another cluster with --context",
+            code: .usage
+        )
+    }
+
+    /// Returns the advice for an upgrade, and the command that the user should run next.
+    private func nextSteps(
+        _ cluster: Cluster,
+        isKubernetes: Bool,
+        _ hosts: AnsibleInventory?,
+        _ login: SSHLoginTestResult
+    ) throws -> [String] {
+        let config = output == "evenkeel.yaml" ? [] : ["--config", output]
+        guard isKubernetes else {
+            return ["", "Next:  " + ShellCommandText.command(["plan", "maintenance"] + config)]
         }
-        let config = output == "evenkeel.yaml" ? "" : " --config \(ShellCommandText.quoted(output))"
-        let next = system == "Kubernetes" ? "evenkeel doctor --ssh\(config)" : "evenkeel plan maintenance\(config)"
-        return (lines + ["", "Next:  \(next)"]).joined(separator: "\n")
+        let advice = UpgradeAdvice(cluster, inventory: hosts, origins: login.kubeletOrigins, configArguments: config)
+        let doctor = ["doctor"] + (login.nodes == 0 ? [] : ["--ssh"]) + config
+        return [""] + (try advice.lines()) + ["", "Next:  " + ShellCommandText.command(doctor)]
     }
 
     private func write(_ text: String) throws {
@@ -84,23 +140,30 @@ struct InitCommand: AsyncParsableCommand {
         }
     }
 
-    /// Tests the SSH login on all nodes. If no user was given and every login fails, tries again as root.
-    private func login(to nodes: [Node], _ settings: Settings) async throws -> SSHLoginTestResult {
-        let first = try await SSHLoginTestResult.attempt(
-            nodes,
-            try SSHAccessResolver(settings, clusterOptions),
-            user: clusterOptions.user,
-            become: settings.ssh.become
-        )
-        guard clusterOptions.user == nil, first.problems.count == nodes.count, !nodes.isEmpty else { return first }
+    /// Tests the SSH login on all nodes and machines, except on Talos, which has no SSH.
+    ///
+    /// - Parameter mayTryRoot: true to try again as root if every login fails.
+    private func login(
+        to cluster: Cluster,
+        _ machines: [ExternalMachine],
+        _ settings: Settings,
+        mayTryRoot: Bool
+    ) async throws -> SSHLoginTestResult {
+        func attempt(_ options: ClusterOptions) async throws -> SSHLoginTestResult {
+            try await SSHLoginTestResult.attempt(
+                cluster.nodes.filter { !$0.isTalos },
+                machines,
+                try SSHAccessResolver(settings, options),
+                user: options.user,
+                become: settings.ssh.become,
+                findsKubeletOrigins: SiteKind(of: cluster) == .kubeadm
+            )
+        }
+        let first = try await attempt(clusterOptions)
+        guard mayTryRoot, first.problems.count == first.nodes, first.nodes > 0 else { return first }
         var other = clusterOptions
         other.user = "root"
-        let second = try await SSHLoginTestResult.attempt(
-            nodes,
-            try SSHAccessResolver(settings, other),
-            user: other.user,
-            become: settings.ssh.become
-        )
+        let second = try await attempt(other)
         return second.problems.count < first.problems.count ? second : first
     }
 }

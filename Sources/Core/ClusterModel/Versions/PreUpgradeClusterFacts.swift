@@ -22,6 +22,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     package var deprecatedAPIs: [DeprecatedAPI] = []
     /// True if the cluster shows signs of kubeadm.
     package var isKubeadm = false
+    package var installerSigns: Set<InstallerSign> = []
     /// The minor versions that the planner's simulated upgrade has installed on each node so far.
     package var simulatedMinorsByNode: [String: Set<Int>] = [:]
     /// The API queries that have failed, each with the reason.
@@ -40,6 +41,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
         objectsByRemovedAPI.merge(other.objectsByRemovedAPI) { $0.union($1) }
         deprecatedAPIs += other.deprecatedAPIs
         isKubeadm = isKubeadm || other.isKubeadm
+        installerSigns.formUnion(other.installerSigns)
         simulatedMinorsByNode.merge(other.simulatedMinorsByNode) { $0.union($1) }
         failedQueries.merge(other.failedQueries) { first, _ in first }
         unreadNodes.merge(other.unreadNodes) { first, _ in first }

@@ -1,3 +1,5 @@
+package import ClusterModel
+
 /// The first settings file for a cluster, which `evenkeel init` writes.
 package struct InitialSettingsFile: Sendable {
     private let name: String
@@ -13,6 +15,11 @@ package struct InitialSettingsFile: Sendable {
     package var identity: String?
     package var knownHosts: String?
     package var jumps: [String] = []
+    /// The SSH settings that differ from the general ones, by the name of the node or machine.
+    package var nodes: [String: NodeSSHSettings] = [:]
+    package var machines: [ExternalMachine] = []
+    /// Machines that may be Nodes under another address. They are written as a comment.
+    package var unconfirmedMachines: [ExternalMachine] = []
 
     /// Creates the initial settings for a cluster.
     ///
@@ -29,7 +36,7 @@ package struct InitialSettingsFile: Sendable {
         let parts = [
             ["# Settings of Evenkeel, written by `evenkeel init`.", "# Every key is in docs/evenkeel.example.yaml."],
             ["# The name in plans and reports.", "cluster: \(Self.yamlScalar(name))"], connectionLines, sshLines,
-            policyLines,
+            nodeLines, machineLines, policyLines,
             ["# Start new nodes only in your maintenance window:", "# windows: [\"Sat 01:00-05:00 \(timeZone)\"]"],
         ]
         return parts.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
@@ -60,6 +67,33 @@ package struct InitialSettingsFile: Sendable {
             return ["# Evenkeel logs in to a node as `ssh NODE` does. To change that:", "# ssh:", "#   user: ops"]
         }
         return ["# How Evenkeel logs in to the nodes.", "ssh:"] + keys
+    }
+
+    private var nodeLines: [String] {
+        if nodes.isEmpty { return [] }
+        let entries = nodes.sorted { $0.key < $1.key }.flatMap { name, ssh in
+            let values = [
+                ("host", ssh.host.map(Self.yamlScalar)), ("port", ssh.port.map { "\($0)" }),
+                ("user", ssh.user.map(Self.yamlScalar)), ("identity", ssh.identity.map(Self.yamlScalar)),
+                ("jump", ssh.jump.map { "[\($0.map(Self.yamlScalar).joined(separator: ", "))]" }),
+            ]
+            let keys = values.compactMap { key, value in value.map { "\(key): \($0)" } }
+            return ["  - match: {name: \(Self.yamlScalar(name))}", "    ssh: {\(keys.joined(separator: ", "))}"]
+        }
+        return ["# From the Ansible inventory.", "nodes:"] + entries
+    }
+
+    private var machineLines: [String] {
+        func section(_ machines: [ExternalMachine]) -> [String] {
+            let entries = machines.map {
+                "  - {name: \(Self.yamlScalar($0.name)), address: \(Self.yamlScalar($0.address)), role: \($0.role.rawValue)}"
+            }
+            return ["machines:"] + entries
+        }
+        if !machines.isEmpty { return ["# Machines of the control plane that are no Nodes."] + section(machines) }
+        if unconfirmedMachines.isEmpty { return [] }
+        let advice = "# No Node has these addresses. If they are machines of their own, remove the # below."
+        return [advice] + section(unconfirmedMachines).map { "# \($0)" }
     }
 
     private var policyLines: [String] {

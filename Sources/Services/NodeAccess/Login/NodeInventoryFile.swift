@@ -25,7 +25,8 @@ package enum NodeInventoryFile {
             if name.contains(where: { "[],;=".contains($0) }) || name.hasSuffix(":") {
                 throw UserError(
                     "\(path):\(index + 1): `\(name)` is not a host name or address. From an inventory of Ansible, make the list with "
-                        + "`ansible all -i \(ShellQuoting.quoted(path)) --list-hosts | tail -n +2 > hosts`"
+                        + "`ansible all -i \(ShellQuoting.quoted(path)) --list-hosts | tail -n +2 > hosts`. For the nodes of a cluster, "
+                        + "`evenkeel init --inventory \(ShellQuoting.quoted(path))` also takes over their addresses and users"
                 )
             }
             let hasPort = name.count { $0 == ":" } == 1

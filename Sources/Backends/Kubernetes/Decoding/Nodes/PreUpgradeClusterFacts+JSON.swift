@@ -4,16 +4,20 @@ import Support
 
 /// Collects the facts from Kubernetes objects that matter only for an upgrade.
 extension PreUpgradeClusterFacts {
-    /// The node annotations that show the Kubernetes distribution. One is set by kubeadm. The others contain the
-    /// command lines of k3s and RKE2.
+    /// The node annotations that show the Kubernetes distribution. The first is set by kubeadm, and the last by
+    /// Cluster API. The others contain the command lines of k3s and RKE2.
     private static let distributionAnnotations = [
-        "kubeadm.alpha.kubernetes.io/cri-socket", "k3s.io/node-args", "rke2.io/node-args",
+        "kubeadm.alpha.kubernetes.io/cri-socket", "k3s.io/node-args", "rke2.io/node-args", Node.machineAnnotation,
     ]
 
     mutating func readAnnotations(of node: Node, json cursor: JSONCursor) {
         for (annotation, text) in Self.readDistributionAnnotations(ofNodeAt: cursor) {
             guard annotation != Self.distributionAnnotations[0] else {
                 isKubeadm = true
+                continue
+            }
+            guard annotation != Node.machineAnnotation else {
+                installerSigns.insert(.clusterAPI)
                 continue
             }
             let commandLine = Array(text.utf8).withUnsafeBufferPointer { bytes in
@@ -74,6 +78,9 @@ extension PreUpgradeClusterFacts {
         for program in ContainerImageAndCommand.all(ofPodAt: cursor) {
             guard let component = program.component else { continue }
             addArguments(KubernetesComponentSetting.parse(program.commandLine, of: component, on: pod.node))
+            if component == "kube-apiserver" {
+                installerSigns.formUnion(InstallerSign.all(inAPIServerCommand: program.commandLine))
+            }
         }
         var (start, head) = (cursor, ObjectMetadata())
         tryOrLog { try start.object(at: "metadata") { try head.read(&$0) } }
@@ -152,7 +159,10 @@ extension PreUpgradeClusterFacts {
             }
         }
         guard ControlPlane.isSystemNamespace(head.namespace) else { return }
-        if head.name == "kubeadm-config" { isKubeadm = true }
+        if head.name == "kubeadm-config" {
+            isKubeadm = true
+            installerSigns.formUnion(texts.flatMap(InstallerSign.all(inKubeadmConfiguration:)))
+        }
         for text in texts where text.contains("apiVersion") {
             let found = ComponentConfigParser.arguments(in: text, source: "ConfigMap \(head.namespace)/\(head.name)")
             // Ignore the `apiVersion` in the ConfigMap `kubeadm-config`. An old version there is no problem, because

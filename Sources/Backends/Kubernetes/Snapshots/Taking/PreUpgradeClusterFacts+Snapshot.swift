@@ -15,11 +15,13 @@ extension PreUpgradeClusterFacts {
         }
         let reasons = object(ExtraAPIQuery.allCases.map { ($0.rawValue, failedQueries[$0]) })
         let unread = failedQueries.isEmpty ? "" : ",\"unread\":\(reasons)"
+        let signs = installerSigns.map(\.rawValue).sorted().map(quoted)
+        let installers = signs.isEmpty ? "" : ",\"installerSigns\":\(list(signs))"
         let uses = objectsByRemovedFeature.filter { $0.key.contains(" ") }.sorted { $0.key < $1.key }
             .map { "\(quoted($0.key)):\(list($0.value.sorted().map(quoted)))" }
         return """
             {"arguments":\(list(arguments)),"addOns":\(list(addOns)),"uses":{\(uses.joined(separator: ","))},\
-            "seenNodes":\(list(inspectedNodes.sorted().map(quoted))),"isOfKubeadm":\(isKubeadm)\(unread)}
+            "seenNodes":\(list(inspectedNodes.sorted().map(quoted))),"isOfKubeadm":\(isKubeadm)\(installers)\(unread)}
             """
     }
 
@@ -55,6 +57,7 @@ extension PreUpgradeClusterFacts {
             case "uses": try cursor.object { objectsByRemovedFeature[$1.text] = Set(try $0.strings()) }
             case "seenNodes": inspectedNodes = Set(try cursor.strings())
             case "isOfKubeadm": isKubeadm = try cursor.boolean()
+            case "installerSigns": installerSigns = Set(try cursor.strings().compactMap(InstallerSign.init))
             default: try cursor.skip()
             }
         }

@@ -10,10 +10,12 @@ struct PlaybookRequirementCheck {
     /// The cluster's Kubernetes distribution, such as k3s. Nil if the cluster does not show which tool has installed
     /// it.
     private let distribution: PlaybookRequirements.KubernetesDistributionName?
+    private let siteKind: SiteKind?
 
     init(_ request: PlanRequest, in cluster: Cluster) {
         self.request = request
         nodes = cluster.nodes.filter(request.includes)
+        siteKind = SiteKind(of: cluster)
         distributionName = cluster.skewPolicy.name
         distribution = PlaybookRequirements.KubernetesDistributionName(rawValue: distributionName.lowercased())
     }
@@ -41,13 +43,15 @@ struct PlaybookRequirementCheck {
     func suggestion() throws -> String? {
         let names: [String] =
             switch purpose {
-            case .upgrade: distribution.map { ["\($0.rawValue)-upgrade"] } ?? []
+            case .upgrade: siteKind?.playbook.map { [$0] } ?? []
             case .maintenance: ["os-patch", "kernel-reboot"]
             case .replace: []
             }
         return try names.first { name in
             guard let playbook = try PlaybookCatalog.playbook(named: name) else { return false }
-            return nodes.allSatisfy { !$0.isTalos && unmetRequirements(of: playbook, on: $0).isEmpty }
+            // Talos has no SSH.
+            if playbook.needsSSH, nodes.contains(where: \.isTalos) { return false }
+            return nodes.allSatisfy { unmetRequirements(of: playbook, on: $0).isEmpty }
         }
     }
 

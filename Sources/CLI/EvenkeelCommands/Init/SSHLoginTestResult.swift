@@ -1,0 +1,64 @@
+import ClusterModel
+import Config
+import Execution
+import NodeAccess
+import SSH
+
+/// The result of testing the SSH login and root access on all nodes.
+struct SSHLoginTestResult: Sendable {
+    /// The SSH login name from the command-line options. If nil, Evenkeel uses the same login name as a plain `ssh
+    /// NODE`.
+    var user: String?
+    /// The number of nodes and machines that were tested.
+    var nodes = 0
+    /// The nodes on which the login or root access failed, with the reason.
+    var problems: [(node: String, reason: String)] = []
+    var kubeletOrigins: Set<KubeletOrigin> = []
+
+    /// Logs in to all nodes and machines, and tries to become root there.
+    ///
+    /// - Parameter user: the SSH user from the options.
+    static func attempt(
+        _ nodes: [Node],
+        _ machines: [ExternalMachine],
+        _ access: SSHAccessResolver,
+        user: String?,
+        become: SSHSettings.PrivilegeEscalation,
+        findsKubeletOrigins: Bool
+    ) async throws -> SSHLoginTestResult {
+        var runner = try await access.parallelRunner(nodes, machines: machines)
+        runner.options.usesSudo = become == .sudo
+        // Do not retry: a node that does not answer is only reported.
+        runner.options.retry.maxAttempts = 1
+        let outcomes = try await runner.eachWithProgress { shell, target -> (String?, KubeletOrigin?) in
+            try await shell.checkConnection(target)
+            let problem = try await shell.checkRootAccess(target)
+            return (problem, findsKubeletOrigins ? try await shell.kubeletOrigin(on: target) : nil)
+        }
+        try outcomes.requireUninterrupted("nothing is written")
+        var result = SSHLoginTestResult(user: user, nodes: nodes.count + machines.count)
+        for machine in outcomes {
+            switch machine.outcome {
+            case .success(let (problem, origin)):
+                if let problem { result.problems.append((machine.target.node, problem)) }
+                if let origin { result.kubeletOrigins.insert(origin) }
+            case .failure(let error): result.problems.append((machine.target.node, "\(error)"))
+            }
+        }
+        return result
+    }
+
+    /// The lines for the summary of `init`.
+    ///
+    /// - Parameter noun: the plural word for what was tested.
+    func lines(noun: String) -> [String] {
+        if nodes == 0 { return [] }
+        if problems.isEmpty { return ["Login works on all \(noun)."] }
+        var lines = [
+            "Login works on \(nodes - problems.count) of \(nodes) \(noun). Before you run a plan, repair this:"
+        ]
+        lines += problems.prefix(5).map { "  \($0.node): \($0.reason)" }
+        if problems.count > 5 { lines.append("  and \(problems.count - 5) more \(noun)") }
+        return lines
+    }
+}

@@ -1,0 +1,113 @@
+import ClusterModel
+import Config
+import Foundation
+import NodeAccess
+
+/// What `init` says about the kind of site: its name, the command that plans its next upgrade, and its guide.
+struct UpgradeAdvice {
+    private let cluster: Cluster
+    private let inventory: AnsibleInventory?
+    /// The answers of the nodes on which the login has worked.
+    private let origins: Set<KubeletOrigin>
+    /// The options that each command needs to find the settings file.
+    private let configArguments: [String]
+
+    init(_ cluster: Cluster, inventory: AnsibleInventory?, origins: Set<KubeletOrigin>, configArguments: [String]) {
+        (self.cluster, self.inventory, self.origins) = (cluster, inventory, origins)
+        self.configArguments = configArguments
+    }
+
+    /// The kind of site. Where the API shows only kubeadm, the machines and the inventory decide. Nil if not known.
+    var kind: SiteKind? {
+        let shown = SiteKind(of: cluster)
+        guard shown == .kubeadm else { return shown }
+        if origins == [.systemPackage] { return .kubeadm }
+        if origins.count > 1 { return nil }
+        if inventory?.hasKubesprayGroups == true { return .kubespray }
+        return origins.isEmpty ? nil : .kubeadmFiles
+    }
+
+    func lines() throws -> [String] {
+        var lines = try kind.map(advice(for:)) ?? choices()
+        if cluster.nodes.count == 1 {
+            lines.append("With one node, workloads are down during an upgrade: see docs/sites/one-node.md")
+        }
+        return lines
+    }
+
+    private func advice(for kind: SiteKind) throws -> [String] {
+        let intro =
+            switch kind.upgrade {
+            case .playbook: "To plan an upgrade, with your own version and paths:"
+            case .managed: "It upgrades the cluster itself. To find out what would block that:"
+            case .ownPlaybook: "No built-in playbook upgrades it. To check an upgrade before you write one:"
+            }
+        let indented = try commands(for: kind).map { "    \($0)" }
+        return ["Kind of site: \(kind.name). \(intro)"] + indented + ["Guide: docs/\(kind.guide)"]
+    }
+
+    private func choices() throws -> [String] {
+        let isKubeadm = SiteKind(of: cluster) == .kubeadm
+        let reason =
+            if !isKubeadm {
+                cluster.upgradeCheckData.failedQueries[.configuration].map {
+                    "kubeadm's settings cannot be read: \($0)"
+                }
+                    ?? "the cluster shows no sign of an installer"
+            } else if origins.isEmpty {
+                "it uses kubeadm, but no node has shown whether its kubelet is from a package"
+            } else {
+                "it uses kubeadm, and only some nodes have their kubelet from a package"
+            }
+        var lines = ["Kind of site: not known: \(reason)."]
+        for kind in [SiteKind.kubeadm, .kubeadmFiles, .kubespray] {
+            let name = kind == .kubeadm ? "kubeadm from packages" : kind.name
+            lines.append("  For \(name):")
+            lines += try commands(for: kind).map { "    \($0)" }
+        }
+        return lines + ["Guide: docs/sites.md"]
+    }
+
+    /// Returns the commands that plan an upgrade of this kind of site.
+    func commands(for kind: SiteKind) throws -> [String] {
+        var arguments = ["plan", "upgrade", "--to", exampleTarget]
+        if kind.upgrade == .managed, cluster.controlPlane.servers.isEmpty {
+            // A plan for the live cluster would only say that the provider must upgrade the API servers first.
+            let file = "site.json.gz"
+            let check = arguments + ["--snapshot", file, "--server-version", exampleTarget]
+            return [["snapshot", "--file", file], check].map { ShellCommandText.command($0 + configArguments) }
+        }
+        if let name = kind.playbook, let playbook = try PlaybookCatalog.playbook(named: name) {
+            arguments += ["--playbook", name] + inputs(of: playbook).flatMap { ["--input", $0] }
+            arguments += (playbook.needsSSH ? ["--ssh"] : []) + ["--save", "plan.json"]
+        }
+        return [ShellCommandText.command(arguments + configArguments)]
+    }
+
+    /// The version of the API server if an upgrade to it is unfinished, and otherwise a release of the next minor.
+    private var exampleTarget: String {
+        guard let current = cluster.currentVersion else { return "VERSION" }
+        let isUnfinished = cluster.nodes.compactMap(\.kubeletVersion).contains { current.hasLaterMinor(than: $0) }
+        let (minor, patch) = isUnfinished ? (current.minor, current.patch ?? 1) : (current.minor + 1, 1)
+        return "\(current.major).\(minor).\(patch)"
+    }
+
+    /// Returns `NAME=VALUE` for the inputs that a first plan needs. They are the paths of the user's files.
+    private func inputs(of playbook: Playbook) -> [String] {
+        let examples = [
+            "PACKAGES": "packages", "KUBESPRAY": kubesprayFolder ?? "/srv/kubespray",
+            "INVENTORY": inventory?.path ?? "/srv/kubespray/inventory/mycluster/inventory.ini",
+        ]
+        return playbook.inputs.compactMap { input in examples[input.name].map { "\(input.name)=\($0)" } }
+    }
+
+    /// The checkout of Kubespray that contains the inventory or the working folder.
+    private var kubesprayFolder: String? {
+        let starts = [inventory?.path, FileManager.default.currentDirectoryPath].compactMap(\.self)
+        let folders = starts.flatMap { path in
+            let parts = path.split(separator: "/")
+            return parts.indices.reversed().map { "/" + parts[...$0].joined(separator: "/") }
+        }
+        return folders.first { FileManager.default.fileExists(atPath: "\($0)/upgrade-cluster.yml") }
+    }
+}

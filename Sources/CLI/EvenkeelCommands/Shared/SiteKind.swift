@@ -1,0 +1,94 @@
+import ClusterModel
+import Config
+
+/// The way in which a Kubernetes cluster was installed. It decides which playbook can upgrade the cluster.
+struct SiteKind: Equatable, Sendable {
+    enum UpgradeMethod: Equatable, Sendable {
+        /// The name of a built-in playbook.
+        case playbook(String)
+        /// A provider or a controller upgrades the cluster, so a plan is only a check.
+        case managed
+        case ownPlaybook
+    }
+
+    var name: String
+    var upgrade: UpgradeMethod
+    /// The path of the guide below `docs/`.
+    var guide: String
+
+    var playbook: String? {
+        if case .playbook(let name) = upgrade { name } else { nil }
+    }
+}
+
+extension SiteKind {
+    /// kubeadm without a sign of another installer. The API does not show whether its programs come from packages.
+    static let kubeadm = SiteKind(name: "kubeadm", upgrade: .playbook("kubeadm-upgrade"), guide: "first-upgrade.md")
+    static let kubeadmFiles = plainFiles("kubeadm as plain files")
+    static let kubespray = SiteKind(
+        name: "Kubespray",
+        upgrade: .playbook("kubespray-upgrade"),
+        guide: "sites/kubespray.md"
+    )
+
+    private enum Sign {
+        case installer(InstallerSign)
+        /// The name of the cluster's ``VersionSkewPolicy``, which has the signs of the distributions.
+        case distribution(String)
+        case nodeLabel(String)
+        case kubeadmOn(OSFamily)
+
+        func isShown(by cluster: Cluster, distribution: String) -> Bool {
+            switch self {
+            case .installer(let sign): cluster.upgradeCheckData.installerSigns.contains(sign)
+            case .distribution(let name): distribution == name
+            case .nodeLabel(let key): cluster.nodes.contains { $0.labels[key] != nil }
+            case .kubeadmOn(let family):
+                distribution == "kubeadm" && cluster.nodes.contains { OSFamily(prettyName: $0.systemImage) == family }
+            }
+        }
+    }
+
+    /// The first matching row wins. So a controller that owns the machines comes before the distribution that it
+    /// installs, and an installer comes before kubeadm.
+    private static let table: [(sign: Sign, kind: SiteKind)] = [
+        (.distribution("EKS"), managed("EKS")),
+        (.distribution("GKE"), managed("GKE")),
+        (.distribution("AKS"), managed("AKS")),
+        (.distribution("OpenShift"), managed("OpenShift")),
+        (.distribution("kops"), managed("kops")),
+        // This label is `LabelWorkerPool` in the package `constants` of gardener/gardener.
+        (.nodeLabel("worker.gardener.cloud/pool"), managed("Gardener")),
+        (.installer(.clusterAPI), managed("Cluster API")),
+        (.distribution("k3s"), SiteKind(name: "k3s", upgrade: .playbook("k3s-upgrade"), guide: "sites/k3s-rke2.md")),
+        (.distribution("RKE2"), SiteKind(name: "RKE2", upgrade: .playbook("rke2-upgrade"), guide: "sites/k3s-rke2.md")),
+        (.distribution("k0s"), SiteKind(name: "k0s", upgrade: .playbook("k0s-upgrade"), guide: "sites/k0s.md")),
+        (.distribution("Talos"), SiteKind(name: "Talos", upgrade: .playbook("talos-upgrade"), guide: "sites/talos.md")),
+        (.distribution("MicroK8s"), SiteKind(name: "MicroK8s", upgrade: .ownPlaybook, guide: "playbooks.md")),
+        (.installer(.kubespray), kubespray),
+        (.installer(.kubeKey), plainFiles("KubeKey")),
+        (.installer(.sealos), plainFiles("Sealos")),
+        // Flatcar has no package manager.
+        (.kubeadmOn(.flatcar), plainFiles("kubeadm on Flatcar")),
+        (.distribution("kubeadm"), kubeadm),
+    ]
+
+    static var all: [SiteKind] { table.map(\.kind) + [kubeadmFiles] }
+
+    /// Recognizes the kind from the cluster's objects. Nil if they show no sign.
+    init?(of cluster: Cluster) {
+        let distribution = cluster.skewPolicy.name
+        guard let row = Self.table.first(where: { $0.sign.isShown(by: cluster, distribution: distribution) }) else {
+            return nil
+        }
+        self = row.kind
+    }
+
+    private static func managed(_ name: String) -> SiteKind {
+        SiteKind(name: name, upgrade: .managed, guide: "systems.md")
+    }
+
+    private static func plainFiles(_ name: String) -> SiteKind {
+        SiteKind(name: name, upgrade: .playbook("kubeadm-upgrade-binaries"), guide: "sites/kubeadm-binaries.md")
+    }
+}

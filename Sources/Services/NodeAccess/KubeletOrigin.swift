@@ -1,0 +1,45 @@
+package import Execution
+import SSH
+
+/// How the kubelet's program came to a machine.
+package enum KubeletOrigin: Hashable, Sendable {
+    case systemPackage, plainFile
+
+    /// Asks the package managers about the program that the kubelet's unit starts. It prints nothing if there is no
+    /// such unit, or if the unit starts a wrapper.
+    static let script = #"""
+        program=$(systemctl show --property ExecStart kubelet | sed -n 's/.*path=\([^ ;]*\/kubelet\) .*/\1/p')
+        [ -e "$program" ] || exit 0
+        for file in "$program" "$(readlink -f "$program")"; do
+          if { dpkg-query --search "$file" || rpm --query --file "$file"; } >/dev/null 2>&1; then
+            echo package
+            exit 0
+          fi
+        done
+        echo file
+
+        """#
+
+    /// Parses the output of ``script``. The login shell may print other lines before it.
+    init?(output: String) {
+        switch output.split(whereSeparator: \.isNewline).last {
+        case "package": self = .systemPackage
+        case "file": self = .plainFile
+        default: return nil
+        }
+    }
+}
+
+extension SSHNodeShell {
+    /// Finds out whether the node's kubelet belongs to a package. Nil if the node does not show it.
+    package func kubeletOrigin(on node: NodeSSHTarget) async throws -> KubeletOrigin? {
+        let result = try await run(
+            "sh -s",
+            purpose: "find the kubelet's package",
+            standardInput: Array(KubeletOrigin.script.utf8),
+            on: node,
+            timeout: Self.shortCommandTimeout
+        )
+        return KubeletOrigin(output: result.standardOutput.text)
+    }
+}
