@@ -52,8 +52,9 @@ extension RunExecutor {
         if let lastFailedValidation, lastFailedValidation.isValid(question, at: time.now) {
             return reportUnproven(number, lastFailedValidation.reason, fix: lastFailedValidation.fix)
         }
-        let verdict = await inBackground { [validator] in
-            validator.validate(wave, remaining: remaining, settled: settled, in: cluster.snapshot)
+        let verdict = await inBackground { [validator, first = stateMachine.spec.leader] in
+            let snapshot = cluster.snapshot.keepingFirst(first, among: remaining)
+            return validator.validate(wave, remaining: remaining, settled: settled, in: snapshot)
         }
         switch verdict {
         case .safe(let waiting):
