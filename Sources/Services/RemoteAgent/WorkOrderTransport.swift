@@ -74,7 +74,8 @@ struct FolderWorkOrderTransport: WorkOrderTransport {
     let reports: String?
 
     func orders() async throws -> [UnverifiedWorkOrder] {
-        let folder = URL(fileURLWithPath: from)
+        // Foundation lists nothing for a symbolic link to a folder.
+        let folder = URL(fileURLWithPath: from).resolvingSymlinksInPath()
         let keys: [URLResourceKey] = [.isRegularFileKey, .fileSizeKey]
         // A missing folder is treated as empty, not as an error. For example, a USB drive may be unplugged.
         let files =
