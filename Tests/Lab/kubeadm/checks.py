@@ -50,6 +50,12 @@ def expect_no_failed_request(seen: Observation) -> None:
         expect(counts["failed"] == 0, f"{counts['failed']} of {counts['requests']} requests to {name} failed")
 
 
+def request_count(seen: Observation) -> str:
+    counts = [seen["services"][name] for name in REPLICATED_SERVICES]
+    failed, requests = sum(each["failed"] for each in counts), sum(each["requests"] for each in counts)
+    return f"{failed} of {requests} requests to replicated services failed"
+
+
 def expect_always_ready(seen: Observation, nodes: Sequence[str]) -> None:
     for node in nodes:
         states = [state for state in seen["nodes"] if state["node"] == node]

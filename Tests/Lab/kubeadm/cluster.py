@@ -43,6 +43,8 @@ class Shape:
     # The cluster starts with the first version. The nodes have the packages of all versions.
     versions: tuple[str, ...]
     has_workloads: bool = True
+    # Plain files in place of packages, and etcd as a service on the control-plane nodes and on the machine etcd-1.
+    has_kubespray_layout: bool = False
 
 
 class Cluster:
@@ -54,9 +56,12 @@ class Cluster:
         self.control_planes = [f"cp-{index + 1}" for index in range(shape.control_planes)]
         self.workers = [f"worker-{index + 1}" for index in range(shape.workers)]
         self.nodes = self.control_planes + self.workers
+        # The machines that are no Nodes.
+        self.machines = ["etcd-1"] if shape.has_kubespray_layout else []
 
     def start(self) -> None:
-        command = [LAB, "up", str(self.shape.control_planes), str(self.shape.workers), *self.shape.versions]
+        layout = ["--kubespray-layout"] if self.shape.has_kubespray_layout else []
+        command = [LAB, "up", *layout, str(self.shape.control_planes), str(self.shape.workers), *self.shape.versions]
         with (self.logs / "lab.log").open("w") as log:
             code = subprocess.call(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, timeout=900)
         if code != 0:
@@ -157,7 +162,7 @@ class Cluster:
             "events": [*kubectl, "events", "--all-namespaces"],
             "nodes": [*kubectl, "describe", "nodes"],
         }
-        for node in self.nodes:
+        for node in self.nodes + self.machines:
             commands[f"{node}-journal"] = [LAB, "ssh", node, "journalctl --no-pager"]
             commands[f"{node}-pods"] = [LAB, "ssh", node, "tail -n 200 /var/log/pods/kube-system_*/*/*.log"]
         for name, command in commands.items():

@@ -2,13 +2,16 @@
 # A real kubeadm cluster on one machine. See README.md.
 #   lab.sh check                                                says what this machine lacks, if anything
 #   lab.sh up CONTROL-PLANES WORKERS VERSION [LATER VERSIONS]   makes a new cluster, with the later versions' packages
+#   lab.sh up --kubespray-layout CONTROL-PLANES WORKERS VERSION the same with plain files, and etcd also on etcd-1
 #   lab.sh down                                                 switches the cluster off and deletes its disks
 #   lab.sh run COMMAND...                                       runs on the operator's machine, as the cluster's admin
 #   lab.sh ssh NODE COMMAND...                                  runs on a node, as root
 set -euo pipefail
 # shellcheck source=Tests/Lab/kubeadm/folders.sh
 . "$(dirname "$0")/folders.sh"
-site=10.78.0.1
+# shellcheck source=Tests/Lab/kubeadm/kubespray-layout.sh
+. "$here/kubespray-layout.sh"
+site=10.78.0.1 layout=packages
 operator=(ip netns exec evenkeel-lab-site env HOME="$cluster/home" KUBECONFIG="$cluster/admin.conf"
   PATH="$cluster/bin:$PATH")
 
@@ -109,7 +112,10 @@ JSON
 
 # start_node NODE VERSION. The user `ops` logs in with the same key as root, and has sudo.
 start_node() {
-  local dir=$cluster/nodes/$1
+  local dir=$cluster/nodes/$1 packages=kubernetes-cni holds=kubernetes-cni
+  if [ "$layout" = packages ]; then
+    packages="/var/lib/evenkeel/packages/*_$2-1.1_amd64.deb" holds="kubeadm kubelet kubectl"
+  fi
   setsid --fork bash "$here/machine.sh" "$1" "$(cat "$dir/number")" </dev/null >"$dir/power.log" 2>&1
   await 120 on_node "$1" true
   on_node "$1" sh -e >"$dir/install.log" 2>&1 <<SCRIPT
@@ -118,9 +124,20 @@ cp -r /root/.ssh ~ops
 chown -R ops ~ops
 echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops
 apt-get --quiet update
-apt-get --quiet --yes install /var/lib/evenkeel/packages/*_$2-1.1_amd64.deb </dev/null
-apt-mark hold kubeadm kubelet kubectl
+apt-get --quiet --yes install $packages </dev/null
+apt-mark hold $holds
 SCRIPT
+}
+
+kubelet_config() {
+  cat <<YAML
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+evictionHard: {memory.available: 50Mi, nodefs.available: 1%, imagefs.available: 1%}
+imageGCHighThresholdPercent: 100
+fileCheckFrequency: 2s
+syncFrequency: 5s
+YAML
 }
 
 # kubeadm_config CONTROL-PLANES VERSION. The short periods make the lab fast. The periods that decide when a node is
@@ -141,13 +158,9 @@ encryptionAlgorithm: ECDSA-P256
 apiServer: {certSANs: [api.lab], extraArgs: $api}
 controllerManager: {extraArgs: $election}
 scheduler: {extraArgs: $election}
+$([ "$layout" = packages ] || external_etcd_config)
 ---
-apiVersion: kubelet.config.k8s.io/v1beta1
-kind: KubeletConfiguration
-evictionHard: {memory.available: 50Mi, nodefs.available: 1%, imagefs.available: 1%}
-imageGCHighThresholdPercent: 100
-fileCheckFrequency: 2s
-syncFrequency: 5s
+$(kubelet_config)
 ---
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
@@ -156,7 +169,14 @@ YAML
 }
 
 up() {
-  local control_planes=$1 workers=$2 version=$3 jobs=() join key
+  local ignored=
+  # kubeadm refuses to make a cluster on the layout's etcd 3.4.
+  if [ "$1" = --kubespray-layout ]; then
+    layout=kubespray ignored=--ignore-preflight-errors=ExternalEtcdVersion
+    shift
+  fi
+  local control_planes=$1 workers=$2 version=$3 jobs=() join key packages=()
+  [ "$layout" != packages ] || packages=("${@:3}")
   "$here/build.sh" "${@:3}"
   down
   umask 022
@@ -165,8 +185,9 @@ up() {
   ssh-keygen -q -t ed25519 -N '' -f "$cluster/id_ed25519"
   printf '%s\n' 'User root' 'BatchMode yes' 'ConnectTimeout 5' 'ServerAliveInterval 10' \
     "IdentityFile $cluster/id_ed25519" "UserKnownHostsFile $cluster/known_hosts" >"$cluster/ssh_config"
-  for index in $(seq "$control_planes"); do install_system "cp-$index" $((10 + index)) "${@:3}"; done
-  for index in $(seq "$workers"); do install_system "worker-$index" $((20 + index)) "${@:3}"; done
+  for index in $(seq "$control_planes"); do install_system "cp-$index" $((10 + index)) "${packages[@]}"; done
+  for index in $(seq "$workers"); do install_system "worker-$index" $((20 + index)) "${packages[@]}"; done
+  [ "$layout" = packages ] || install_kubespray_layout "$version"
   start_site
   for node in $(nodes | grep -vx cp-1); do
     start_node "$node" "$version" &
@@ -174,7 +195,7 @@ up() {
   done
   start_node cp-1 "$version"
   kubeadm_config "$control_planes" "$version" |
-    on_node cp-1 'cat >init.yaml && kubeadm init --config init.yaml --upload-certs' \
+    on_node cp-1 "cat >init.yaml && kubeadm init --config init.yaml --upload-certs $ignored" \
       >"$cluster/nodes/cp-1/kubeadm.log" 2>&1
   on_node cp-1 cat /etc/kubernetes/admin.conf >"$cluster/admin.new"
   mv "$cluster/admin.new" "$cluster/admin.conf"
@@ -187,11 +208,13 @@ up() {
     jobs+=($!)
   done
   for index in $(seq 2 "$control_planes"); do
-    on_node "cp-$index" "$join --control-plane --certificate-key $key \
+    on_node "cp-$index" "$join --control-plane --certificate-key $key $ignored \
       --apiserver-advertise-address 10.78.0.$((110 + index))" >"$cluster/nodes/cp-$index/kubeadm.log" 2>&1
   done
   await_jobs "${jobs[@]}"
-  for node in $(nodes); do await 180 run kubectl wait --for condition=Ready --timeout 10s "node/$node"; done
+  for node in $(nodes | grep -v ^etcd-); do
+    await 180 run kubectl wait --for condition=Ready --timeout 10s "node/$node"
+  done
 }
 
 # A machine that is just booting has no process ID yet, so `down` repeats this until it succeeds.
@@ -229,5 +252,5 @@ up) check; up "${@:2}" ;;
 down) down ;;
 run) exec "${operator[@]}" "${@:2}" ;;
 ssh) exec "${operator[@]}" ssh -F "$cluster/ssh_config" "${@:2}" ;;
-*) sed -n '2,7s/^# \?//p' "$0" >&2; exit 2 ;;
+*) sed -n '2,8s/^# \?//p' "$0" >&2; exit 2 ;;
 esac
