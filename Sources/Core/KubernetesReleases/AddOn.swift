@@ -34,9 +34,11 @@ package struct AddOn: Hashable, Sendable, Decodable {
         case unknown
     }
 
-    private struct VersionCompatibility {
+    struct VersionCompatibility {
         var name: String
         var release: Version
+        /// 0 if the maintainers state no lower limit.
+        var oldestMinor: Int
         var newestMinor: Int
     }
 
@@ -46,12 +48,34 @@ package struct AddOn: Hashable, Sendable, Decodable {
         releases.compactMap { name, minors in
             guard let release = Version(name), let newest = minors.split(separator: "-").last.flatMap({ Version($0) })
             else { return nil }
-            return VersionCompatibility(name: name, release: release, newestMinor: newest.minor)
+            let oldest = Version(minors.prefix { $0 != "-" })?.minor ?? 0
+            return VersionCompatibility(name: name, release: release, oldestMinor: oldest, newestMinor: newest.minor)
         }
     }
 
     /// The newest Kubernetes minor version that any release of the add-on supports.
     var newestMinor: Int? { rows.map(\.newestMinor).max() }
+
+    /// The message for users of an add-on that gets no more releases; nil while it is maintained.
+    var retirement: String? {
+        guard let retired, let last = newestMinor else { return nil }
+        return "\(name) is retired, and its last release is for Kubernetes 1.\(last): \(retired)"
+    }
+
+    /// The releases that are newer than `installed` and support this Kubernetes minor version, the oldest first.
+    func newerReleases(than installed: Version, supporting minor: Int) -> [VersionCompatibility] {
+        var known = rows
+        if let noLimitFrom, let first = Version(noLimitFrom) {
+            let name = "\(noLimitFrom) and later"
+            known.append(VersionCompatibility(name: name, release: first, oldestMinor: 0, newestMinor: .max))
+        }
+        return known.filter { row in
+            // A row without a patch number stands for the newest patch of its release.
+            let isNewer =
+                row.release.patch == nil ? !installed.hasLaterMinor(than: row.release) : installed < row.release
+            return isNewer && row.oldestMinor <= minor && minor <= row.newestMinor
+        }.sorted { ($0.release, $0.name) < ($1.release, $1.name) }
+    }
 
     func limit(of release: Version?) -> MaxKubernetesVersion {
         if releases.isEmpty { return .unlimited }

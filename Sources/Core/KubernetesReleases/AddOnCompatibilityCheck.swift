@@ -6,6 +6,8 @@ package struct AddOnCompatibilityCheck: Sendable {
     package struct OutdatedAddOn: Hashable, Sendable {
         package var message: String
         package var fix: String
+        /// When the add-on is due. Empty unless several Kubernetes minor versions were checked.
+        package var upgrades: [AddOnUpgrade] = []
     }
 
     /// By how many Kubernetes minor versions a distribution's add-on may normally lag. A larger lag suggests that the
@@ -60,23 +62,42 @@ package struct AddOnCompatibilityCheck: Sendable {
 
     package func tooOld(for minor: Int) -> [OutdatedAddOn] {
         checked.compactMap { running, row in
-            let verb = row.tested == true ? "is tested by its makers with" : "supports"
-            let message: String
-            switch row.limit(of: running.release) {
-            case .stated(let newest) where newest < minor:
-                message = "\(running) \(verb) Kubernetes up to 1.\(newest)"
-            case .atMost(let newest, let later) where newest < minor:
-                message = "\(running) is older than \(later), which \(verb) Kubernetes only up to 1.\(newest)"
-            default: return nil
-            }
-            return OutdatedAddOn(message: message, fix: Self.fix(for: row, to: minor))
+            guard let limit = Self.limit(of: running, row), limit.minor < minor else { return nil }
+            return OutdatedAddOn(message: limit.text, fix: Self.fix(for: row, to: minor))
+        }
+    }
+
+    /// Returns the add-ons that are too old for one of these Kubernetes minor versions, and when each is due.
+    package func tooOld(onTheWayThrough minors: ClosedRange<Int>) -> [OutdatedAddOn] {
+        checked.compactMap { running, row in
+            guard let release = running.release, let limit = Self.limit(of: running, row),
+                limit.minor < minors.upperBound
+            else { return nil }
+            let due = AddOnUpgradeSchedule(
+                of: row,
+                installed: release,
+                firstUnsupported: limit.minor + 1,
+                through: minors
+            )
+            return OutdatedAddOn(message: "\(limit.text): \(due.dueText)", fix: due.fix, upgrades: due.upgrades)
+        }
+    }
+
+    /// The newest Kubernetes minor version that the installed release supports, and a sentence that says so. Nil if no
+    /// limit is known.
+    private static func limit(of running: RunningAddOn, _ row: AddOn) -> (minor: Int, text: String)? {
+        let verb = row.tested == true ? "is tested by its makers with" : "supports"
+        switch row.limit(of: running.release) {
+        case .stated(let newest): return (newest, "\(running) \(verb) Kubernetes up to 1.\(newest)")
+        case .atMost(let newest, let later):
+            return (newest, "\(running) is older than \(later), which \(verb) Kubernetes only up to 1.\(newest)")
+        case .unlimited, .unknown: return nil
         }
     }
 
     private static func fix(for row: AddOn, to minor: Int) -> String {
         let upgrade = "upgrade \(row.name) first, to a release for the wanted version"
-        guard let advice = row.retired, let last = row.newestMinor else { return upgrade }
-        let retirement = "\(row.name) is retired, and its last release is for Kubernetes 1.\(last): \(advice)"
+        guard let retirement = row.retirement, let last = row.newestMinor else { return upgrade }
         return last < minor ? retirement : "\(upgrade); \(retirement)"
     }
 

@@ -32,6 +32,8 @@ package struct Finding: Hashable, Sendable {
     package var fact: ReleaseChangeID?
     /// The control-plane nodes that must be upgraded before this finding's node, but cannot be.
     package var blockingControlPlaneNodes: [String] = []
+    /// When the finding's add-on is due, in an upgrade through several minor versions.
+    package var addOnUpgrades: [AddOnUpgrade] = []
     /// The description of the problem.
     package var problem: LocalizableMessage
     /// The suggested fix.

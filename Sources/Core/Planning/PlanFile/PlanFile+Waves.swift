@@ -112,6 +112,7 @@ struct PlanFileFinding: Hashable, Codable {
     var fact: ReleaseChangeID?
     /// The control-plane nodes that must be upgraded before the finding's node.
     var waitsFor: [String]?
+    var addOnUpgrades: [AddOnUpgrade]?
     var message: String
     var fix: String
 
@@ -127,6 +128,7 @@ struct PlanFileFinding: Hashable, Codable {
         outage = finding.outage.map { "\($0)" }
         fact = finding.fact
         waitsFor = finding.blockingControlPlaneNodes.isEmpty ? nil : finding.blockingControlPlaneNodes
+        addOnUpgrades = finding.addOnUpgrades.isEmpty ? nil : finding.addOnUpgrades
         message = finding.message
         fix = finding.fix
     }
@@ -156,6 +158,7 @@ struct PlanFileFinding: Hashable, Codable {
             fix: LocalizableMessage(stored: fix, naming: names)
         )
         finding.blockingControlPlaneNodes = waitsFor ?? []
+        finding.addOnUpgrades = addOnUpgrades ?? []
         if let pod { finding.pod = try podID(pod, at: "\(path).pod") }
         if let budget { finding.budget = try podID(budget, at: "\(path).budget") }
         return finding

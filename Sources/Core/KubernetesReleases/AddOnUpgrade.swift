@@ -1,0 +1,93 @@
+package import ClusterModel
+
+/// An upgrade that an add-on needs while the cluster goes through several Kubernetes minor versions.
+package struct AddOnUpgrade: Hashable, Sendable, Codable {
+    package var addOn: String
+    /// The Kubernetes minor version, such as `1.33`, that the add-on does not support without this upgrade.
+    package var minor: String
+    /// The releases to choose from. Empty if the table has none for `minor`.
+    package var releases: [String]
+    /// True if the releases do not support the minor version before. The add-on must then follow the control plane.
+    package var isAfterControlPlane: Bool
+
+    package var version: Version? { Version(minor) }
+}
+
+/// The upgrades that one add-on needs, from one Kubernetes minor version to a later one.
+struct AddOnUpgradeSchedule {
+    private let addOn: AddOn
+    private let minors: ClosedRange<Int>
+    private(set) var upgrades: [AddOnUpgrade] = []
+    /// What the user must do, with one entry for each upgrade.
+    private var instructions: [String] = []
+
+    /// Chooses the releases that last longest, so that the add-on is upgraded as seldom as possible.
+    ///
+    /// - Parameters:
+    ///   - firstUnsupported: the oldest Kubernetes minor version that is too new for the installed release.
+    ///   - minors: the Kubernetes minor versions that the control plane gets.
+    init(of addOn: AddOn, installed: Version, firstUnsupported: Int, through minors: ClosedRange<Int>) {
+        (self.addOn, self.minors) = (addOn, minors)
+        var (installed, minor) = (installed, max(firstUnsupported, minors.lowerBound))
+        while minor <= minors.upperBound {
+            let supporting = addOn.newerReleases(than: installed, supporting: minor)
+            let forBothMinors = supporting.filter { $0.oldestMinor < minor }
+            let choices = forBothMinors.isEmpty ? supporting : forBothMinors
+            let last = min(choices.map(\.newestMinor).max() ?? minor, minors.upperBound)
+            let lasting = choices.filter { $0.newestMinor >= last }
+            let upgrade = AddOnUpgrade(
+                addOn: addOn.name,
+                minor: "1.\(minor)",
+                releases: Self.names(of: lasting),
+                isAfterControlPlane: forBothMinors.isEmpty && !choices.isEmpty
+            )
+            upgrades.append(upgrade)
+            let others = Self.names(of: choices).filter { !upgrade.releases.contains($0) }
+            instructions.append(instruction(for: upgrade, supporting: minor...last, others: others))
+            guard let newest = lasting.last else { return }
+            (installed, minor) = (newest.release, last + 1)
+        }
+    }
+
+    /// Says when the add-on is due, such as `it is due before 1.33, and again before 1.36`.
+    var dueText: String {
+        let times = upgrades.map { upgrade in
+            "\(upgrade.isAfterControlPlane ? "with" : "before") \(upgrade.minor)"
+                + (upgrade.version?.minor == minors.lowerBound ? ", the first minor of this plan" : "")
+        }
+        return "it is due " + times.joined(separator: ", and again ")
+    }
+
+    var fix: String {
+        let steps = [(false, "beforeFirstNode"), (true, "afterControlPlane")].compactMap { isAfter, point -> String? in
+            let due = upgrades.filter { $0.isAfterControlPlane == isAfter && !$0.releases.isEmpty }
+            let list = due.map { "\"\($0.minor)\"" }.joined(separator: ", ")
+            return due.isEmpty ? nil : "`when: \(point)` and `minors: [\(list)]`"
+        }
+        let once = "the playbook can do that under `once`, with " + steps.joined(separator: ", and with ")
+        return (instructions + (steps.isEmpty ? [] : [once]) + [addOn.retirement].compactMap(\.self))
+            .joined(separator: "; ")
+    }
+
+    /// Says what to do for one upgrade.
+    ///
+    /// - Parameter others: the releases that fit too, but must be upgraded again sooner.
+    private func instruction(for upgrade: AddOnUpgrade, supporting span: ClosedRange<Int>, others: [String]) -> String {
+        if upgrade.releases.isEmpty { return "Evenkeel knows no release for \(upgrade.minor): see \(addOn.source)" }
+        let (releases, previous) = (upgrade.releases.joined(separator: " or "), "1.\(span.lowerBound - 1)")
+        if upgrade.isAfterControlPlane {
+            return "upgrade it to \(releases) once the control plane has \(upgrade.minor) "
+                + "(no known release supports \(previous) too)"
+        }
+        let shorter = others.isEmpty ? "" : "; \(others.joined(separator: " or ")) would be due again sooner"
+        return "before \(upgrade.minor), upgrade it to \(releases) (for \(previous) to 1.\(span.upperBound)\(shorter))"
+    }
+
+    /// The names of the releases. A patch release is omitted if its whole minor release is listed too.
+    private static func names(of rows: [AddOn.VersionCompatibility]) -> [String] {
+        let whole = rows.map(\.release).filter { $0.patch == nil }
+        return rows.filter { row in
+            row.release.patch == nil || !whole.contains { $0.minorsAhead(of: row.release) == 0 }
+        }.map(\.name)
+    }
+}

@@ -1,0 +1,29 @@
+import ClusterModel
+import KubernetesReleases
+
+extension [Finding] {
+    /// Makes each warning about an add-on say when it is due, if the control plane goes through several minor versions.
+    /// The check of one version step cannot say that, because it does not know the other steps.
+    func withAddOnUpgrades(for request: PlanRequest, in cluster: Cluster) -> [Finding] {
+        let steps = UpgradePath(of: request, in: cluster)?.versionSteps.filter { !$0.controlPlane.isEmpty } ?? []
+        guard let first = steps.first?.version.minor, let last = steps.last?.version.minor, first < last,
+            contains(where: \.isAddOnWarning)
+        else { return self }
+        let outdated = AddOnCompatibilityCheck(cluster, isManaged: false).tooOld(onTheWayThrough: first...last)
+        let warnings = outdated.map { addOn in
+            var finding = Finding(
+                rule: .addOn,
+                severity: .warning,
+                message: LocalizableMessage(addOn.message),
+                fix: LocalizableMessage(addOn.fix)
+            )
+            finding.addOnUpgrades = addOn.upgrades
+            return finding
+        }
+        return filter { !$0.isAddOnWarning } + Set(warnings)
+    }
+}
+
+extension Finding {
+    fileprivate var isAddOnWarning: Bool { rule == .addOn && severity == .warning }
+}
