@@ -21,6 +21,8 @@ package struct EvenkeelSubprocessRunner: Sendable {
     let selfUpdate: SelfUpdate
     /// The agent's own command-line arguments.
     let arguments: [String]
+    /// True for the agent, whose playbooks come from orders and not from a user of this computer.
+    var followsOrders = false
     private let log: @Sendable (String) -> Void
 
     package init(
@@ -37,6 +39,8 @@ package struct EvenkeelSubprocessRunner: Sendable {
 
     var stateOptions: [String] { ["--state-dir", stateFolder] }
     var options: [String] { clusterOptions + stateOptions }
+    /// The options for `run`, `resume` and `abort`.
+    var runOptions: [String] { options + (followsOrders ? ["--from-order"] : []) }
     var reportOptions: [String] { stateOptions + (config.map { ["--config", $0] } ?? []) }
 
     private static var currentExecutable: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }

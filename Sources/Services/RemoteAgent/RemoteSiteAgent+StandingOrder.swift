@@ -64,6 +64,7 @@ extension RemoteSiteAgent {
     /// from the local settings, never from both.
     private func schedule(_ standing: RecurringWorkOrder, order: Int) throws -> [ScheduledMaintenance] {
         let entries = try standing.writePlaybooks(to: "\(folder)/standing")
+        try requirePermissionForOperatorSteps(in: entries)
         let siteSettings = try maintenance.settings()
         if !siteSettings.windows.isEmpty, let entry = entries.first(where: { !$0.windows.isEmpty }) {
             throw WorkOrderRejectedError("names windows for \(entry.name), and this site has its own: leave them out")

@@ -35,6 +35,8 @@ package struct RemoteSiteAgent: Sendable {
         time: some WallClock,
         note: @escaping @Sendable (String) -> Void
     ) {
+        var program = program
+        program.followsOrders = true
         folder = Self.folder(in: program.stateFolder)
         transport = WorkOrderTransportFactory.make(settings, from: from, folder: folder, authorities: authorities)
         (self.settings, self.cluster, self.program) = (settings, cluster, program)
@@ -81,6 +83,7 @@ package struct RemoteSiteAgent: Sendable {
         do {
             try order.validate(validationContext(record))
             if cluster.connectionError != nil { return try await processWithoutCluster(verified, &record) }
+            try requirePermissionForOperatorSteps(in: order)
             if try await installProgram(of: verified, &record) { return true }
             try await prepareFiles(of: verified)
         } catch let rejection as WorkOrderRejectedError {

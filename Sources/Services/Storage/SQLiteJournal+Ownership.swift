@@ -55,6 +55,13 @@ extension SQLiteJournal: TransferableRunJournal {
         }
     }
 
+    /// True if the run was started with this journal, and its plan was not taken from the cluster or imported.
+    package func wasStartedHere(_ run: String) async throws -> Bool {
+        try await read { db in
+            try Self.isOwn(run, db) && RunOwnership.all(of: run, db).allSatisfy { $0.copiedUntil == nil }
+        }
+    }
+
     /// True if this journal wrote the run's current entries itself. False if the entries were imported from another
     /// computer's journal.
     static func isOwn(_ run: String, _ db: Database) throws -> Bool {

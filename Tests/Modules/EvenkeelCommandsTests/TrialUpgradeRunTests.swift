@@ -55,6 +55,25 @@ extension EndToEndTests {
             }
         }
 
+        @Test func `an imported trial with a step on this computer is ended only if the settings allow such steps`()
+            async throws
+        {
+            try await withTrial { site in
+                try site.scratch.replace("- name: count\n", with: "- name: count\n    on: operator\n", in: "count.yaml")
+                try await site.run("plan upgrade --to 1.36.2 --trial --playbook count.yaml --save plan.json")
+                try await site.run("run plan.json --state-dir a")
+                try await endTrial(site)
+                try await site.shell(
+                    #""$0" history export --state-dir a > runs; "$0" history import runs --state-dir b"#
+                )
+                for option in ["--rollback", "--finish-upgrade"] {
+                    try await site.run("run \(option) --state-dir b", exits: 1).complains("allowOperatorSteps: true")
+                }
+                try await site.run("run --rollback --state-dir a")
+                try expectStep("back v1.35.4", site)
+            }
+        }
+
         @Test func `a trial without a safe rollback is rejected, and --finish-upgrade upgrades every node`()
             async throws
         {

@@ -81,6 +81,13 @@ struct TrialUpgradeCompletionPlanner {
         guard history.state == .finished else {
             throw CommandError("\(option): the trial \(history.record.id) is not over yet: see `evenkeel status`")
         }
+        if try await !journal.wasStartedHere(history.record.id) {
+            let source = "the trial \(history.record.id), which was taken over or imported,"
+            try OperatorStepList(of: history.plan.playbook)?.requirePermission(
+                settings.allowOperatorSteps,
+                from: source
+            )
+        }
         let cluster = try await backend.snapshot()
         var old = history.plan
         old.policy.waivers += waivers.filter { !history.plan.policy.waivers.contains($0) }
@@ -131,7 +138,10 @@ struct TrialUpgradeCompletionPlanner {
             playbook: old.playbook,
             createdAt: MonotonicWallClock().now
         )
-        let plan = try planner.verified(planner.plan(), on: cluster)
+        var plan = try planner.verified(planner.plan(), on: cluster)
+        if let playbook = plan.playbook {
+            try plan.addTasks(of: Playbook.load(file: playbook.file, text: playbook.text), in: cluster)
+        }
         // The plan must include every control plane node. A partial plan would leave the control plane on two versions.
         // So throw if a node is missing; the user can try again later.
         let servers = cluster.controlPlane.servers.keys

@@ -30,6 +30,10 @@ struct CommonRunOptions: ParsableArguments {
 
     @Option(help: "text or json: what is printed at the end.")
     var output: OutputFormat = .text
+
+    /// Passed by `evenkeel agent`. Steps on this computer then need `allowOperatorSteps` in the settings.
+    @Flag(help: .hidden)
+    var fromOrder = false
 }
 
 extension RunLifecycleCommand {
@@ -75,6 +79,7 @@ extension RunLifecycleCommand {
         (launch.failsOnSkippedNodes, launch.verbosity, launch.output) = (
             rules.requireAll, verbosity.level, options.output
         )
+        launch.followsOrder = options.fromOrder
         let wait = await aim.apiServerWaiter(state: options.state, cluster: clusterOptions.localClusterName(settings))
         launch.apiServerWaiter = wait
         try await clusterOptions.withBackend(settings, access: access, sudoPassword: password, serverWait: wait) {

@@ -1,4 +1,5 @@
 import Config
+import Execution
 import Planning
 import Support
 
@@ -22,9 +23,10 @@ struct PlaybookApprovalForTakeover: Sendable {
         }
         let content = try Playbook.load(file: playbook.file, text: playbook.text)
         let inputs = playbook.inputs.sorted { $0.key < $1.key }.map { "  \($0.key)=\($0.value)" }
-        let overview = PlaybookSummary(content, roles: PlaybookNodeRole.allCases).text(withScripts: false)
+        let overview = PlaybookSummary(content, roles: content.roles).text(withScripts: false)
         Console.printNote("\nThe cluster's copy has this playbook:\n\n\(overview)")
         if !inputs.isEmpty { Console.printNote("\nwith the inputs\n\(inputs.joined(separator: "\n"))") }
+        if let steps = try OperatorStepList(of: playbook) { Console.printNote("\n\(steps.warning)") }
         Console.printNote("\nDigest: \(playbook.digest)\n")
         if SecretPrompt.canAsk, !ConfirmationPrompt.confirm("Anyone who can edit this copy controls what runs. Run it?")
         {

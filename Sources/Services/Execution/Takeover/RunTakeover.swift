@@ -14,7 +14,7 @@ package enum RunTakeover {
         from store: any RunStateStore,
         into journal: any TransferableRunJournal,
         note: (String) -> Void,
-        approve: (Plan) throws -> Void = { _ in }
+        approve: (Plan, SharedRunState) async throws -> Void = { _, _ in }
     ) async throws {
         guard let stored = try await store.loadRunState() else {
             throw UserError("no run is kept in the cluster (\(store.location))")
@@ -28,7 +28,7 @@ package enum RunTakeover {
             throw UserError("\(state.run.id): this machine had it last: continue with `evenkeel resume`")
         }
         note("takes over \(state.run.id), which \(state.user) kept last at \(state.savedAt)")
-        try approve(PlanWithFileText(of: state.run).plan)
+        try await approve(PlanWithFileText(of: state.run).plan, state)
         try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 

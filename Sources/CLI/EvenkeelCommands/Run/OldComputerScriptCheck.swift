@@ -1,0 +1,32 @@
+import BackendAPI
+import ClusterModel
+import Execution
+import Planning
+import Support
+
+/// Keeps a takeover from starting a step that may still be running on the computer that had the run before.
+struct OldComputerScriptCheck {
+    let plan: Plan
+    let state: SharedRunState
+
+    /// Throws while a script may still be running on the old computer, unless the user confirms that it has ended.
+    ///
+    /// The same account on the same computer does not wait, because a lock file serialises its scripts.
+    func requireEndOfOldScripts(on backend: any ClusterBackend, at now: Instant) async throws {
+        guard state.user != CurrentUser.name, try OperatorStepList(of: plan.playbook) != nil,
+            let step = try UnfinishedOperatorStep.last(in: state, of: plan, lock: try await backend.lock()),
+            now < step.endsBy
+        else { return }
+        let name = "the step \u{201C}\(step.name)\u{201D}" + (step.node.map { " for \($0)" } ?? "")
+        let danger = "\(name) may still be running at \(state.user)"
+        guard SecretPrompt.canAsk else {
+            throw UserError(
+                "\(danger), so nothing was taken over: try again from \(step.endsBy) on, "
+                    + "or on a terminal, where you can confirm that it has ended"
+            )
+        }
+        Console.printNote("evenkeel: \(danger), until \(step.endsBy)")
+        if ConfirmationPrompt.confirm("It must not run twice at once. Has it ended there?") { return }
+        throw CommandError("nothing was taken over: try again from \(step.endsBy) on", code: .interrupted)
+    }
+}

@@ -1,0 +1,92 @@
+package import BackendAPI
+package import ClusterModel
+import Config
+package import Planning
+import Rollout
+
+/// A step that may still be running on the computer that executed the run before a takeover. Its script outlives a
+/// killed Evenkeel, and another computer cannot see it.
+package struct UnfinishedOperatorStep: Hashable, Sendable {
+    package let name: String
+    /// The node or machine for which the step runs. Nil if it is for none, or that is not known.
+    package let node: String?
+    /// The time from which the script cannot be running any more.
+    package let endsBy: Instant
+
+    /// Returns the step that may run longest. Nil if the run has no unfinished step on the operator's computer.
+    ///
+    /// - Parameter lock: the cluster's Lease, if it has a holder.
+    package static func last(in state: SharedRunState, of plan: Plan, lock: ClusterRunLock?) throws -> Self? {
+        guard let embedded = plan.playbook, !state.isOver else { return nil }
+        let playbook = try Playbook.load(file: embedded.file, text: embedded.text)
+        if playbook.operatorSteps.isEmpty { return nil }
+        let renewed = lock.flatMap { $0.holder.hasPrefix("\(state.run.id) ") ? $0.renewed : nil }
+        let work = UnfinishedWork(in: state, of: plan, playbook)
+        return (work.stepsOfNodes + work.stepsOfTasks + work.preparations).filter { $0.step.location == .operator }
+            .map { node, step in
+                // Without the Lease, it is not known how long the old process lived. It may have started any script of
+                // any attempt.
+                let scripts = renewed == nil ? step.scripts.count * (step.retries + 1) : 1
+                let start = max(renewed ?? state.savedAt, state.savedAt)
+                return Self(name: step.name, node: node, endsBy: start + step.timeout * scripts)
+            }
+            .max { ($0.endsBy, $1.node ?? "") < ($1.endsBy, $0.node ?? "") }
+    }
+}
+
+/// The steps that a run may have started, but has not recorded as finished.
+private struct UnfinishedWork {
+    typealias Step = (node: String?, step: PlaybookStep)
+
+    private let plan: Plan
+    private let playbook: Playbook
+    private let events: [RunEvent]
+    private let stepNames: [String: [String]]
+    private let stateMachine: RunStateMachine
+
+    init(in state: SharedRunState, of plan: Plan, _ playbook: Playbook) {
+        let history = state.replayEvents
+        let lists = history.compactMap(\.event.session).last?.steps ?? []
+        let names = Dictionary(lists.flatMap { list in list.nodes.map { ($0, list.steps) } }) { $1 }
+        var stateMachine = RunStateMachine(RunSpec(waves: plan.waves, steps: names))
+        for entry in history { stateMachine.apply(entry.event, at: entry.at) }
+        (self.plan, self.playbook, self.stateMachine) = (plan, playbook, stateMachine)
+        (events, stepNames) = (history.map(\.event), names)
+    }
+
+    /// The next step of each node in maintenance, and the steps whose `undo` has begun.
+    var stepsOfNodes: [Step] {
+        var indexByNode = stateMachine.nodes.filter { $0.value.phase == .inMaintenance }.mapValues(\.stepsDone)
+        var undoing: [String: Int] = [:]
+        for event in events {
+            if case .undoing(let node, let step) = event { undoing[node] = step }
+            if case .undone(let node, _, _) = event { undoing[node] = nil }
+        }
+        indexByNode.merge(undoing) { $1 }
+        return indexByNode.flatMap { node, index -> [Step] in
+            let name = stepNames[node]?.dropFirst(index).first
+            return playbook.stages.flatMap(\.steps).filter { $0.name == name }.map { (node, $0) }
+        }
+    }
+
+    /// The next step of each task that has started. A task that failed in the last session has no running script.
+    var stepsOfTasks: [Step] {
+        let lastSession = events.suffix(from: events.lastIndex { $0.session != nil } ?? 0)
+        return plan.tasks.compactMap { task -> Step? in
+            let progress = stateMachine.progress(of: task)
+            let hasFailed = lastSession.contains { if case .taskFailed(task, _) = $0 { true } else { false } }
+            guard progress.startedAt != nil, !progress.hasEnded, !hasFailed else { return nil }
+            let steps =
+                task.machine.map { playbook.steps(for: PlaybookNodeRole(of: $0)) }
+                ?? playbook.onceSteps.map(\.step).filter { $0.name == task.name }
+            return steps.dropFirst(progress.stepsDone).first.map { (task.machine?.name, $0) }
+        }
+    }
+
+    /// The cluster's copy does not record preparations. So each may be running until the first cordon.
+    var preparations: [Step] {
+        let hasCordoned = events.contains { if case .cordoned = $0 { true } else { false } }
+        if hasCordoned || stateMachine.conclusion != nil { return [] }
+        return playbook.stages.flatMap(\.prepare).map { (nil, $0) }
+    }
+}
