@@ -115,7 +115,7 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             if let standingOrder = order.standing {
                 lines += ["In each window:", ""]
                 lines += standingOrder.settings.split(separator: "\n").map { "    \($0)" } + [""]
-                lines += try standingOrder.playbooks(named: file).flatMap { PlaybookListing($0).lines }
+                lines += try standingOrder.playbooks(named: file).flatMap(Self.lines(of:))
             }
             for file in order.allFiles {
                 lines.append("File \(file.path), \(ByteCount.text(UInt64(file.bytes))), SHA-256 \(file.sha256)")
@@ -127,11 +127,21 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
     /// Lists the plan's waves and full playbook, for the user to review before signing. Nothing is left out, because
     /// the signature approves the whole plan.
     private static func lines(_ plan: Plan) -> [String] {
-        let size = "\(plan.nodes.count.counted("node")) in \(plan.waves.count.counted("wave"))"
+        let size = "\(plan.nodeAndMachineCount)" + (plan.waves.isEmpty ? "" : " in \(plan.waves.count.counted("wave"))")
         var lines = ["\(plan.request.title), \(size)"]
-        lines += plan.waves.map { "  wave \($0.number): \($0.nodes.joined(separator: ", "))" }
-        guard let playbook = plan.playbook else { return lines }
-        return lines + PlaybookListing(playbook).lines
+        for section in PlanSequence(plan).sections {
+            lines += section.work.map { "  \($0.textWithVersion)" }
+            lines += section.waves.map { "  wave \($0.number): \($0.nodes.joined(separator: ", "))" }
+        }
+        lines += plan.request.machines.map { "The machine \($0.name) has the address \($0.address)." }
+        return lines + (plan.playbook.map(Self.lines(of:)) ?? [])
+    }
+
+    private static func lines(of playbook: EmbeddedPlaybook) -> [String] {
+        let warning = playbook.operatorStepWarning.map {
+            ["\($0)", "The site runs it only with `allowOperatorSteps: true` in its settings file."]
+        }
+        return (warning ?? []) + PlaybookListing(playbook).lines
     }
 }
 

@@ -118,6 +118,10 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             note: note
         )
         if action == .maintain { order.standing = try standingOrder() }
+        let playbooks = try order.standing?.playbooks(named: output) ?? [source?.plan.playbook].compactMap(\.self)
+        if playbooks.contains(where: { $0.operatorStepWarning != nil }) {
+            Console.printNote("evenkeel: steps run on the agent's computer: the site needs `allowOperatorSteps: true`")
+        }
         if let end = try endOfStandingOrder(after: max(now, start ?? now)) { order.setExpiry(at: end) }
         let program = try programFile()
         if action == .renew { order.files = program.map { [$0] } } else { order.program = program }

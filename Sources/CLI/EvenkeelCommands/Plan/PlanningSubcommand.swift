@@ -58,14 +58,14 @@ extension PlanningSubcommand {
         }
         request.otherMachines = settings.machines
         for (option, node) in named + (options.explain.map { [("--explain", $0)] } ?? []) {
-            if option == "--skip", request.hasMachine(named: node) { continue }
+            if ["--skip", "--explain"].contains(option), request.hasMachine(named: node) { continue }
             try NodeNameValidator.check(node, option: option, in: cluster)
         }
         request.nodeNames = try chosen?.allowedNodes(in: cluster, machines: settings.machines)
         try request.selectMachines(for: chosen?.playbook, in: cluster)
         if request.machines.isEmpty { try selection?.check(against: cluster) }
         try refine(&request, cluster)
-        if options.ssh, isUpgrade {
+        if options.ssh, isUpgrade, chosen?.playbook.needsSSH != false {
             cluster.upgradeCheckData.merge(try await readPreUpgradeFacts(of: cluster, request, settings))
         }
         let password = options.ssh || need.onlyNeeded ? try sudo.password(orFrom: settings.ssh.sudoPasswordFile) : nil

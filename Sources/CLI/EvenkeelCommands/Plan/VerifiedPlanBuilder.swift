@@ -1,5 +1,6 @@
 import ClusterModel
 import Config
+import Execution
 import Planning
 import Reporting
 import Support
@@ -62,8 +63,13 @@ struct VerifiedPlanBuilder: Sendable {
             planner.machineFindings += found
             best = try await progressNotice.during("searching for the best order") { [planner] in planner.plan() }
         }
-        let plan = try await progressNotice.during("proving the plan") { [planner, best] in
+        var plan = try await progressNotice.during("proving the plan") { [planner, best] in
             try planner.verified(best, on: cluster).recordingNodeUIDs(of: cluster)
+        }
+        if let playbook = playbook?.playbook {
+            try plan.addTasks(of: playbook, in: cluster)
+            let durations = plan.tasks.map { estimates.duration(of: $0, in: playbook) }
+            plan.estimate = plan.estimate.map { durations.reduce($0, +) }
         }
         var notes = try PlanNotes(
             on: plan,

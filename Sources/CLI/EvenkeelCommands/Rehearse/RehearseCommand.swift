@@ -93,9 +93,16 @@ struct RehearseCommand: AsyncParsableCommand {
             if night != nil, output == .html {
                 throw CommandError("--output html shows all runs: remove --show-run", code: .usage)
             }
-            let plan = try PlanWithFileText.read(self.plan).plan
+            var plan = try PlanWithFileText.read(self.plan).plan
             if plan.waves.isEmpty {
                 throw CommandError("\(self.plan): has no node in it: there is nothing to simulate")
+            }
+            if !plan.tasks.isEmpty {
+                Console.printNote(
+                    "evenkeel: steps that run once, and machines that are no Nodes, are not simulated: "
+                        + "their time comes on top"
+                )
+                plan.tasks = []
             }
             let settings = try clusterOptions.settings()
             let length = try windowLength(settings)

@@ -14,15 +14,28 @@ package struct PlanExplainer: Sendable {
     }
 
     /// Explains why the node with this name is in its wave, or why it is not planned. Returns nil if the cluster has no
-    /// such node.
+    /// such node or machine.
     package func explain(_ name: String) -> NodeExplanation? {
-        guard let node = cluster.node(name) else { return nil }
+        guard let node = cluster.node(name) else { return explain(machine: name) }
         let waveIndices = plan.waves.indices.filter { plan.waves[$0].nodes.contains(name) }
         return NodeExplanation(
             node: name,
             assignments: assignments(of: name, at: waveIndices),
             findings: plan.findings.filter { $0.node == name },
             skipReason: plan.request.includes(node) ? nil : whyNotChosen(node)
+        )
+    }
+
+    private func explain(machine name: String) -> NodeExplanation? {
+        guard plan.request.hasMachine(named: name) else { return nil }
+        let isMaintained = plan.request.machines.contains { $0.name == name }
+        let isChosen = isMaintained || plan.obstacles.contains { $0.node == name }
+        return NodeExplanation(
+            node: name,
+            assignments: [],
+            findings: plan.findings.filter { $0.node == name },
+            skipReason: isChosen ? nil : "the plan does not select this machine, or has no steps for its role",
+            isMaintainedMachine: isMaintained
         )
     }
 

@@ -34,11 +34,11 @@ package struct PlanWithFileText: Sendable {
             throw UserError("the names are those of \(names.anonymizedAt), and the plan was made from \(snapshot)")
         }
         var plan = plan
-        // Take the playbook out while the real names are restored. It contains no names from the cluster, and must stay
-        // unchanged.
-        (plan.playbook, plan.anonymizedAt) = (nil, nil)
+        // Take the playbook and the tasks out while the real names are restored. They contain no names from the
+        // cluster, and must stay unchanged.
+        (plan.playbook, plan.tasks, plan.anonymizedAt) = (nil, [], nil)
         var source = try PlanWithFileText(text: names.restoringNames(in: try plan.text()), named: "the plan")
-        source.plan.playbook = self.plan.playbook
+        (source.plan.playbook, source.plan.tasks) = (self.plan.playbook, self.plan.tasks)
         source.text = try source.plan.text()
         return source
     }

@@ -29,6 +29,7 @@ struct ChangeRequestDocument {
     private var terms: OrchestratorWording { notes.terms ?? OrchestratorWording() }
     private var title: String {
         let (purpose, count) = (language.translate(plan.request.title), plan.nodes.count)
+        if !plan.request.machines.isEmpty { return "\(purpose): \(language.text(plan.nodeAndMachineCount))" }
         return language.text(count == 1 ? "\(purpose) of 1 node" : "\(purpose) of \(count) nodes")
     }
 
@@ -59,14 +60,16 @@ struct ChangeRequestDocument {
         if !plan.policy.waivers.isEmpty {
             parts += [.heading("Accepted risks"), .list(plan.policy.waivers.map(\.text))]
         }
-        if !plan.waves.isEmpty {
-            let rows = plan.waves.map { ["\($0.number)", $0.nodes.joined(separator: ", "), "\($0.moves.count)"] }
+        if plan.hasWork {
             parts += [
                 .heading("Order of the nodes"),
-                .table(["Wave", "Nodes", language.text("\(terms.pod)s that move")], rows),
+                .table(["Wave", "Nodes", language.text("\(terms.pod)s that move")], orderRows),
             ]
         }
         if let playbook = plan.playbook {
+            if let warning = playbook.operatorStepWarning {
+                parts += [.heading("What runs on the operator's computer"), .text(language.text(warning))]
+            }
             parts += [.heading("What runs on each node"), .code(PlaybookListing(playbook, hasFunctions: false).lines)]
         }
         parts += [
@@ -82,6 +85,14 @@ struct ChangeRequestDocument {
             ),
         ]
         return parts
+    }
+
+    /// One row for each wave, and for each piece of work between the waves.
+    private var orderRows: [[String]] {
+        PlanSequence(plan).sections.flatMap { section -> [[String]] in
+            let work = section.work.map { ["-", language.text($0.textWithVersion), "-"] }
+            return work + section.waves.map { ["\($0.number)", $0.nodes.joined(separator: ", "), "\($0.moves.count)"] }
+        }
     }
 
     private var commands: [(step: String, command: String)] {

@@ -20,7 +20,7 @@ enum NextCommandHint {
     }
 
     private func run(_ file: String, _ options: [String], _ plan: Plan, _ playbook: String) -> [String] {
-        if plan.waves.isEmpty { return ["Saved to \(file)."] }
+        if !plan.hasWork { return ["Saved to \(file)."] }
         if plan.lacksPlaybook {
             return [
                 "Saved to \(file). It cannot run yet: plan again with --playbook \(playbook), the steps for your nodes."
@@ -43,7 +43,7 @@ enum NextCommandHint {
     }
 
     private func save(_ arguments: [String]?, _ plan: Plan, _ playbook: String) -> [String] {
-        if plan.waves.isEmpty { return [] }
+        if !plan.hasWork { return [] }
         let options = (plan.lacksPlaybook ? ["--playbook", playbook] : []) + ["--save", "plan.json"]
         let why =
             plan.lacksPlaybook ? "To run it, plan again with the steps for your nodes" : "To run it, save it first"

@@ -19,6 +19,9 @@ struct NodeExplanationRenderer {
 
     private var notPlannedText: String {
         if let why = explanation.skipReason { return "\(explanation.node) stays in service: \(why)." }
+        if explanation.isMaintainedMachine {
+            return "\(explanation.node) is no Node, so it is in no wave: machines go one at a time, before the nodes."
+        }
         let isBlocked = explanation.findings.contains { $0.severity == .obstacle }
         return "\(explanation.node) \(isBlocked ? "cannot leave service:" : "is in no wave.")"
     }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Config
 import Planning
 import Reporting
 
@@ -8,6 +9,8 @@ struct PlanSummaryRenderer {
     private let terms: OrchestratorWording
     private let planned: Int
     private let blocked: Int
+    /// The machines that are no Nodes, and that have an obstacle.
+    private let blockedMachines: Int
     /// If true, the planner's safety checks no longer apply to the plan.
     private let wereWavesEdited: Bool
     private let areMachinesChecked: Bool
@@ -19,7 +22,9 @@ struct PlanSummaryRenderer {
         areMachinesChecked = notes.machinesChecked == true
         let nodes = Set(plan.nodes)
         planned = nodes.count
-        blocked = Set(plan.obstacles.filter { $0.rule != .missingNode }.compactMap(\.node)).subtracting(nodes).count
+        let names = Set(plan.obstacles.filter { $0.rule != .missingNode }.compactMap(\.node)).subtracting(nodes)
+        blockedMachines = names.intersection(plan.request.otherMachines.map(\.name)).count
+        blocked = names.count
     }
 
     /// Renders one line that says whether the plan can be executed. The line is printed at the end of a long output, as
@@ -62,7 +67,10 @@ struct PlanSummaryRenderer {
     /// A sentence that says whether the nodes' machines were checked over SSH. Nil if the plan does no work on those
     /// machines.
     private var machineCheckMessage: LocalizableMessage? {
-        guard !plan.waves.isEmpty, plan.playbook != nil || plan.request.returnsNodes else { return nil }
+        guard plan.hasWork, plan.playbook != nil || plan.request.returnsNodes else { return nil }
+        if areMachinesChecked, plan.request.machines.isEmpty, plan.playbook?.parsed?.needsSSH == false {
+            return "The playbook's checks ran on this computer. It needs no SSH."
+        }
         switch (areMachinesChecked, plan.playbook != nil) {
         case (true, true): return "The machines were checked over SSH."
         case (true, false): return "The machines were reached, but not checked: that needs a playbook."
@@ -73,10 +81,10 @@ struct PlanSummaryRenderer {
 
     private var verdict: (String, TextStyle) {
         if wereWavesEdited { return ("UNKNOWN", .warning) }
-        if isSnapshotPartial || hasIncompleteChecks, plan.obstacles.isEmpty, !plan.waves.isEmpty {
+        if isSnapshotPartial || hasIncompleteChecks, plan.obstacles.isEmpty, plan.hasWork {
             return ("UNKNOWN", .warning)
         }
-        if plan.waves.isEmpty { return plan.obstacles.isEmpty ? ("OK", .good) : ("NO", .bad) }
+        if !plan.hasWork { return plan.obstacles.isEmpty ? ("OK", .good) : ("NO", .bad) }
         return plan.obstacles.isEmpty ? ("OK", .good) : ("PARTLY", .warning)
     }
 
@@ -84,7 +92,10 @@ struct PlanSummaryRenderer {
         if wereWavesEdited {
             return "The waves have been changed since they were proven: check them with `evenkeel verify`."
         }
-        if plan.waves.isEmpty { return emptyPlanMessage }
+        if !plan.hasWork { return emptyPlanMessage }
+        if blocked > 0, blockedMachines > 0 || !plan.request.machines.isEmpty {
+            return "\(plan.nodeAndMachineCount) can be \(actionText). Blocked: \(blockedCount)."
+        }
         if blocked > 0 {
             return "\(planned) of \(planned + blocked) nodes can be \(actionText). \(blocked) \(verb) blocked."
         }
@@ -112,11 +123,21 @@ struct PlanSummaryRenderer {
         return hasServices ? " No service loses more than it may." : " No PodDisruptionBudget is broken."
     }
 
+    /// The blocked nodes and machines, such as `2 nodes and 1 machine`.
+    private var blockedCount: LocalizableMessage { .count(nodes: blocked - blockedMachines, machines: blockedMachines) }
+
     private var verb: LocalizableMessage { blocked == 1 ? "is" : "are" }
 
-    /// Returns a phrase such as `all 5 selected nodes`, or the name of the only node. With `isFirst`, the phrase is
-    /// capitalized.
+    /// Returns a phrase such as `all 5 nodes and 3 machines`. With `isFirst`, the phrase is capitalized.
     private func allNodesPhrase(isFirst: Bool) -> LocalizableMessage {
+        let machines = plan.request.machines
+        if machines.isEmpty { return nodesPhrase(isFirst: isFirst) }
+        if planned > 0 { return "\(nodesPhrase(isFirst: isFirst)) and \(machines.count, "machine")" }
+        return machines.count == 1 ? "\(machines[0].name)" : plan.nodeAndMachineCount
+    }
+
+    /// Returns a phrase such as `all 5 selected nodes`, or the name of the only node.
+    private func nodesPhrase(isFirst: Bool) -> LocalizableMessage {
         if planned == 1 { return "\(plan.nodes[0])" }
         let request = plan.request
         let isPart = !request.selector.isEmpty || request.nodeNames != nil || !request.skippedNodes.isEmpty
@@ -139,6 +160,7 @@ struct PlanSummaryRenderer {
             return "Nothing to do: \(why ?? "no node is left")."
         }
         let names = Set(plan.obstacles.compactMap(\.node)).sorted()
+        if blocked > 1, blockedMachines > 0 { return "\(blockedCount) cannot be \(actionText) now." }
         return names.count == 1 && blocked == 1
             ? "\(names[0]) cannot be \(actionText) now."
             : blocked == 0 ? "Nothing can be planned." : "None of the \(blocked) nodes can be \(actionText) now."
@@ -153,7 +175,9 @@ struct PlanSummaryRenderer {
     }
 
     private var statistics: LocalizableMessage {
-        if plan.waves.isEmpty { return "Nothing has been changed." }
+        if !plan.hasWork { return "Nothing has been changed." }
+        let time: LocalizableMessage = plan.estimate.map { ", \($0.text)" } ?? ""
+        if plan.waves.isEmpty { return "No node is drained\(time). Nothing has been changed yet." }
         let totals = plan.totals
         let largestWaveSize = plan.waves.map(\.nodes.count).max() ?? 1
         let size: LocalizableMessage =
@@ -165,7 +189,6 @@ struct PlanSummaryRenderer {
         let waits: LocalizableMessage =
             waiting == 1 ? "1 \(terms.pod) waits for its node" : "\(waiting) \(terms.pod)s wait for their nodes"
         let pods: LocalizableMessage = waiting == 0 ? moves : moving == 0 ? waits : "\(moves), \(waits)"
-        let time: LocalizableMessage = plan.estimate.map { ", \($0.text)" } ?? ""
         return "\(totals.waves, "wave")\(size), \(pods)\(time). Nothing has been changed yet."
     }
 }

@@ -36,6 +36,9 @@ struct PlanTextRenderer {
         var parts = [answer.lines(style), obstacles.lines(style), notes.requiredFiles?.lines(style) ?? []]
         parts += effects.paragraphs(style)
         parts += [acceptedFindingLines, copiedMetadata, WaveTableRenderer(plan, terms, style).lines]
+        if plan.hasWork, let warning = plan.playbook?.operatorStepWarning {
+            parts.append(TextWrapper.lines(style.localize(warning), width: style.textWidth, rest: "    "))
+        }
         if listsMoves { parts += plan.waves.map { WavePodMovesRenderer($0, of: plan, terms).lines } }
         parts += [
             rebalance, windows, errorBudgetLines, boundsAndAssumptions, trialHints, next.lines(plan, notes, style),
@@ -83,11 +86,17 @@ struct PlanTextRenderer {
 
     private var windows: [String] {
         guard let windows = notes.windows else { return [] }
+        if windows.isEmpty, plan.waves.isEmpty {
+            return ["This work may take longer than every maintenance window: the run would halt before it."]
+        }
         let title = "\(windows.count.counted("maintenance window")) needed (times in \(style.clock.name))"
         var lines = [title]
         for window in windows {
-            guard let opens = Instant(text: window.opens), let first = window.waves.first, let last = window.waves.last
-            else { continue }
+            guard let opens = Instant(text: window.opens) else { continue }
+            guard let first = window.waves.first, let last = window.waves.last else {
+                lines.append("    \(style.clock.dateAndTime(opens)): machines or steps that run once")
+                continue
+            }
             lines.append(
                 "    \(style.clock.dateAndTime(opens)): \(first == last ? "wave \(first)" : "waves \(first) to \(last)")"
             )

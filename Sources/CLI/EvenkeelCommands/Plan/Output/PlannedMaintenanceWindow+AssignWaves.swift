@@ -16,14 +16,26 @@ extension PlannedMaintenanceWindow {
         _ estimates: WaveDurationEstimates
     ) throws -> [PlannedMaintenanceWindow]? {
         let schedule = try MaintenanceWindowSchedule(settings.windows, from: plan.createdAt)
-        if schedule.isAlwaysOpen || plan.waves.isEmpty { return nil }
-        let times = estimates.waveDurations(of: plan, in: cluster)
-        let waves = zip(plan.waves, times).map { wave, time in
-            let soak = wave.isCanary ? plan.policy.canary?.soak ?? .zero : .zero
-            return (number: wave.number, time: Duration.seconds(time.high), soak: soak)
+        if schedule.isAlwaysOpen || !plan.hasWork { return nil }
+        var times = estimates.waveDurations(of: plan, in: cluster)[...]
+        let playbook = plan.tasks.isEmpty ? nil : plan.playbook?.parsed
+        var work: [(number: Int, time: Duration, soak: Duration)] = []
+        for section in PlanSequence(plan).sections {
+            for task in section.work.compactMap(\.task) {
+                let time = playbook.map { estimates.duration(of: task, in: $0).high } ?? 0
+                work.append((numberOfTask, .seconds(time), .zero))
+            }
+            for wave in section.waves {
+                let soak = wave.isCanary ? plan.policy.canary?.soak ?? .zero : .zero
+                work.append((wave.number, .seconds(times.removeFirst().high), soak))
+            }
         }
-        return WaveToWindowAssignment(schedule, waves: waves, from: plan.createdAt).openings.map {
-            PlannedMaintenanceWindow(opens: "\($0.start)", closes: "\($0.end)", waves: $0.waves)
+        return WaveToWindowAssignment(schedule, waves: work, from: plan.createdAt).openings.map { opening in
+            let waves = opening.waves.filter { $0 != numberOfTask }
+            return PlannedMaintenanceWindow(opens: "\(opening.start)", closes: "\(opening.end)", waves: waves)
         }
     }
+
+    /// Tasks take time in a window, but are not listed there. No wave has this number.
+    private static let numberOfTask = 0
 }

@@ -19,19 +19,22 @@ struct VerifyCommandResult: Encodable {
     private let violations: [PlanViolation]
     private let totals: PlanTotals
     private let name: String
+    private let machineCount: Int
 
     /// Creates the result from the violations that were found in the plan.
     ///
     /// - Parameter name: the name of the plan file.
     init(_ violations: [PlanViolation], of plan: Plan, named name: String) {
         (self.violations, self.name, totals, holds) = (violations, name, plan.totals, violations.isEmpty)
+        machineCount = plan.request.machines.count
         brokenClaims = violations.map { ViolationEntry(wave: $0.waveNumber, message: $0.text) }
     }
 
     /// Renders the result in one line. With `isVerbose`, renders one line for each violation.
     func text(isVerbose: Bool) -> String {
         guard let first = violations.first else {
-            let (waves, nodes) = (totals.waves.counted("wave"), totals.nodes.counted("node"))
+            let waves = totals.waves.counted("wave")
+            let nodes = LocalizableMessage.count(nodes: totals.nodes, machines: machineCount)
             return "\(name) holds: \(waves), \(nodes), \(totals.evictions.counted("eviction"))"
         }
         let headline = "\(name) does not hold: \(first)"

@@ -10,7 +10,11 @@ struct WaveTableRenderer {
 
     /// A table with more rows than this is shortened to its first and last rows.
     private static let maxRows = 16
-    private static let (first, last) = (7, 4)
+    private static let shownRows = (first: 7, last: 4)
+    /// Work between the waves is never hidden. It splits the table into sections, and each is shortened by itself.
+    private static let shownRowsOfSection = (first: 3, last: 1)
+    /// Holds the place of the work between waves while the columns are aligned.
+    private static let workMark = "*"
 
     /// Creates the table for a plan's waves.
     ///
@@ -22,8 +26,9 @@ struct WaveTableRenderer {
     }
 
     var lines: [String] {
-        if plan.waves.isEmpty { return [] }
-        let showsVersion = Set(plan.waves.map(\.version)).count > 1
+        let sequence = PlanSequence(plan)
+        let showsVersion = sequence.hasSeveralVersions
+        if plan.waves.isEmpty { return linesWithoutWaves(sequence.sections.flatMap(\.work), showsVersion) }
         var columns: [TextTable.Column] = [.right("WAVE")]
         if showsVersion { columns.append(.left("TO")) }
         columns += [
@@ -31,30 +36,62 @@ struct WaveTableRenderer {
             .left("TIGHTEST \(terms.limit.uppercased())", mayShrink: true),
         ]
         var table = TextTable(columns)
-        let rows = waveGroups
-        let isFolded = !style.isVerbose && rows.count > Self.maxRows
-        let width = max(24, style.width - 56 - (showsVersion ? 9 : 0))
-        for (index, run) in rows.enumerated() {
-            if isFolded, index == Self.first {
-                table.add(fold(rows[Self.first..<(rows.count - Self.last)], showsVersion))
+        let groups = sequence.sections.map { waveGroups($0.waves) }
+        let isLong = !style.isVerbose && groups.joined().count > Self.maxRows
+        let shown = groups.count == 1 ? Self.shownRows : Self.shownRowsOfSection
+        var workByRow: [Int: String] = [:]
+        for (section, rows) in zip(sequence.sections, groups) {
+            for work in section.work {
+                workByRow[table.rows.count] = style.localize(work.text)
+                let version = showsVersion ? [work.version.map { "\($0)" } ?? ""] : []
+                table.add((["-"] + version + [Self.workMark]).map { TextTable.Cell($0) })
             }
-            if isFolded, (Self.first..<(rows.count - Self.last)).contains(index) { continue }
-            for (line, nodes) in names(run, width).enumerated() {
-                let wave = run[0]
-                var cells = [line > 0 ? "" : numbers(run)]
-                if showsVersion { cells.append(line > 0 ? "" : wave.version.map { "\($0)" } ?? "") }
-                let pods = run.reduce(0) { $0 + $1.moves.count }
-                cells += [nodes, line > 0 ? "" : "\(pods)", line > 0 ? "" : tightestLimit(of: wave)]
-                table.add(cells.map { TextTable.Cell($0) })
+            let isFolded = isLong && rows.count > shown.first + shown.last + 1
+            let hidden = isFolded ? shown.first..<(rows.count - shown.last) : 0..<0
+            for (index, run) in rows.enumerated() {
+                if isFolded, index == hidden.lowerBound { table.add(fold(rows[hidden], showsVersion)) }
+                if !hidden.contains(index) { for cells in cells(of: run, showsVersion) { table.add(cells) } }
             }
         }
-        return table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
+        let lines = table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
+        // The text of work between waves spans the remaining columns, so that a long name does not widen the table.
+        return lines.enumerated().flatMap { index, line -> [String] in
+            guard let text = workByRow[index - 1] else { return [line] }
+            return wrapped(text, after: String(line.dropLast(Self.workMark.count)))
+        }
     }
 
-    /// The waves of each table row. Consecutive similar waves share a row if each has one node and no evictions.
-    private var waveGroups: [[Wave]] {
+    private func linesWithoutWaves(_ work: [PlanSequence.Work], _ showsVersion: Bool) -> [String] {
+        if work.isEmpty { return [] }
+        return ["In this order"]
+            + work.flatMap { work -> [String] in
+                let version = showsVersion ? work.version.map { "\($0)  " } : nil
+                return wrapped(style.localize(work.text), after: "    " + (version ?? ""))
+            }
+    }
+
+    private func wrapped(_ text: String, after start: String) -> [String] {
+        let indent = String(repeating: " ", count: start.count + 2)
+        return TextWrapper.lines(text, width: style.width, first: start, rest: indent)
+    }
+
+    /// Returns the rows for a group of waves. The names of the nodes may need several rows.
+    private func cells(of run: [Wave], _ showsVersion: Bool) -> [[TextTable.Cell]] {
+        let (wave, pods) = (run[0], run.reduce(0) { $0 + $1.moves.count })
+        let width = max(24, style.width - 56 - (showsVersion ? 9 : 0))
+        return names(run, width).enumerated().map { line, nodes in
+            var cells = [line > 0 ? "" : numbers(run)]
+            if showsVersion { cells.append(line > 0 ? "" : wave.version.map { "\($0)" } ?? "") }
+            cells += [nodes, line > 0 ? "" : "\(pods)", line > 0 ? "" : tightestLimit(of: wave)]
+            return cells.map { TextTable.Cell($0) }
+        }
+    }
+
+    /// Groups waves into table rows. Consecutive waves share a row if each has one node, no evictions, and the same
+    /// explanation text.
+    private func waveGroups(_ waves: [Wave]) -> [[Wave]] {
         var runs: [[Wave]] = []
-        for wave in plan.waves {
+        for wave in waves {
             if let last = runs.last?.last, isAlike(last, wave) {
                 runs[runs.count - 1].append(wave)
             } else {

@@ -1,0 +1,85 @@
+import ClusterModel
+import Config
+import KubernetesReleases
+import Planning
+
+/// The waves of a plan and the work between them, in the order of the run.
+struct PlanSequence {
+    /// Work between two waves: a task of the run, or an add-on that the user must upgrade.
+    struct Work {
+        var version: Version?
+        var text: LocalizableMessage
+        /// Nil for an add-on.
+        var task: RunTask?
+
+        var textWithVersion: LocalizableMessage { version.map { "\(text), for \($0)" } ?? text }
+    }
+
+    /// Waves that follow each other without other work, and the work that comes before them.
+    struct Section {
+        var work: [Work]
+        var waves: [Wave] = []
+    }
+
+    private(set) var sections: [Section] = []
+
+    init(_ plan: Plan) {
+        var addOns = Self.addOnUpgrades(in: plan)
+        var tasks = plan.tasks[...]
+        let playbook = plan.tasks.isEmpty ? nil : plan.playbook?.parsed
+        for index in 0...plan.waves.count {
+            let remaining = plan.waves[index...]
+            let isDue = { (task: RunTask) in task.isDue(before: remaining, controlPlane: plan.controlPlaneNodes) }
+            var work: [Work] = []
+            func addAddOns(where isNext: (RunTask) -> Bool) {
+                work += addOns.filter { isNext($0.place) }.map { Work(version: $0.place.version, text: $0.text) }
+                addOns.removeAll { isNext($0.place) }
+            }
+            while let task = tasks.first, isDue(task) {
+                addAddOns { isDue($0) && Self.isListed($0, before: task) }
+                work.append(Work(version: task.version, text: Self.text(of: task, in: playbook), task: task))
+                tasks.removeFirst()
+            }
+            addAddOns(where: isDue)
+            if !work.isEmpty || sections.isEmpty { sections.append(Section(work: work)) }
+            if let wave = remaining.first { sections[sections.count - 1].waves.append(wave) }
+        }
+    }
+
+    /// True if the plan goes through several versions.
+    var hasSeveralVersions: Bool {
+        Set(sections.flatMap { $0.waves.map(\.version) + $0.work.map(\.version) }).count > 1
+    }
+
+    /// An add-on is listed before the tasks of its own point, because one of them may upgrade it.
+    private static func isListed(_ addOn: RunTask, before task: RunTask) -> Bool {
+        if let own = addOn.version, let other = task.version, own != other { return own < other }
+        return addOn.point == .beforeFirstNode || task.point != .beforeFirstNode
+    }
+
+    private static func text(of task: RunTask, in playbook: Playbook?) -> LocalizableMessage {
+        if let machine = task.machine { return "machine \(machine.name) (\(machine.role.rawValue))" }
+        return playbook?.onceSteps.first { $0.step.name == task.name }?.step.location == .operator
+            ? "once: \(task.name) (on the operator's computer)"
+            : "once: \(task.name) (on the first control-plane node)"
+    }
+
+    /// Returns the due add-ons. Each has the place that a step under `once` would have, if that step upgraded it.
+    private static func addOnUpgrades(in plan: Plan) -> [(place: RunTask, text: LocalizableMessage)] {
+        var seen: Set<AddOnUpgrade> = []
+        return plan.findings.flatMap(\.addOnUpgrades).filter { seen.insert($0).inserted }.compactMap { upgrade in
+            let minor = upgrade.version?.minor
+            guard let version = plan.waves.lazy.compactMap(\.version).first(where: { $0.minor == minor }) else {
+                return nil
+            }
+            let point: PointInRun = upgrade.isAfterControlPlane ? .afterControlPlane : .beforeFirstNode
+            let releases = upgrade.releases.map { "\($0)" as LocalizableMessage }
+            let choice: LocalizableMessage =
+                releases.isEmpty
+                ? "(no release is known)" : releases.dropFirst().reduce(releases[0]) { "\($0) or \($1)" }
+            return (
+                RunTask(name: upgrade.addOn, point: point, version: version), "add-on due: \(upgrade.addOn) \(choice)"
+            )
+        }
+    }
+}
