@@ -40,7 +40,12 @@ struct SiteKindTests {
                   "data": {"ClusterConfiguration": "controlPlaneEndpoint: \(endpoint)\\nkind: ClusterConfiguration"}}
                 """
             }
-            return #"{"apiVersion": "v1", "kind": "List", "items": [\#(node)\#(kubeadm ?? "")]}"#
+            // A snapshot without pods is refused.
+            let finishedPod = """
+                {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "setup", "namespace": "shop"},
+                  "spec": {"nodeName": "cp-1", "containers": [{"name": "setup"}]}, "status": {"phase": "Succeeded"}}
+                """
+            return #"{"apiVersion": "v1", "kind": "List", "items": [\#(node), \#(finishedPod)\#(kubeadm ?? "")]}"#
         }
 
         func cluster() async throws -> Cluster {
