@@ -1,4 +1,5 @@
 package import ClusterModel
+import Rollout
 
 /// The result of one task of a run: a playbook step that runs once, or the maintenance of a machine that is no Node.
 package struct TaskSummary: Hashable, Sendable, Codable {
@@ -35,7 +36,8 @@ package struct TaskSummary: Hashable, Sendable, Codable {
     /// True if the task has failed, or has started and was not finished.
     package var needsAttention: Bool { state == .failed || state == .unfinished }
 
-    var stepsText: String { steps.map(\.name).joined(separator: ", ") }
+    /// The names of the steps that ran. Omits a step whose `check` found nothing to do.
+    var stepsText: String { steps.filter { $0.outcome != .alreadyDone }.map(\.name).joined(separator: ", ") }
 }
 
 extension TaskSummary.State {

@@ -106,6 +106,11 @@ struct TaskReportTests {
         #expect(task.steps.map(\.attempts) == [2] && task.steps.map(\.outcome) == [.done])
     }
 
+    @Test func `the table does not name a step that had nothing to do`() {
+        let run = Self.journal([1: .taskStarted(task: Self.etcd), 2: Self.step(of: Self.etcd, .alreadyDone)])
+        #expect(run.text().contains("etcd-1 (v1.36.2)") && !run.text().contains("install"))
+    }
+
     @Test func `the task of a killed run is not done`() {
         let run = Self.journal([10: .taskStarted(task: Self.etcd), 30: Self.step(of: Self.etcd)])
         #expect(run.report().tasks?.first?.state == .unfinished && run.report().tasks?.first?.seconds == 20)
