@@ -54,12 +54,15 @@ find_binaries() {
   case ${installed_kubelet##*/} in kubelet*) PATH=${installed_kubelet%/*}:$PATH ;; *) installed_kubelet= ;; esac
 }
 
-# installed_binary NAME: prints the file that the upgrade replaces. Fails for a node without kubectl, which gets none.
+# installed_binary NAME: prints the file that the upgrade replaces. A node needs no kubectl, so this fails if kubectl
+# is missing or belongs to a package.
 installed_binary() (
   if [ "$1" = kubelet ]; then
     echo "$installed_kubelet"
   elif path=$(command -v "$1"); then
-    readlink -f "$path"
+    path=$(readlink -f "$path")
+    if [ "$1" = kubectl ] && package_owner "$path" >/dev/null 2>&1; then exit 1; fi
+    echo "$path"
   else
     [ "$1" = kubeadm ] && echo "${installed_kubelet%/*}/kubeadm"
   fi

@@ -113,6 +113,14 @@ struct KubeadmPreflightTests {
         }
     }
 
+    @Test func `a kubelet that is a plain file leads to the playbook for such files`() async throws {
+        try await withNode(checks: ["check_kubelet"]) { machine in
+            try await machine.command("sed -i s,/usr/bin/kubelet,/opt/bin/kubelet, /var/lib/unit")
+            let findings = try await machine.preflight().findings
+            #expect(findings.map { $0.fix.hasPrefix("use the playbook kubeadm-upgrade-binaries,") } == [true])
+        }
+    }
+
     @Test func `problems that would only break the next kubelet start are reported`() async throws {
         try await withNode(checks: ["check_kubelet"]) { machine in
             let (state, flags) = ("/var/lib/kubelet/cpu_manager_state", "/etc/default/kubelet")
