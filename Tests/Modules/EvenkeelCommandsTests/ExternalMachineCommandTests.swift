@@ -52,6 +52,18 @@ extension EndToEndTests {
             }
         }
 
+        @Test func `a run maintains a machine while the other members answer, and waits if one is dead`() async throws {
+            try await withSite { site in
+                try await LocalEtcdCluster.with(site.scratch) { etcd in
+                    try site.configure("machines: [{name: outside, address: 127.0.79.3, role: etcd}]")
+                    try await site.savePlan("maintenance --playbook patch.yaml --ssh --selector evenkeel.io/machine")
+                    try await site.run("run plan.json --state-dir first").says("outside")
+                    try await etcd.kill(2)
+                    try await site.kill("run plan.json --state-dir second", at: "etcd does not answer on cp-2")
+                }
+            }
+        }
+
         @Test func `doctor tells a member outside that answers from a dead one, and checks a listed machine`()
             async throws
         {

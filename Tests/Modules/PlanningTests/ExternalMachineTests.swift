@@ -60,7 +60,10 @@ struct ExternalEtcdTests {
         let broken = cluster("cp-1 cp-2 192.0.2.1") { $0[node: "cp-2"].ready = false }
         verifiedPlan(broken).check([], ["control-plane-quorum cp-1: obstacle … only 1 of 3"])
         let forced = Plan([Wave(number: 1, rounds: 1, nodes: ["cp-1"], moves: [])])
-        #expect(forced.violations(on: broken) == [.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)])
+        let expected: [PlanViolation.ControlPlaneViolation] = [
+            .quorum(ready: 1, needed: 2, members: 3), .noServer(besides: "cp-1"),
+        ]
+        #expect(forced.violations(on: broken) == expected.map { .controlPlane($0, wave: 1) })
     }
 
     @Test(arguments: ["", "balancer", "10.1.0.1 10.1.0.2", "cp-1 cp-2 10.1.0.1 10.1.0.2", "cp-1 10.1.0.2 balancer"])
