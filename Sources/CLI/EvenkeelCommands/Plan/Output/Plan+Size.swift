@@ -11,7 +11,9 @@ extension Plan {
 extension LocalizableMessage {
     /// A text such as `9 nodes and 3 machines`.
     static func count(nodes: Int, machines: Int) -> LocalizableMessage {
-        if machines == 0 { return "\(nodes, "node")" }
-        return nodes == 0 ? "\(machines, "machine")" : "\(nodes, "node") and \(machines, "machine")"
+        let nodeText: LocalizableMessage = nodes == 1 ? "1 node" : "\(nodes) nodes"
+        let machineText: LocalizableMessage = machines == 1 ? "1 machine" : "\(machines) machines"
+        if machines == 0 { return nodeText }
+        return nodes == 0 ? machineText : "\(nodeText) and \(machineText)"
     }
 }

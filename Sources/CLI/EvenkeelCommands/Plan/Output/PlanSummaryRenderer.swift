@@ -132,8 +132,9 @@ struct PlanSummaryRenderer {
     private func allNodesPhrase(isFirst: Bool) -> LocalizableMessage {
         let machines = plan.request.machines
         if machines.isEmpty { return nodesPhrase(isFirst: isFirst) }
-        if planned > 0 { return "\(nodesPhrase(isFirst: isFirst)) and \(machines.count, "machine")" }
-        return machines.count == 1 ? "\(machines[0].name)" : plan.nodeAndMachineCount
+        let machineCount = LocalizableMessage.count(nodes: 0, machines: machines.count)
+        if planned > 0 { return "\(nodesPhrase(isFirst: isFirst)) and \(machineCount)" }
+        return machines.count == 1 ? "\(machines[0].name)" : machineCount
     }
 
     /// Returns a phrase such as `all 5 selected nodes`, or the name of the only node.
