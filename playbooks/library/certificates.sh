@@ -122,7 +122,8 @@ renew_certificates() {
   restart_old_servers
 }
 
-renewal_failed() { echo "$1" >&2; exit 1; }
+# The prefix makes the run show this line as the cause, and not the last line of the undo.
+renewal_failed() { echo "error: $1" >&2; exit 1; }
 
 # Asks the running servers. Each file is new, each port serves it, and the API server accepts each kubeconfig.
 verify_renewal() (

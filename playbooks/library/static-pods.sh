@@ -62,7 +62,8 @@ wait_for_server() (
   end=$(($(date +%s) + 330))
   until answer=$(is_server_up "$1" 2>&1); do
     if [ "$(date +%s)" -ge "$end" ]; then
-      echo "$1 did not start again: see /var/log/pods/kube-system_$1-*${answer:+ ($(echo "$answer" | as_one_line))}" >&2
+      echo "error: $1 did not start again: see /var/log/pods/kube-system_$1-*" \
+        "${answer:+($(echo "$answer" | as_one_line))}" >&2
       exit 1
     fi
     sleep 1
@@ -83,7 +84,7 @@ end_server() (
       kill "-$signal" "$pid" 2>/dev/null || :
       if wait_for_end "$pid" "$2"; then continue 2; fi
     done
-    echo "$1 does not end: look at the process $pid" >&2
+    echo "error: $1 does not end: look at the process $pid" >&2
     exit 1
   done
 )
