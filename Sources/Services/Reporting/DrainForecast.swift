@@ -119,6 +119,9 @@ private struct PodOutcomePredictor {
     }
 
     private func move(_ pod: Pod, to targetNode: String) -> DrainForecast.PodEntry {
+        if cluster.onlyNode != nil, pod.owner != nil, let waiver = waiver(for: pod, under: cluster.budgets(of: pod)) {
+            return entry(pod, .deleted, "\(waiver.rule.rawValue) is waived: it \(returnText(pod))")
+        }
         if targetNode == node {
             return pod.owner == nil
                 ? entry(pod, .lost, "nobody makes it again (waived)")

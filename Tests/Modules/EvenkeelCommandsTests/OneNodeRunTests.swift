@@ -32,7 +32,9 @@ extension EndToEndTests {
                         #"--waive "one-node-budget data/postgres until"#
                     )
                 let before = await site.pods(on: "solo")
-                try await site.plan("--waive 'one-node-budget solo until 2099-12-24: announced'")
+                let waiver = "--waive 'one-node-budget solo until 2099-12-24: announced'"
+                try await site.run("drain solo --dry-run \(waiver)").prints("one-node-budget is waived")
+                try await site.plan(waiver)
                 try await site.run("run plan.json --require-all").says("one-node-budget of solo is waived")
                 await site.expectMaintained(["solo"])
                 let after = await site.pods(on: "solo")
