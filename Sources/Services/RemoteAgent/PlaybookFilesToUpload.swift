@@ -31,8 +31,8 @@ package struct PlaybookFilesToUpload: Sendable {
             guard names.isDisjoint(with: ["RUN_ID", ScriptEnvironmentVariables.fromVersionName]) else {
                 throw UserError("\(attached.file): only the site knows which file \(upload.file.text) is")
             }
-            for node in names.contains("NODE") ? plan.nodes : [""] {
-                for role in names.contains("ROLE") ? PlaybookNodeRole.allCases : [.worker] {
+            for node in names.contains("NODE") ? plan.nodes + plan.request.machines.map(\.name) : [""] {
+                for role in names.contains("ROLE") ? playbook.roles : [.worker] {
                     var environment = ScriptEnvironmentVariables(
                         node: node,
                         role: role,

@@ -11,7 +11,8 @@ struct PlanTaskTests {
         var nodes = ["cp", "worker"].map { Node(name: $0, allocatable: ResourceAmounts(cpu: 4000, pods: 10)) }
         nodes[0].labels = ["node-role.kubernetes.io/control-plane": ""]
         for index in nodes.indices { nodes[index].kubeletVersion = Version("1.32.3") }
-        let cluster = Cluster(nodes: nodes, pods: [], workloads: [], budgets: [])
+        var cluster = Cluster(nodes: nodes, pods: [], workloads: [], budgets: [])
+        cluster.upgradeCheckData.isKubeadm = true
         var request = PlanRequest(purpose: .upgrade(to: try #require(Version("1.34.3"))))
         request.intermediateVersions = [try #require(Version("1.33.4"))]
         var plan = Planner(

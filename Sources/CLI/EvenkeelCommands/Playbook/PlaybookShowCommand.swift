@@ -28,7 +28,7 @@ struct PlaybookShowCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let playbook = try PlaybookFile(file).playbook
-            let overview = PlaybookSummary(playbook, roles: role.map { [$0] } ?? PlaybookNodeRole.allCases)
+            let overview = PlaybookSummary(playbook, roles: role.map { [$0] } ?? playbook.roles)
             switch output {
             case .json: Console.printResult(try Console.json(overview))
             case .text: Console.printResult(overview.text(withScripts: scripts))

@@ -101,7 +101,7 @@ struct RunCommand: RunLifecycleCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let source = try await source()
-            if source.plan.waves.isEmpty { return try reportEmptyPlan(source.plan) }
+            if source.plan.waves.isEmpty, source.plan.tasks.isEmpty { return try reportEmptyPlan(source.plan) }
             try requireWholeControlPlane(source.plan)
             try await launch(.execute(source), rules, off: off, serving: serving)
         }
