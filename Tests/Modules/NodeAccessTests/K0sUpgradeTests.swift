@@ -127,7 +127,7 @@ struct K0sUpgradeTests {
     }
 
     @Test(arguments: [
-        ("echo >>v1*/k0s-v1.35.6+k0s.0-amd64", "release-damaged"),
+        ("cd v1*; echo >>k0s-v1.35.6+k0s.0-amd64", "release-damaged"),
         ("cd v1*; sed -i s/35.6/35.5/ k0s-v*; sha256sum k0s-* >sha256sums.txt", "release-damaged"),
         ("truncate -s 3 v1*/*.tar", "images-damaged"),
         ("mkdir /data/images; mv v1*/*.tar /data/images", "images-missing"),
