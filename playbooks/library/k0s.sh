@@ -11,12 +11,7 @@ find_k0s() {
   program=$(unit_program "$unit") || program=
   data=$(unit_option "$unit" --data-dir)
   : "${data:=/var/lib/k0s}"
-  case $(uname -m) in
-  x86_64) architecture=amd64 ;;
-  aarch64) architecture=arm64 ;;
-  arm*) architecture=arm ;;
-  *) architecture=$(uname -m) ;;
-  esac
+  architecture=$(download_architecture)
 }
 
 # k0s_status NAME: prints a value of the running k0s, such as its Version (cmd/status/status.go).

@@ -48,12 +48,7 @@ find_installation() {
   esac
   data=$(rancher_setting data-dir -d)
   : "${data:=/var/lib/rancher/$product}"
-  case $(uname -m) in
-  x86_64) architecture=amd64 ;;
-  aarch64) architecture=arm64 ;;
-  arm*) architecture=arm ;;
-  *) architecture=$(uname -m) ;;
-  esac
+  architecture=$(download_architecture)
 }
 
 # program_version PROGRAM: prints the version from output such as "NAME version v1.36.2+k3s1 (1a2b3c4d)".
