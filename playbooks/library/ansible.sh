@@ -41,9 +41,10 @@ ansible_reason() {
       reason = task ": " substr($0, RSTART + 8, RLENGTH - 8); is_open = 0
     }
     error == "" && sub(/^(ERROR!|\[ERROR\]:|ansible-playbook: error:) */, "") { error = $0 }
+    error != "" && sub(/^(The error appears to be in|Origin:) /, "") { sub(/, but may$/, ""); place = " (" $0 ")" }
     NF { last = $0 }
     END {
-      text = reason != "" ? reason : error != "" ? error : last
+      text = reason != "" ? reason : error != "" ? error place : last
       gsub(/(\\[rn])+/, " ", text); gsub(/\\"/, "\"", text); print substr(text, 1, 400)
     }' "$ansible_log"
 }
