@@ -1,17 +1,18 @@
 import Config
+import TestSupport
 import Testing
 
 /// Runs `kubespray-upgrade` with the real `ansible-playbook`, on a checkout that has only the paths, tags and variables
 /// of Kubespray.
-@Suite(.serialized) struct KubesprayPlaybookTests {
+@Suite(.serialized, .thorough) struct KubesprayPlaybookTests {
     private static let upgrade = """
         - hosts: all
           gather_facts: false
           tasks:
-            - {assert: {that: hostvars['worker-1'].gathered}, tags: always}
+            - {assert: {that: "hostvars['worker-1'].gathered"}, tags: always}
             - {debug: {msg: "did {{ inventory_hostname }} download"}, tags: download}
             - debug: {msg: "did {{ inventory_hostname }} {{ kube_version }} {{ first_kube_control_plane }}"}
-            - {fail: , when: upgrade_node_confirm or upgrade_node_post_upgrade_confirm or upgrade_node_always_cordon}
+            - {fail: {}, when: upgrade_node_confirm or upgrade_node_post_upgrade_confirm or upgrade_node_always_cordon}
             - {debug: {msg: "did {{ inventory_hostname }} network"}, tags: network}
             - {debug: {msg: "did {{ inventory_hostname }} apps"}, tags: apps}
         """
