@@ -9,6 +9,8 @@ package struct RunTaskProgress: Hashable, Sendable {
     package internal(set) var rebootedFrom: String?
     /// The user who asked to skip the task.
     package internal(set) var skippedBy: String?
+    /// True if an attempt at the task has failed.
+    package internal(set) var hasFailed = false
     /// True if the task is finished or skipped.
     package internal(set) var hasEnded = false
 
@@ -19,6 +21,7 @@ package struct RunTaskProgress: Hashable, Sendable {
         case .taskStepFinished(_, let step, let report):
             if report.outcome != .failed { stepsDone = step + 1 }
             if report.outcome != .failed || report.isUndone == true { rebootedFrom = nil }
+        case .taskFailed: hasFailed = true
         case .taskFinished, .taskSkipped: hasEnded = true
         default: break
         }

@@ -142,6 +142,16 @@ struct ExternalMachineRunTests {
         try run.finish()
     }
 
+    @Test(arguments: [nil, Version("1.34")])
+    func `a machine that cannot be reached is skipped, but stops an upgrade`(version: Version?) throws {
+        let (simulation, machines) = makeSimulation()
+        var run = simulation
+        for index in run.outline.tasks.indices { run.outline.tasks[index].version = version }
+        run.unreachableNodes = ["etcd-1": "no route"]
+        #expect(try run.runProcess() == (version == nil ? .finished : .halted(reason: "etcd-1: no route")))
+        #expect(machines.state.withLock { $0.reboots } == (version == nil ? ["etcd-2": 1] : [:]))
+    }
+
     @Test func `a machine that needs no maintenance is skipped`() throws {
         let (run, machines) = makeSimulation(upToDate: "etcd-1")
         try run.finish()

@@ -49,7 +49,7 @@ struct RunTaskTests {
         #expect(run.record(.gatePassed(gate: "approval", point: .start)) == [.runTask(task: Self.first)])
     }
 
-    @Test func `outside a window no task starts, but a started one is finished`() {
+    @Test func `outside a window no task starts, but an interrupted one is finished`() {
         let closed: (inout RunSpec) -> Void = { $0.onlyFinishesStartedNodes = true }
         var waiting = harness(Self.first, change: closed)
         let reason = "\u{201C}facts\u{201D} does not start now"
@@ -57,6 +57,9 @@ struct RunTaskTests {
         var started = harness(Self.first, change: closed)
         started.replay([.taskStarted(task: Self.first), .resumed])
         #expect(started.observe() == [.runTask(task: Self.first)])
+        var failed = harness(Self.first, change: closed)
+        failed.replay([.taskStarted(task: Self.first), .taskFailed(task: Self.first, reason: "why"), .resumed])
+        #expect(failed.observe() == [.record(.halted(reason: reason, code: .awaitsWindow))])
     }
 
     @Test func `the task after the control plane does not run if one of its nodes was skipped`() {
@@ -64,7 +67,22 @@ struct RunTaskTests {
         run.observe()
         run.admit(1)
         let effects = run.record(.skipped(node: "a", because: .unreachable("no route")), .waveFinished(wave: 1))
-        #expect(effects == [.halt("\u{201C}network\u{201D} needs the whole control plane, and a is not done")])
+        #expect(effects == [.halt("\u{201C}network\u{201D} cannot start, because a is not done")])
+        #expect(run.record(.halted(reason: "a is not done"), .resumed) == [.validateWave(wave: 2)])
+        #expect(run.stateMachine.spec.waves.map(\.nodes) == [["a"], ["a"], ["b"]])
+        #expect(run.play(wave: 2, on: "a") == [.runTask(task: Self.middle)])
+    }
+
+    @Test func `a node that stays cordoned after one version is finished before the tasks of the next`() {
+        let task = RunTask(name: "network", point: .beforeFirstNode, version: Version("1.34"))
+        var run = StateMachineHarness([["a"], ["a"]]) { spec in
+            (spec.waves[0].version, spec.waves[1].version) = (Version("1.33"), Version("1.34"))
+            (spec.tasks, spec.maxFailures) = ([task], 2)
+        }.begun(.emptied())
+        let effects = run.record(.failed(.inMaintenance, "exit status 1"), .waveFinished(wave: 1))
+        #expect(effects == [.halt("\u{201C}network\u{201D} cannot start, because a is not done")])
+        run.record(.halted(reason: "a is not done"), .resumed)
+        #expect(run.stateMachine.spec.waves.map(\.version?.minor) == [33, 33, 34])
     }
 
     @Test(arguments: [false, true]) func `no node starts early across a task`(hasTask: Bool) {

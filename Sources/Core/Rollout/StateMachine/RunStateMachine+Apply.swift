@@ -152,7 +152,7 @@ extension RunStateMachine {
     ///
     /// Some nodes of the current wave may have started already, before the run was interrupted. These nodes are added
     /// to the first new wave.
-    private mutating func replan(_ waves: [PlannedWave]) {
+    mutating func replan(_ waves: [PlannedWave]) {
         var waves = waves
         let done = spec.waves.prefix(waveIndex)
         let number = currentWave?.number ?? waveIndex + 1
@@ -284,6 +284,7 @@ extension RunStateMachine {
         waitingSince = nil
         rebalanceProgress.moveStartedAt = instant
         areTaintsConfirmed = taintedNodes.isEmpty
+        insertRetryWavesBeforeTask()
         replanCount = 0
         appendRetryWave()
         for (name, progress) in nodes {

@@ -21,20 +21,29 @@ extension RunStateMachine {
         remainingTasks.first.flatMap { $0.isDue(before: waves, controlPlane: spec.controlPlaneNodes) ? $0 : nil }
     }
 
+    /// The task that is due before the current wave. Nil once that wave has begun.
+    private var nextTask: RunTask? {
+        if spec.tasks.isEmpty { return nil }
+        // A node that failed in an earlier version may still be cordoned. That does not begin its next wave.
+        if var wave = currentWave {
+            wave.nodes.removeAll { nodes[$0]?.phase == .failed }
+            if hasBegun(wave) { return nil }
+        }
+        return dueTask(before: spec.waves.dropFirst(waveIndex))
+    }
+
     /// Returns the effects that run the task which is due. Nil if the next wave may start, or the run may end.
     mutating func taskEffects() -> [RunEffect]? {
-        if spec.tasks.isEmpty { return nil }
         if runningTask != nil { return [] }
-        if let currentWave, hasBegun(currentWave) { return nil }
-        guard let task = dueTask(before: spec.waves.dropFirst(waveIndex)) else { return nil }
+        guard let task = nextTask else { return nil }
         let progress = progress(of: task)
         if let user = progress.skippedBy {
             return [.record(.taskSkipped(task: task, reason: NodeSkipReason.requested(by: user).text))]
         }
-        // A task that has started continues at once, because its machine may be out of service.
-        if progress.startedAt != nil { return [.runTask(task: task)] }
-        if task.point == .afterControlPlane, let node = unmaintainedControlPlaneNode {
-            return [.record(.halted(reason: "\(task.title) needs the whole control plane, and \(node) is not done"))]
+        // A task that has started continues at once, because it may be half done. A failed machine may be out of service.
+        if progress.startedAt != nil, task.machine != nil || !progress.hasFailed { return [.runTask(task: task)] }
+        if let node = unfinishedNodes(before: task).first {
+            return [.record(.halted(reason: "\(task.title) cannot start, because \(node) is not done"))]
         }
         let duration = task.machine == nil ? Self.expectedOnceStepDuration : spec.expected.maintenance
         return awaitWindow(for: task.title, nodes: [], duration: duration) ?? awaitGatesAtStart()
@@ -44,7 +53,23 @@ extension RunStateMachine {
     /// A step that runs once starts only if its maintenance window stays open for this time.
     private static let expectedOnceStepDuration: Duration = .seconds(60)
 
-    private var unmaintainedControlPlaneNode: String? { spec.controlPlaneNodes.filter(needsRetry).min() }
+    /// Returns the failed or skipped nodes that keep the task from starting. These are the nodes that are still
+    /// cordoned. After the control plane, they also include each control-plane node.
+    private func unfinishedNodes(before task: RunTask) -> [String] {
+        let required = task.point == .afterControlPlane ? spec.controlPlaneNodes : []
+        return required.union(cordonedNodes).filter(needsRetry).sorted()
+    }
+
+    /// Lets a resumed run first retry the nodes that keep its next task from starting. Each gets a wave of its own.
+    mutating func insertRetryWavesBeforeTask() {
+        guard currentWave != nil, let task = nextTask, progress(of: task).skippedBy == nil else { return }
+        let retries = unfinishedNodes(before: task).compactMap { node in
+            spec.waves.prefix(waveIndex).last { $0.nodes.contains(node) }.map { missed in
+                PlannedWave(rounds: missed.rounds, nodes: [node], version: missed.version?.description)
+            }
+        }
+        if !retries.isEmpty { replan(retries + spec.waves.dropFirst(waveIndex).map(PlannedWave.init)) }
+    }
 
     mutating func applyToTask(_ event: RunEvent, at instant: Instant) {
         guard let task = event.task else { return }

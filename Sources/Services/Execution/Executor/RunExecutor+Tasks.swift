@@ -4,6 +4,7 @@ import Config
 import Planning
 import Rollout
 import Support
+import Synchronization
 
 /// Runs the work between two waves: a step that runs once, or the maintenance of a machine that is no Node.
 extension RunExecutor {
@@ -56,18 +57,22 @@ extension RunExecutor {
         return job
     }
 
-    /// Asks a machine whether it needs maintenance. Before its first version, also prepares it for all versions.
+    /// Asks a machine whether it needs maintenance. Before its first work, also prepares it for the remaining versions.
     ///
     /// - Returns: the event that ends the task before its first step. Nil if the task may start.
     private func prepare(_ task: RunTask, _ job: NodePlaybookSteps) async throws -> RunEvent? {
+        let tasksOfMachine = stateMachine.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
+        let isFirstWork = tasksOfMachine.allSatisfy { stateMachine.progress(of: $0).startedAt == nil }
+        if task.machine != nil, isFirstWork, let reason = setup.unreachableNodes[task.name] {
+            return .taskFailed(task: task, reason: reason)
+        }
         if let script = job.needed {
             let answer = try await shell.checkNeeded(script: script, on: job.target, variables: job.variables)
             if answer.outcome == .alreadyDone { return .taskSkipped(task: task, reason: NodeSkipReason.notNeeded.text) }
             if answer.outcome == .failed { return .taskFailed(task: task, reason: answer.failureMessage) }
         }
-        let tasksOfMachine = stateMachine.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
-        guard tasksOfMachine.first == task else { return nil }
-        for hop in tasksOfMachine {
+        guard isFirstWork else { return nil }
+        for hop in tasksOfMachine.drop(while: { $0 != task }) {
             let variables = job.variables(towards: hop.version, from: hop.fromVersion)
             for (index, step) in job.preparations.enumerated() {
                 if stateMachine.stopReason != nil { throw PlaybookStepRefusedError(events: []) }
@@ -108,6 +113,13 @@ extension RunExecutor {
             on: task.name,
             isInService: task.machine == nil
         )
+        let hasChangedAnything = Atomic(false)
+        stepGuard.requestPermission = { [check = stepGuard.requestPermission] in
+            try await check()
+            // A skip may have ended the step's `check`. The step must not start then, but an `undo` may still run.
+            let isFirstChange = !hasChangedAnything.exchange(true, ordering: .relaxed)
+            if isFirstChange, await !self.shouldRunSteps(on: task.name) { throw PlaybookStepSkippedError() }
+        }
         stepGuard.willReboot = { bootID in try await self.recordEvent(.taskRebooting(task: task, bootID: bootID)) }
         return stepGuard
     }
@@ -134,10 +146,12 @@ extension RunExecutor {
             ?? .nodeFailed(node: name, phase: .inMaintenance, reason: reason)
     }
 
-    /// Skips the machines that Evenkeel cannot use now. A machine whose maintenance has started is never skipped.
+    /// Skips the machines that Evenkeel cannot use now. An upgrade skips none: there, such a machine fails at its turn.
     func skipUnreachableMachines() async throws {
         for task in stateMachine.remainingTasks where stateMachine.progress(of: task).startedAt == nil {
-            guard task.machine != nil, let reason = setup.unreachableNodes[task.name] else { continue }
+            guard task.machine != nil, task.version == nil, let reason = setup.unreachableNodes[task.name] else {
+                continue
+            }
             try await recordEvent(.taskSkipped(task: task, reason: NodeSkipReason.unreachable(reason).text))
         }
     }

@@ -31,6 +31,7 @@ struct RunSimulation {
     var machineJobs: [String: NodePlaybookSteps] = [:]
     /// Lets a test run the steps of such machines.
     var wrapShell: @Sendable (any NodeShell) -> any NodeShell = { $0 }
+    var unreachableNodes: [String: String] = [:]
     var gateSettings: [HealthGateSettings] = []
     /// True if the run state is also stored in the cluster.
     var storesStateInCluster = false
@@ -154,7 +155,8 @@ struct RunSimulation {
             abortsRun: aborts,
             holder: holder,
             takesOver: takesOver,
-            gates: gateSettings
+            gates: gateSettings,
+            unreachableNodes: unreachableNodes
         )
         return RunExecutor(
             setup,
