@@ -6,7 +6,8 @@ import Foundation
 /// The snapshot can be sent elsewhere for planning, while this map stays with the cluster's owner. The map then
 /// restores the real names in the plan that comes back.
 package struct AnonymizedNameMap: Sendable {
-    /// Plans store this time too. Equal times show that a plan and this name map belong together.
+    /// When the snapshot was anonymized. A plan from that snapshot stores the same time, so it can be matched to this
+    /// map.
     package let anonymizedAt: Instant
     /// The real names with their aliases, sorted by name. Contains whole names, and also each single word of a name.
     private let names: [(name: String, alias: String)]

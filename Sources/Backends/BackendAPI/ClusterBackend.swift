@@ -28,8 +28,7 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     func readNode(_ name: String) async throws -> Node?
     /// The reason why this orchestrator cannot cordon a node without moving its pods. Nil if it can.
     var cordonUnsupportedReason: String? { get }
-    /// Makes the node schedulable again, but only if `owner` (a run or a user) has cordoned it. Pass nil for a cordon
-    /// that Evenkeel has not recorded.
+    /// Uncordons the node only if `owner` (a run or a user) cordoned it. Pass nil if the cordon has no recorded owner.
     func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome
     /// Returns why evicted pods are still on the node, with one sentence for each reason.
     func evictionDelays(on node: String) async throws -> [String]

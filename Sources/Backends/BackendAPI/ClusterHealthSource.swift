@@ -73,8 +73,8 @@ package struct HealthReport: Sendable {
         }
         return cluster.workloads.values.sorted { $0.id < $1.id }.compactMap { workload in
             let (wanted, count) = (workload.replicas ?? 0, healthy[workload.id, default: 0])
-            // Skip a workload that has all its pods, at least one of them healthy. Another check reports its unhealthy
-            // pods.
+            // Report a workload only if pods are missing, or if no pod is healthy. Another check reports single
+            // unhealthy pods.
             guard wanted > 0, count == 0 || present[workload.id, default: 0] < wanted else { return nil }
             return HealthProblem(
                 "missing-pods",

@@ -7,7 +7,8 @@ package protocol ExportableClusterSnapshot: Sendable {
     var cluster: Cluster { get }
     /// The extra data for the checks before an upgrade, as far as it was read.
     var preUpgradeFacts: PreUpgradeClusterFacts { get set }
-    /// Plans and the list of aliases store this time too, to show that they belong together.
+    /// When the snapshot was anonymized. Its plans and its alias list store the same time, to show that they belong to
+    /// it.
     var anonymizedAt: Instant? { get set }
 
     /// Returns a copy in which all user-chosen names are replaced by aliases.

@@ -11,8 +11,8 @@ package struct MonitoredWatch: Sendable {
 
     /// The watch counts as lost if the API server does not respond for this long.
     package static let watchTimeout: Duration = .seconds(15)
-    /// The limit for the watch timeout, which doubles after repeated timeouts. Evenkeel itself may be overloaded, and
-    /// each restart of the watch adds load.
+    /// After repeated timeouts, the watch timeout doubles, up to this limit. The cause may be that Evenkeel is
+    /// overloaded, and restarting the watch adds more load.
     private static let maxWatchTimeout: Duration = .seconds(240)
     fileprivate static let stablePeriod: Duration = .seconds(600)
     private static let checkInterval: Duration = .seconds(5)

@@ -15,9 +15,9 @@ private struct ECSLeaseStore: LeaseStore {
     /// writer.
     let recheckDelay: Duration? = .seconds(2)
 
-    /// Reads the tag of the ECS cluster that stores Evenkeel's cluster lock.
+    /// Reads Evenkeel's cluster lock from a tag on the ECS cluster.
     ///
-    /// - Returns: the content of the tag, if any, and the cluster's ARN.
+    /// - Returns: the lock, if any, and the cluster's ARN.
     func read() async throws -> (terms: LeaseRecord?, stored: String) {
         let seen = try await cluster.describe()
         let parts = seen.tags?.first { $0.key == Self.tag }?.value?.split(separator: " ").map(String.init) ?? []

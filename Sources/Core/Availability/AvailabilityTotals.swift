@@ -126,7 +126,7 @@ extension AvailabilityTotals {
     /// The share of the observed time that was not downtime.
     package var availability: Double? { share(observed - downtime, of: observed) }
 
-    /// The availability with planned downtime removed from the observed time, as in contracts that exclude maintenance.
+    /// The availability without planned downtime. Some contracts exclude maintenance in this way.
     package var availabilityWithoutPlanned: Double? { share(observed - downtime, of: observed - plannedDowntime) }
 
     /// The mean length of the outages that ended in the report's period.

@@ -50,8 +50,8 @@ package struct ClusterHealthTracker: Sendable {
 
     /// Counts the healthy pods in a snapshot.
     ///
-    /// - Parameter guarded: the workloads that each PDB selected earlier. Needed for a workload that has no pods to
-    ///   match.
+    /// - Parameter guarded: the workloads that each PDB selected earlier. A workload without pods cannot be matched to
+    ///   its PDB by labels.
     package init(_ cluster: Cluster, guarded: [BudgetID: [WorkloadID]] = [:]) {
         for node in cluster.nodes { apply(.node(node)) }
         for workload in cluster.workloads.values { apply(.workload(workload)) }
@@ -143,8 +143,8 @@ extension ClusterHealthTracker {
         pods > 0 || workload.map { replicas[$0] != nil } ?? false
     }
 
-    /// Adds up the desired replicas of the PDB's workloads, like the disruption controller. A workload without a
-    /// replica count adds its selected pods.
+    /// Sums the desired replicas of the PDB's workloads, as the disruption controller does. If a workload has no
+    /// replica count, its selected pods are counted instead.
     private func expectedPods(_ selection: PDBPodCounts) -> Int {
         selection.pods.reduce(0) { sum, entry in
             let replicas = entry.key.flatMap { self.replicas[$0].flatMap(\.self) }

@@ -1,8 +1,8 @@
 extension HealthTimeline {
-    /// Returns the longest part of `window` in which the object may have existed. The exact times of creation and
-    /// deletion are unknown.
+    /// Estimates when the object existed within `window`. Its exact creation and deletion times are unknown, so the
+    /// longest possible range is returned.
     ///
-    /// A workload that is scaled to zero counts as absent. `observed` must be sorted by time.
+    /// A workload with zero replicas counts as absent. `observed` must be sorted by time.
     package func possibleLifetime(in window: TimeRange, observed: [TimeRange]) -> TimeRange {
         let seen = spans(in: window).filter(\.step.observed)
         let wanted = seen.filter { $0.step.wanted > 0 }.map(\.interval)

@@ -1,10 +1,10 @@
 package import ClusterModel
 
 extension HealthTimeline {
-    /// Returns the planned downtime before `end`. An outage that begins during maintenance is planned until that
-    /// maintenance ends.
+    /// Returns the planned downtime before `end`. If an outage begins during maintenance, it counts as planned until
+    /// the maintenance ends.
     ///
-    /// The whole timeline is searched, so that every report classifies an outage in the same way.
+    /// Searches the whole timeline, so that all reports agree on each outage.
     package func plannedOutages(until end: Instant, by maintenance: [TimeRange]) -> [TimeRange] {
         guard !maintenance.isEmpty, let first = dataPoints.first?.at else { return [] }
         let outages = outages(in: TimeRange(from: first, to: end))
@@ -33,7 +33,8 @@ extension Outage {
 }
 
 extension [TimeRange] {
-    /// Returns the intervals that began during maintenance, each cut off at the end of that maintenance.
+    /// Keeps only the intervals that start during a maintenance. Shortens each one so that it ends no later than that
+    /// maintenance.
     func planned(by maintenance: [TimeRange]) -> [TimeRange] {
         let maintenance = maintenance.union
         return compactMap { time in

@@ -34,9 +34,9 @@ extension HealthTimeline {
         return merged.withoutFalseRecoveries(in: sources.flatMap { $0.observedPeriods(in: known) }.overlaps)
     }
 
-    /// Removes brief recoveries that appear only because a slow process still reported deleted pods as healthy.
+    /// Removes brief false recoveries. They appear when a slow recording process still counts deleted pods as healthy.
     ///
-    /// - Parameter times: the periods in which several processes were recording.
+    /// - Parameter times: the periods with more than one recording process.
     package func withoutFalseRecoveries(in times: [TimeRange]) -> HealthTimeline {
         if times.isEmpty { return self }
         var kept: [DataPoint] = []
@@ -51,7 +51,7 @@ extension HealthTimeline {
         return HealthTimeline(kept)
     }
 
-    /// Returns when the object is first down in the two seconds after the data point at `index`. Nil if it stays up.
+    /// Looks at the two seconds after the data point at `index`. Returns the time of the first "down" point, or nil.
     private func downWithinTwoSeconds(after index: Int) -> Instant? {
         let maxLag = Duration.seconds(2)
         let soon = dataPoints[(index + 1)...].prefix { $0.at.since(dataPoints[index].at) < maxLag }

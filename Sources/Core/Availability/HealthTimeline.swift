@@ -58,7 +58,7 @@ package struct HealthTimeline: Hashable, Sendable {
         return (observed - downPeriods(in: window).duration) / observed
     }
 
-    /// False if the workload was deleted or scaled to zero in every observation in `window`. True if there are no
+    /// True if the workload had desired replicas in at least one observation in `window`. Also true if there are no
     /// observations.
     package func isWanted(in window: TimeRange) -> Bool {
         let seen = spans(in: window).filter(\.step.observed)

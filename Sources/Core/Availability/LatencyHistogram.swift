@@ -59,8 +59,8 @@ package struct LatencyHistogram: Hashable, Sendable {
 // MARK: - As text
 
 extension LatencyHistogram {
-    /// The histogram as `longest;bucket:count,…`, with about ten bytes for each used bucket. Each `bucket` is the
-    /// offset from the previous one.
+    /// The histogram as compact text: `longest;bucket:count,…`. Each `bucket` is the distance from the previous bucket.
+    /// A used bucket takes about ten bytes.
     package var text: String {
         var last = 0
         let pairs = counts.sorted { $0.key < $1.key }.map { bucket, number in

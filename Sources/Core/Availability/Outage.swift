@@ -14,7 +14,8 @@ package struct Outage: Hashable, Sendable {
     package var downtime: Duration
     /// True if the end of the outage was observed, even if the end was after the report's period.
     package var isOver: Bool
-    /// The full observed downtime, even from before the report's period. Nil unless the outage ended in that period.
+    /// The outage's whole observed downtime, including any part before the report's period. Set only if the outage
+    /// ended in that period.
     package var repairTime: Duration?
 
     package init(start: Instant, end: Instant, downtime: Duration, isOver: Bool) {

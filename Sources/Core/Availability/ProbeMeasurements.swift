@@ -65,8 +65,8 @@ package struct ProbeMeasurements: Hashable, Sendable {
     package var id: ProbeID
     /// The probe's results over time: `healthy` is 1 while the probe succeeds, and 0 while it fails.
     package var timeline: HealthTimeline
-    /// How long before each outage the probe last succeeded, keyed by the outage's start. The outage may really have
-    /// begun that much earlier.
+    /// For each outage start: the time since the probe's last success. The real outage may have begun that much
+    /// earlier.
     package var timesSinceLastSuccess: [Instant: Duration]
     /// The counts of the probe's results. Nil if the results were not counted.
     package var counts: ProbeResultCounts?

@@ -16,8 +16,8 @@ package struct ProbeStatusPeriod: Hashable, Sendable {
     package var start: Instant
     package var end: Instant
     package var isUp: Bool
-    /// For downtime: how long before this period the last successful probe started. Zero for uptime, or if no probe has
-    /// succeeded yet.
+    /// The time from the start of the last successful probe to the start of this downtime. Zero for uptime, or if no
+    /// probe has succeeded yet.
     package var sinceLastSuccess: Duration
 
     package init(start: Instant, end: Instant, isUp: Bool, sinceLastSuccess: Duration = .zero) {

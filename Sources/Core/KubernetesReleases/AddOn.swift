@@ -3,21 +3,22 @@ import ClusterModel
 /// A third-party add-on, with the Kubernetes versions that each of its releases supports. One entry of `add-ons.json`.
 package struct AddOn: Hashable, Sendable, Decodable {
     package var name: String
-    /// The image repositories, without registry, whose tag is the add-on's version. A name without a slash matches
-    /// under any path, because registry mirrors may use other paths.
+    /// The add-on's image repositories, without the registry. Their tag gives the add-on's version.
+    ///
+    /// A name without a slash matches under any path, because registry mirrors may change the path.
     package var images: [String]
     /// The image repositories of the add-on's copies that distributions ship. The key is the distribution, such as
     /// `rke2`.
     package var shipped: [String: [String]]?
     /// True if the maintainers list tested versions instead of supported versions.
     package var tested: Bool?
-    /// True if the add-on normally comes with the control plane. It is then checked only if a provider manages the
-    /// control plane.
+    /// True if the add-on is normally installed with the control plane. Evenkeel checks such an add-on only on
+    /// provider-managed control planes.
     package var bundled: Bool?
     /// The Kubernetes versions that each add-on release supports, as in `"3.28": "1.27-1.30"`. `-1.30` means no lower
     /// limit. Empty if no upper limits are published.
     package var releases: [String: String]
-    /// From this release of the add-on on, its maintainers state no maximum Kubernetes version.
+    /// This add-on release and all later ones have no stated maximum Kubernetes version.
     package var noLimitFrom: String?
     /// The advice for users of an add-on that gets no more releases; nil while it is maintained.
     package var retired: String?
@@ -27,7 +28,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The newest Kubernetes version that a release supports.
     enum MaxKubernetesVersion: Hashable {
         case stated(minor: Int)
-        /// An estimated limit, for an add-on release that the table does not list. It is the limit of the newer release
+        /// The table does not list this add-on release. As an estimate, `minor` is taken from the next newer release,
         /// `ofRelease`.
         case atMost(minor: Int, ofRelease: String)
         case unlimited
@@ -70,7 +71,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
             known.append(VersionCompatibility(name: name, release: first, oldestMinor: 0, newestMinor: .max))
         }
         return known.filter { row in
-            // A row without a patch number stands for the newest patch of its release.
+            // A version without a patch number, such as `1.2`, means the newest `1.2.x`.
             let isNewer =
                 row.release.patch == nil ? !installed.hasLaterMinor(than: row.release) : installed < row.release
             return isNewer && row.oldestMinor <= minor && minor <= row.newestMinor

@@ -6,12 +6,12 @@ package struct AddOnCompatibilityCheck: Sendable {
     package struct OutdatedAddOn: Hashable, Sendable {
         package var message: String
         package var fix: String
-        /// When the add-on is due. Empty unless several Kubernetes minor versions were checked.
+        /// The upgrades that the add-on needs, and when. Empty unless several Kubernetes minor versions were checked.
         package var upgrades: [AddOnUpgrade] = []
     }
 
-    /// By how many Kubernetes minor versions a distribution's add-on may normally lag. A larger lag suggests that the
-    /// distribution does not upgrade the add-on.
+    /// A distribution's own add-on is normally at most this many Kubernetes minor versions behind. If it is older, the
+    /// distribution probably does not upgrade it.
     private static let usualLagOfDistribution = 3
 
     private var checked: [(running: RunningAddOn, row: AddOn)] = []
@@ -42,8 +42,8 @@ package struct AddOnCompatibilityCheck: Sendable {
         guard let distribution = KubernetesDistribution.allCases.first(where: { $0.key == addOn.shippedBy }),
             let present = cluster.nodes.compactMap(\.kubeletVersion).filter({ $0.distribution == distribution }).min()
         else { return nil }
-        // Find the Kubernetes version from before the simulated upgrade, because the simulation does not upgrade
-        // add-ons.
+        // The planner's simulation upgrades nodes, but not add-ons. So use the Kubernetes version from before the
+        // simulation.
         let firstSimulatedMinor = cluster.upgradeCheckData.simulatedMinorsByNode.values.joined().min()
         let start = min(present.minor, firstSimulatedMinor.map { $0 - 1 } ?? present.minor)
         switch limit {
@@ -67,7 +67,8 @@ package struct AddOnCompatibilityCheck: Sendable {
         }
     }
 
-    /// Returns the add-ons that are too old for one of these Kubernetes minor versions, and when each is due.
+    /// Returns the add-ons that are too old for any Kubernetes version in `minors`. Each entry says when to upgrade the
+    /// add-on.
     package func tooOld(onTheWayThrough minors: ClosedRange<Int>) -> [OutdatedAddOn] {
         checked.compactMap { running, row in
             guard let release = running.release, let limit = Self.limit(of: running, row),

@@ -40,8 +40,8 @@ package struct AddOnTable: Sendable {
 
     /// Identifies the add-on that uses this image. Nil for an unknown image.
     ///
-    /// A registry mirror may rename `calico/node` to `mirrored-calico-node`, or just `node`. The short name is
-    /// ambiguous, so the workload's name must match too.
+    /// A registry mirror may rename `calico/node` to `mirrored-calico-node` or to `node`. `node` alone is ambiguous, so
+    /// the workload's name must then end in `calico-node`.
     package func addOn(ofImage image: String, in workload: String = "") -> RunningAddOn? {
         let plain = image.prefix { $0 != "@" }
         let tag = Self.lastPart(of: plain).drop { $0 != ":" }

@@ -5,15 +5,16 @@ package struct AddOnUpgrade: Hashable, Sendable, Codable {
     package var addOn: String
     /// The Kubernetes minor version, such as `1.33`, that the add-on does not support without this upgrade.
     package var minor: String
-    /// The releases to choose from. Empty if the table has none for `minor`.
+    /// The add-on releases that the user can upgrade to. Empty if no known release supports `minor`.
     package var releases: [String]
-    /// True if the releases do not support the minor version before. The add-on must then follow the control plane.
+    /// True if the add-on must be upgraded after the control plane. The reason: `releases` do not support the previous
+    /// Kubernetes minor version.
     package var isAfterControlPlane: Bool
 
     package var version: Version? { Version(minor) }
 }
 
-/// The upgrades that one add-on needs, from one Kubernetes minor version to a later one.
+/// Lists the upgrades of one add-on that a Kubernetes upgrade requires.
 struct AddOnUpgradeSchedule {
     private let addOn: AddOn
     private let minors: ClosedRange<Int>
@@ -21,11 +22,12 @@ struct AddOnUpgradeSchedule {
     /// What the user must do, with one entry for each upgrade.
     private var instructions: [String] = []
 
-    /// Chooses the releases that last longest, so that the add-on is upgraded as seldom as possible.
+    /// Plans as few upgrades of the add-on as possible. Each upgrade picks the release that supports the most upcoming
+    /// Kubernetes versions.
     ///
     /// - Parameters:
-    ///   - firstUnsupported: the oldest Kubernetes minor version that is too new for the installed release.
-    ///   - minors: the Kubernetes minor versions that the control plane gets.
+    ///   - firstUnsupported: the first Kubernetes minor version that the installed release does not support.
+    ///   - minors: the Kubernetes minor versions that the control plane goes through.
     init(of addOn: AddOn, installed: Version, firstUnsupported: Int, through minors: ClosedRange<Int>) {
         (self.addOn, self.minors) = (addOn, minors)
         var (installed, minor) = (installed, max(firstUnsupported, minors.lowerBound))
@@ -49,7 +51,7 @@ struct AddOnUpgradeSchedule {
         }
     }
 
-    /// Says when the add-on is due, such as `it is due before 1.33, and again before 1.36`.
+    /// Says when the add-on must be upgraded, such as `it is due before 1.33, and again before 1.36`.
     var dueText: String {
         let times = upgrades.map { upgrade in
             "\(upgrade.isAfterControlPlane ? "with" : "before") \(upgrade.minor)"
@@ -69,9 +71,9 @@ struct AddOnUpgradeSchedule {
             .joined(separator: "; ")
     }
 
-    /// Says what to do for one upgrade.
+    /// Returns the instruction for one upgrade of the add-on.
     ///
-    /// - Parameter others: the releases that fit too, but must be upgraded again sooner.
+    /// - Parameter others: other suitable releases. With these, the next upgrade would be needed sooner.
     private func instruction(for upgrade: AddOnUpgrade, supporting span: ClosedRange<Int>, others: [String]) -> String {
         if upgrade.releases.isEmpty { return "Evenkeel knows no release for \(upgrade.minor): see \(addOn.source)" }
         let (releases, previous) = (upgrade.releases.joined(separator: " or "), "1.\(span.lowerBound - 1)")

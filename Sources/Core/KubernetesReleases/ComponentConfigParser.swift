@@ -102,8 +102,8 @@ extension KubernetesComponentSetting {
     /// this flag from the static pod manifest.
     package static let emulatedVersion = "--emulated-version"
 
-    /// A copy with only the data that the upgrade checks need. The value is usually dropped, because it may be a
-    /// secret. Nil if no release affects the setting.
+    /// Returns a copy for the upgrade checks, usually without the value. The value may be a secret. Nil if no
+    /// Kubernetes release affects the setting.
     package var trimmed: KubernetesComponentSetting? {
         if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
         let facts = ReleaseChangeTable.kubernetes.changes(affecting: self)

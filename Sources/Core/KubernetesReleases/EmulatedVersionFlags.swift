@@ -1,7 +1,7 @@
 package import ClusterModel
 
-/// The `--emulated-version` flags of the control plane. Includes flags that name the current version, because they take
-/// effect after the next upgrade.
+/// The control plane's `--emulated-version` flags. A flag with the current version counts too: it takes effect after
+/// the next upgrade.
 package struct EmulatedVersionFlags: Sendable {
     /// The oldest version that any of the `--emulated-version` flags names.
     package let version: Version

@@ -1,7 +1,7 @@
 /// One thing that a Kubernetes release removes or requires. One entry of `kubernetes.json`.
 package struct ReleaseChange: Hashable, Sendable, Decodable {
     package enum Kind: String, Hashable, Sendable, Decodable {
-        /// A flag that its component no longer accepts, at all or with some values.
+        /// A component no longer accepts a flag, or some values of the flag.
         case flag
         /// A feature gate that was removed, or locked to one value.
         case gate
@@ -27,9 +27,10 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
     package var set: String?
     /// True if stored objects become unreadable, because no remaining API version can read them.
     package var stored: Bool?
-    /// True if the change stops a component or the upgrade. Nil means the default for its `kind`.
+    /// True if this release change breaks a component or makes the upgrade fail. If nil, `kind` decides.
     private var stops: Bool?
-    /// The effect of the change, as the text after `from 1.35 on` in a message. Nil means the default for its `kind`.
+    /// Describes what the change causes. In a message, this text follows `from 1.35 on`. If nil, the default text for
+    /// `kind` is used.
     package var effect: String?
     /// The advice for the user. If nil, the default advice for the change's `kind` is used.
     package var remedy: String?
@@ -52,7 +53,7 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         var command: String
     }
 
-    /// The conditions under which a change applies. All conditions that are set must hold.
+    /// Limits when a Kubernetes release change affects a cluster. Every field that is set must match.
     package struct Condition: Hashable, Sendable, Decodable {
         /// The argument that the condition checks. Either a flag, or the last keys of a path in a configuration file,
         /// such as `kms.apiVersion`.
@@ -91,12 +92,13 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         /// A Kubernetes minor version. The change applies only to nodes that start the upgrade from an older minor
         /// version.
         package var from: Int?
-        /// If true, the change applies only to an upgrade that ends at exactly this change's minor version.
+        /// If true, the release change applies only if the upgrade ends at its minor version. Passing through that
+        /// version does not count.
         package var lands: Bool?
-        /// The change applies only if the cluster has objects of this kind, or objects that use this feature.
+        /// An object kind or a feature. The release change applies only if the cluster uses it.
         package var objects: String?
-        /// The name of an add-on. The change applies only if the cluster runs this add-on, and the Kubernetes
-        /// distribution itself has installed it.
+        /// Limits this release change to clusters with the named add-on. The add-on must have come with the Kubernetes
+        /// distribution.
         package var addOn: String?
         /// The change applies only if some pods use this deprecated feature.
         package var pods: DeprecatedPodFeature?

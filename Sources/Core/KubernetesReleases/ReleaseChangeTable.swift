@@ -4,12 +4,12 @@ import Foundation
 /// The changes of all Kubernetes releases, indexed by the argument or object that they affect.
 package struct ReleaseChangeTable: Sendable {
     package let facts: [ReleaseChange]
-    /// The release changes that affect an argument. The key is the argument's name, or the last part of a path in a
-    /// configuration file.
+    /// The release changes by argument name. For a setting in a configuration file, the name is the end of its key
+    /// path.
     private let arguments: [String: [ReleaseChange]]
     private let gates: [String: [ReleaseChange]]
     private let apis: [GroupVersionKind: ReleaseChange]
-    /// The release changes that apply to any component argument whose value is a path in a certain folder.
+    /// The release changes about a folder (`when.under`). They affect every argument that points into that folder.
     private let paths: [ReleaseChange]
     /// The release changes that remove a volume type, by volume type. Each list starts with the oldest minor version.
     private let volumes: [String: [ReleaseChange]]
@@ -21,10 +21,9 @@ package struct ReleaseChangeTable: Sendable {
     /// The release changes that affect pods or other API objects. Also contains general notes that apply to every
     /// upgrade.
     package let objectChanges: [ReleaseChange]
-    /// The newest Kubernetes minor version that the table covers completely. Later versions have only announced
-    /// changes.
+    /// The table is complete up to this Kubernetes minor version. For later versions, it has only announced changes.
     ///
-    /// It is the newest version with entries about feature gates, because every release removes some.
+    /// Every release removes feature gates. So the newest feature gate entry gives this version.
     package let lastKnownMinor: Int
 
     package static let kubernetes = ReleaseChangeTable(
@@ -65,7 +64,7 @@ package struct ReleaseChangeTable: Sendable {
         )
     }
 
-    /// The change that removes an API version. Nil if every release serves it.
+    /// Returns the Kubernetes release change that removes this API version. Nil if no release removes it.
     package func removal(of api: GroupVersionKind) -> ReleaseChange? { apis[api] }
 
     /// Returns the etcd minor version that comes with this Kubernetes minor version. The patch number is 0, because it
@@ -107,7 +106,7 @@ package struct ReleaseChangeTable: Sendable {
 }
 
 extension ReleaseChange {
-    /// The argument name under which this change is indexed. Nil if it is not about an argument.
+    /// The component argument that this change affects, or nil. Used as the lookup key.
     fileprivate var argument: String? {
         if let argument = when?.argument { return argument }
         guard name.hasPrefix("--"), when?.under == nil else { return kind == .configuration ? "apiVersion" : nil }
@@ -149,7 +148,8 @@ extension ReleaseChange {
         return when.values != nil || when.except != nil || when.without != nil || when.before != nil
     }
 
-    /// True if the change is listed under kubeadm, but is about the arguments of other components, such as the kubelet.
+    /// True for a kubeadm entry without a list of components. Such an entry applies to the arguments of any component,
+    /// such as the kubelet.
     private var isKubeadmChange: Bool { component == "kubeadm" && when?.components == nil }
 
     /// Parses a version, and also accepts a bare major such as `2`.

@@ -2,10 +2,12 @@ import ClusterModel
 
 /// Checks API objects and API clients against the changes of Kubernetes releases.
 extension ReleaseCompatibilityCheck {
-    /// Finds the problems that the upgrade causes for API objects and clients, such as removed API versions.
+    /// Finds the upgrade's problems for API objects and clients, such as removed API versions.
     ///
-    /// `old`, `kubelets` and `new` are minor versions: of the API server now, of the oldest selected kubelet, and of
-    /// the target.
+    /// - Parameters:
+    ///   - old: the API server's current minor version.
+    ///   - kubelets: the minor version of the oldest selected kubelet.
+    ///   - new: the target minor version.
     package func objectIssues(from old: Int?, kubelets: Int?, to new: Int) -> [UpgradeIssue] {
         writtenAPIIssues(from: old, to: new) + requestedAPIIssues(from: old, to: new) + volumeIssues(kubelets, new)
             + usageIssues(old, new)

@@ -16,8 +16,8 @@ package struct ReleaseCompatibilityCheck: Sendable {
     /// string as key.
     private let arguments: [String: [KubernetesComponentSetting]]
     private let affectedArgumentsByNode: [String: [AffectedArgument]]
-    /// The name of the cluster-wide configuration that sets an argument, so that the user can find it. The key is
-    /// `[change name, component]`.
+    /// Tells the user where to find an affected argument. Maps `[change name, component]` to the name of a cluster-wide
+    /// configuration.
     private let configurationNames: [[String]: String]
     /// The arguments in cluster-wide configurations that a Kubernetes release affects.
     private let affectedClusterWideArguments: [AffectedArgument]
@@ -145,9 +145,10 @@ package struct ReleaseCompatibilityCheck: Sendable {
         )
     }
 
-    /// Reports obsolete arguments that stay because the node skips the minor version in which kubeadm removes them.
+    /// kubeadm removes some obsolete arguments in one specific minor version. This method reports them if the node
+    /// skips that version.
     ///
-    /// Only for nodes whose arguments were not read: these are assumed to have them.
+    /// It checks only nodes whose arguments were not read, and assumes that they have these arguments.
     private func skippedKubeadmCleanups(
         _ node: Node,
         _ old: Int?,
@@ -190,8 +191,8 @@ extension ReleaseCompatibilityCheck {
             guard hasOldEmbeddedEtcd(node, change, fixedIn: fixedIn.compactMap { Version($0) }) else { return false }
         } else if let member = when.member {
             guard let version = etcdVersion(on: node.name), let limit = Version(member) else { return false }
-            // Report no issue if an etcd member already has a newer minor version, because the other members must be
-            // able to follow.
+            // Report nothing if one etcd member already runs a newer minor version. Blocking the other members would
+            // leave that upgrade half done.
             let hasEtcdUpgradeBegun = cluster.etcdVersions.values.contains { $0.hasLaterMinor(than: limit) }
             guard version < limit, !hasEtcdUpgradeBegun else { return false }
         }
@@ -200,9 +201,9 @@ extension ReleaseCompatibilityCheck {
         return when.lands != true || change.minor == new
     }
 
-    /// True if the node's embedded etcd, as in k3s, is too old for the release change.
+    /// True if the node's embedded etcd, as in k3s, is too old for the new Kubernetes release.
     ///
-    /// False once any etcd node runs the new Kubernetes version, because the others must be able to follow.
+    /// False if any etcd node already runs that release. The other nodes must then be allowed to upgrade too.
     private func hasOldEmbeddedEtcd(_ node: Node, _ change: ReleaseChange, fixedIn: [Version]) -> Bool {
         guard let release = embeddedEtcdNodeVersions[node.name], release.distribution?.key == change.component else {
             return false
@@ -260,8 +261,8 @@ extension Cluster {
 }
 
 extension ReleaseChange {
-    /// The text that tells the user what the change causes, for example that the component does not start. Used if the
-    /// change has no `effect` of its own.
+    /// Tells the user what this release change breaks, for example that the component does not start. Used if `effect`
+    /// is not set.
     fileprivate var defaultEffect: String {
         switch kind {
         case .gate where set != nil: "the program refuses that value, and does not start"

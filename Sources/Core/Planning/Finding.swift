@@ -19,10 +19,10 @@ package struct Finding: Hashable, Sendable {
     /// The number of affected pods. `pod` is the first of them.
     package var pods: Int
     package var budget: BudgetID?
-    /// The name of the pod, PDB, workload or node that the user types to accept this finding. Nil if it cannot be
-    /// accepted.
+    /// The user types this name to accept the finding. It names a pod, PDB, workload or node. Nil if the finding cannot
+    /// be accepted.
     ///
-    /// In a finding about an unused waiver (an accepted finding), this is the waiver's whole text.
+    /// If the finding reports an unused `Waiver`, this is the waiver's whole text.
     package var subject: String?
     /// The affected workload.
     package var workload: WorkloadID?
@@ -32,7 +32,8 @@ package struct Finding: Hashable, Sendable {
     package var fact: ReleaseChangeID?
     /// The control-plane nodes that must be upgraded before this finding's node, but cannot be.
     package var blockingControlPlaneNodes: [String] = []
-    /// When the finding's add-on is due, in an upgrade through several minor versions.
+    /// The upgrades that this finding's add-on needs while the cluster passes through several Kubernetes minor
+    /// versions.
     package var addOnUpgrades: [AddOnUpgrade] = []
     /// The description of the problem.
     package var problem: LocalizableMessage
@@ -73,7 +74,7 @@ extension Finding {
     /// The English text of `advice`.
     package var fix: String { "\(advice)" }
 
-    /// True if hostPath data stays behind when the pod moves. Such findings share the rule `emptyDirectory` with lost
-    /// emptyDir data.
+    /// True if the finding is about `hostPath` data left behind by a moved pod. The rule `emptyDirectory` covers both
+    /// `hostPath` and `emptyDir` data.
     package var isAboutHostPathData: Bool { rule == .emptyDirectory && node != nil }
 }

@@ -5,7 +5,7 @@ extension Finding {
     package enum Rule: String, Hashable, Sendable, Codable, CaseIterable {
         /// A PDB never allows an eviction, even if all its pods are healthy.
         case impossibleBudget = "impossible-budget"
-        /// The cluster has one node, and a PDB does not let its pods be down together.
+        /// In a one-node cluster, a drain stops all pods of a PDB together. The PDB does not allow that.
         case oneNodeBudget = "one-node-budget"
         /// A PDB allows no eviction in the current state of its pods.
         case exhaustedBudget = "spent-budget"
@@ -147,7 +147,7 @@ extension Finding.Rule {
 package struct FindingHeadline: Hashable, Sendable {
     /// The noun that is counted, such as "pod".
     private var noun: String
-    /// The rest of the headline after the noun, for a count of one.
+    /// The text after the noun if the count is 1.
     private var singular: LocalizableMessage
     /// The rest of the headline after the noun, for other counts. Nil if it is the same as `singular`.
     private var plural: LocalizableMessage?

@@ -88,7 +88,8 @@ package struct CanaryPolicy: Hashable, Sendable {
 
     /// Returns how many more canary nodes are needed, or nil if normal waves may begin.
     ///
-    /// One canary wave is enough if `maxOut` is at most `nodes`, because no later wave can be larger than that.
+    /// `nodes` is the requested number of canaries, and `maxOut` is the largest wave size. If `maxOut <= nodes`, normal
+    /// waves are small too, so one canary wave is enough.
     static func remainingNodes(of nodes: Int, completed: Int, maxOut: Int) -> Int? {
         if completed == 0 { return max(1, nodes) }
         return completed < nodes && nodes < maxOut ? nodes - completed : nil
@@ -104,8 +105,8 @@ package enum JobDrainPolicy: Hashable, Sendable {
     /// Batch pods are never evicted. The node waits until they finish.
     case never
 
-    /// Whether the plan must consider this risk of evicting the pod. False only for a `.forbidden` risk of a Job pod
-    /// that the drain waits for.
+    /// True if the plan must consider this eviction risk. If drains wait for Jobs, a `.forbidden` risk of a Job pod is
+    /// ignored.
     package func considers(_ risk: EvictionRisk, of pod: Pod) -> Bool {
         guard case .forbidden = risk, pod.owner?.kind == "Job" else { return true }
         return !waitsForJobs

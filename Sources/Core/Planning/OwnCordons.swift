@@ -22,16 +22,16 @@ extension Waiver {
         return String(reason.dropLast(ownCordonReason.count))
     }
 
-    /// Whether this waiver accepts the cordon that the user `owner` has set on `node`.
+    /// True if this waiver (an accepted finding) is for the cordon of `node` by the user `owner`.
     package func isForCordon(of node: String, by owner: String?) -> Bool {
         cordonOwner != nil && cordonOwner == owner && subject == node
     }
 }
 
 extension MaintenancePolicy {
-    /// Returns the waivers that accept cordons set by the plan's author, if those cordons still exist.
+    /// The plan accepts its author's own cordons through waivers. Returns the waivers whose cordons still exist.
     ///
-    /// - Parameter cluster: The unmodified cluster, whose annotations say who set each cordon.
+    /// - Parameter cluster: The unmodified cluster. Its annotations say who set each cordon.
     func ownCordons(in cluster: Cluster) -> [Waiver] {
         waivers.filter { waiver in
             guard let node = cluster.node(waiver.subject), node.unschedulable else { return false }
@@ -41,8 +41,8 @@ extension MaintenancePolicy {
 }
 
 extension Cluster {
-    /// Like ``markingCordonsAsExternal(except:)``, but also skips the cordons of the plan's author. Marking those would
-    /// hide an `evenkeel.io/hold` annotation or another tool's lock on the same node.
+    /// Like ``markingCordonsAsExternal(except:)``, but leaves the plan author's own cordons unmarked. A mark would hide
+    /// the node's `evenkeel.io/hold` annotation or another tool's lock.
     func markingCordonsAsExternal(except run: String?, accepting ownCordons: [Waiver]) -> Cluster {
         var cluster = self
         for waiver in ownCordons where waiver.cordonOwner != run {

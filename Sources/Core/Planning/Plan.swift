@@ -13,11 +13,11 @@ package struct Plan: Hashable, Sendable {
     /// The UIDs of some nodes, by name. They identify the cluster, because names such as `worker-1` are common.
     package var nodeUIDs: [String: String]
     package var waves: [Wave]
-    /// The versions of an upgrade that only machines get, because no node needs them.
+    /// Versions that no wave installs, because no node needs them. Only the machines without a Node object get them.
     package var versionsWithoutWaves: [Version] = []
     /// The work between the waves, in the order in which it runs.
     package var tasks: [RunTask] = []
-    /// The control-plane nodes of the waves. They decide where a task stands among the waves.
+    /// The control-plane nodes in this plan. Their waves determine when each entry of `tasks` runs.
     package var controlPlaneNodes: Set<String> = []
     package var findings: [Finding]
     package var bounds: PlanLowerBounds
@@ -55,15 +55,16 @@ package struct Plan: Hashable, Sendable {
         return waves.flatMap(\.nodes).filter { seen.insert($0).inserted }
     }
 
-    /// A control-plane node that a reversible upgrade leaves out. Such an upgrade must include all of them. Nil for
-    /// other plans.
+    /// A reversible upgrade must include all control-plane nodes. Returns one that the plan lacks. Nil if none is
+    /// missing, or for other kinds of plans.
     package var missingControlPlaneNode: String? {
         if request.trialPhase == nil { return nil }
         let planned = Set(nodes)
         return request.nodeNames?.first { !planned.contains($0) }
     }
 
-    /// Every version that the plan installs on a node or a machine, in order. Empty if the plan is no upgrade.
+    /// All versions that the plan installs, oldest first. Includes the versions for machines without a Node object.
+    /// Empty if the plan is not an upgrade.
     package var versions: [Version] { Set(waves.compactMap(\.version) + versionsWithoutWaves).sorted() }
 
     package var obstacles: [Finding] { findings.filter { $0.severity == .obstacle } }

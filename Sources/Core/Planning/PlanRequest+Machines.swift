@@ -7,12 +7,13 @@ extension PlanRequest {
 
     package func hasMachine(named name: String) -> Bool { allMachines.contains { $0.name == name } }
 
-    /// True if the plan upgrades API servers that run on no Node. They get each version before any node does.
+    /// True if the plan upgrades API servers on external machines. These machines get each new version before the
+    /// cluster's nodes.
     package var upgradesControllers: Bool { targetVersion != nil && machines.contains { $0.role == .controller } }
 
-    /// Decides which of the known machines the plan maintains. It selects them as if they were control-plane nodes.
+    /// Chooses the external machines to maintain. The node selector treats them as control-plane nodes.
     ///
-    /// - Parameter roles: The roles for which the playbook has steps.
+    /// - Parameter roles: The machine roles that have steps in the playbook.
     package mutating func selectMachines(withRoles roles: Set<ExternalMachine.Role>, in cluster: Cluster) {
         let known = allMachines
         if known.isEmpty { return }
@@ -34,7 +35,8 @@ extension PlanRequest {
         guard returnsNodes, !skippedNodes.contains(machine.name), nodeNames?.contains(machine.name) ?? true else {
             return false
         }
-        // A selector such as `role!=master` matches a machine only because the machine lacks the label.
+        // A negative selector such as `role!=master` also matches a machine without labels. Accept such a selector only
+        // if it matches all API server nodes too.
         if selector.matches([:]), !servers.allSatisfy({ selector.matches($0.labels) }) { return false }
         return selector.matches(machine.labels.merging(Self.roleLabels(of: servers)) { own, _ in own })
     }

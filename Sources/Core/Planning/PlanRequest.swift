@@ -34,9 +34,10 @@ package struct PlanRequest: Hashable, Sendable {
     /// The phase of an upgrade that can be rolled back (see `TrialPhase`). Nil for a normal upgrade.
     package var trialPhase: TrialPhase?
 
-    /// The machines that are no Nodes and that the plan maintains, in their order.
+    /// The control-plane machines outside the cluster to maintain, in order.
     package var machines: [ExternalMachine] = []
-    /// The other machines that the settings list. They count for the quorum of etcd.
+    /// The external machines from the settings that this plan does not maintain. They still count toward the etcd
+    /// quorum.
     package var otherMachines: [ExternalMachine] = []
 
     package init(

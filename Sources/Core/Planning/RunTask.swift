@@ -1,11 +1,12 @@
 package import ClusterModel
 
-/// Work between two waves: a playbook step that runs once, or the maintenance of a machine that is no Node.
+/// Work that runs between two waves. It is either a run-once playbook step, or the maintenance of a non-Kubernetes
+/// machine (such as an external etcd host).
 package struct RunTask: Hashable, Sendable {
     /// The name of the step or of the machine.
     package var name: String
     package var point: PointInRun
-    /// The version of the upgrade to which the task belongs. Nil if the plan is not an upgrade.
+    /// The target version of this task. Nil if the plan is not an upgrade.
     package var version: Version?
     /// The cluster's version before `version`.
     package var fromVersion: Version?
@@ -23,9 +24,9 @@ package struct RunTask: Hashable, Sendable {
         (self.version, self.fromVersion) = (version, fromVersion)
     }
 
-    /// True if the task runs before the first of the remaining waves.
+    /// True if this task must run before all of `remainingWaves`.
     ///
-    /// A task has no wave number, because a run may reorder and merge its waves.
+    /// A wave number cannot decide this, because a run may reorder and merge waves.
     package func isDue(before remainingWaves: some Sequence<Wave>, controlPlane: Set<String>) -> Bool {
         !remainingWaves.contains { wave in
             if let version, let waveVersion = wave.version, waveVersion != version { return waveVersion < version }

@@ -8,8 +8,7 @@ package struct Waiver: Hashable, Sendable {
     package var subject: String
     package var reason: String
     package var expires: Instant
-    /// If set, the waiver covers only a cordon by this user. It does not cover annotations or other tools' work on the
-    /// node.
+    /// If set, only a cordon by this user is accepted. Annotations and other tools' work still block the node.
     package var cordonOwner: String?
 
     package init(rule: Finding.Rule, subject: String, reason: String, expires: Instant, cordonOwner: String? = nil) {
@@ -34,11 +33,11 @@ extension Waiver {
     /// `RULE SUBJECT until DATE: REASON`, as `--waive` takes it.
     package var text: String { "\(rule.rawValue) \(subject) until \(until): \(reason)" }
 
-    /// True if the waiver lets a pod that fits on no other node stay Pending until its own node is back.
+    /// True if this waiver allows an unschedulable pod to stay Pending until its node is back.
     package var letsPodsWait: Bool { Self.placementRules.contains(rule) }
 
-    /// Whether all pods of the PDB may be down together, in a cluster whose only node is `node`. A waiver of any other
-    /// finding about the PDB counts too, because its pods cannot leave one at a time there.
+    /// True if this waiver lets all pods of the PDB be down at once, in a one-node cluster. Waivers for other PDB
+    /// problems count too, because with one node the pods cannot move one by one.
     package func letsAllPodsLeave(_ budget: BudgetID, onOnlyNode node: String) -> Bool {
         ActiveWaivers.oneNodeRules.contains(rule) && ["\(budget)", node].contains(subject)
     }

@@ -1,10 +1,11 @@
 import ClusterModel
 import Planning
 
-/// Counts how many pods may be evicted right now without exceeding a disruption limit.
+/// Counts how many pods may be evicted right now.
 ///
-/// The API server enforces PDBs. Only this type enforces the default limit for workloads without a PDB, and one
-/// deletion at a time for a bypassed PDB.
+/// The API server enforces PDBs. Two other rules are enforced only here:
+/// - Workloads without a PDB have Evenkeel's own disruption limit.
+/// - If the user bypasses a PDB, its pods are deleted one at a time.
 struct AllowedEvictionTracker {
     enum EvictionDecision: Hashable {
         case mayBeEvicted
@@ -30,12 +31,12 @@ struct AllowedEvictionTracker {
     private let healthyBefore: [WorkloadID: Int]
     /// By cordoned node and workload: the number of pods that can run only on that node.
     private let pinnedPodCounts: [String: [WorkloadID: Int]]
-    /// For each PDB or workload: the evicted pods that the watch does not show as terminating yet. `staying` counts all
-    /// of them, and `healthy` those that still look healthy.
+    /// Counts evicted pods by PDB or workload, until the watch shows them as terminating. `staying` is the total, and
+    /// `healthy` counts those that still look healthy.
     private var leaving: [DisruptionLimitKey: (staying: Int, healthy: Int)] = [:]
     private var disruptionsLeft: [DisruptionLimitKey: Int] = [:]
-    /// The PDBs that are already bypassed for one pod in this batch of evictions. The user allows that for only one pod
-    /// at a time.
+    /// The user may allow deleting pods in spite of a PDB, but only one pod at a time. These PDBs already have one such
+    /// deletion in this batch.
     private var bypassedBudgets: Set<BudgetID> = []
 
     private enum DisruptionLimitKey: Hashable {
@@ -131,7 +132,8 @@ struct AllowedEvictionTracker {
         }
         if budgets.count > 1, permission(for: pod, under: budgets) == .mayBeEvicted { return .mustStay }
         bypassedBudgets.formUnion(budgets.map(\.id))
-        // In a cluster of one node, only an operator could still allow the eviction. Waiting would extend the outage.
+        // On a one-node cluster, only a PDB's Kubernetes operator could still allow the eviction. Without such an
+        // operator, waiting would only extend the outage.
         let isFinal = cluster.snapshot.onlyNode != nil && budgets.allSatisfy { $0.managingOperator == nil }
         return reasons.first.map { .mayBeDeleted(waiver: $0, isRefused: budgets.count > 1 || isFinal) } ?? .mustStay
     }
@@ -180,8 +182,10 @@ struct AllowedEvictionTracker {
         .workload(cluster.snapshot.defaultBudgetOwner(of: workload))
     }
 
-    /// True if the user allows exceeding the limit of this workload, which has no PDB. The workload must be as healthy
-    /// as when the wave began, so that pods leave one at a time.
+    /// True if one more pod may be evicted, beyond Evenkeel's limit for workloads without a PDB.
+    ///
+    /// The user must have allowed this. Also, the workload must be as healthy as at the start of the wave. So its pods
+    /// leave one at a time.
     private func mayExceedDefaultLimit(_ disruptionLimit: DisruptionLimitKey, healthy: Int) -> Bool {
         guard case .workload(let id) = disruptionLimit,
             waiver(of: Self.budgetRules, ["\(id.namespace)/\(id.name)"]) != nil
@@ -190,8 +194,8 @@ struct AllowedEvictionTracker {
         }
         let members = cluster.snapshot.serviceGroups[id] ?? [id]
         let totalBefore = members.compactMap { healthyBefore[$0] }.reduce(0, +)
-        // For a workload of leader-and-worker groups, `healthy` counts groups but `totalBefore` counts pods. So count
-        // the healthy pods instead.
+        // For a LeaderWorkerSet, `healthy` is a number of pod groups. The comparison with `totalBefore` needs a number
+        // of pods.
         let isGrouped = cluster.snapshot.leaderStatefulSets.contains(id)
         let healthyPods = members.compactMap { cluster.healthyPods[$0] }.reduce(
             -(leaving[disruptionLimit]?.healthy ?? 0),
@@ -200,10 +204,11 @@ struct AllowedEvictionTracker {
         return totalBefore > 0 && (isGrouped ? healthyPods : healthy) >= totalBefore
     }
 
-    /// Counts the workload's evicted pods that wait for `node` to be uncordoned. They count as healthy, because
-    /// otherwise the drain would never finish.
+    /// Counts the workload's evicted pods that stay Pending until `node` is uncordoned. They are treated as healthy, or
+    /// the drain would never finish.
     ///
-    /// Returns 0 if only one of several pods needs `node`. That pod is evicted last, so it blocks nothing.
+    /// Exception: a workload has several pods, and only one needs `node`. That pod is evicted last and blocks nothing,
+    /// so it is not counted.
     private func podsWaitingForNode(of workload: WorkloadID, on node: String?) -> Int {
         guard let node, let waiting = pinnedPodCounts[node],
             !cluster.snapshot.leaderStatefulSets.contains(cluster.snapshot.defaultBudgetOwner(of: workload))
@@ -215,8 +220,8 @@ struct AllowedEvictionTracker {
         }
     }
 
-    /// How many pods may be evicted now without losing a quorum or a webhook's last pod. At least one if the workload
-    /// is as healthy as when the wave began.
+    /// How many pods of this workload may be evicted now. A quorum and a webhook's last pod must survive. One eviction
+    /// is always allowed if the workload is as healthy as at the wave's start.
     private func maxEvictions(forWorkloadOf pod: Pod) -> Int {
         let kept = cluster.snapshot.minHealthyPods(inWorkloadOf: pod)
         guard kept > 0, let id = pod.workload else { return .max }

@@ -16,8 +16,8 @@ package enum HaltReasonCode: String, Hashable, Sendable, Codable {
 
     /// Reads the halt reason from the journal's code and text.
     ///
-    /// Older releases stored no code, or `other` for an interrupted run, so the text decides. The whole text must
-    /// match, because it may end with any output of a playbook step.
+    /// Older releases stored no code, or stored `other` for an interrupted run. The text then decides. It must match
+    /// completely, because a text can include any playbook output.
     package init(stored: HaltReasonCode?, reason text: String) {
         let wave = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
         if text == "interrupted" {

@@ -1,15 +1,17 @@
 import ClusterModel
 
-/// Estimates the desired replicas of workloads that Evenkeel cannot read, such as a CloneSet, by counting their pods.
+/// Estimates the desired replicas of a workload by counting its pods. Used for kinds that Evenkeel cannot read, such as
+/// CloneSet.
 ///
-/// The estimate drops when a pod is not replaced within a minute, because an autoscaler may have removed it. Pods that
-/// this run evicts do not lower it, unless their controller is unknown and may never replace them.
+/// A pod without a replacement after one minute lowers the estimate, because an autoscaler may have removed it. The
+/// run's own evictions normally do not lower the estimate. The exception is an unknown controller, which may never
+/// replace the pod.
 struct LastKnownReplicas: Sendable {
     private(set) var wanted: [WorkloadID: Int] = [:]
     /// For each workload: the times when pods disappeared without an eviction by this run.
     private var podLossTimes: [WorkloadID: [Instant]] = [:]
-    /// The pods of the estimated workloads just before the watch broke. The next snapshot shows which of them have
-    /// disappeared.
+    /// The pods of these workloads just before the watch failed. The next snapshot shows which pods have disappeared
+    /// since.
     var podsBeforeWatchLoss: [Pod] = []
 
     private static let replacementTimeout: Duration = .seconds(60)
@@ -24,8 +26,8 @@ struct LastKnownReplicas: Sendable {
         }
     }
 
-    /// Restores the estimated replicas to `pods` after a resume. The estimate drops again if the missing pods are not
-    /// replaced by `end`.
+    /// Restores the workload's estimated replica count after a resume. The estimate is `pods`, but only `present` pods
+    /// exist. It drops if the missing pods are not back by `end`.
     mutating func restoreCount(_ pods: Int, of workload: WorkloadID, present: Int, until end: Instant) {
         if pods <= present { return }
         wanted[workload] = pods
@@ -37,8 +39,7 @@ struct LastKnownReplicas: Sendable {
 
     /// Records that a pod of the workload has disappeared at `instant`.
     ///
-    /// - Parameter missing: the number of pods that the workload lacks now. Nothing is recorded if this many lost pods
-    ///   are already on record.
+    /// - Parameter missing: how many pods the workload lacks now. At most this many losses are recorded.
     mutating func recordLoss(podOf workload: WorkloadID, of missing: Int, at instant: Instant) {
         if podLossTimes[workload, default: []].count < missing { podLossTimes[workload, default: []].append(instant) }
     }
@@ -121,10 +122,10 @@ extension RunStateMachine {
         for id in lastKnownReplicas.wanted.keys { storeEstimatedReplicas(id) }
     }
 
-    /// After a resume, estimates the workload's replicas from its healthy pods at the start of the wave. The current
-    /// count may lack pods that the run has just evicted.
+    /// Restores the replica estimate after a resume. Uses the healthy pod count from the start of the wave, because
+    /// evicted pods may be missing now.
     ///
-    /// The estimate expires with the timeout `recover`, because an autoscaler may have removed the pods.
+    /// The estimate expires after `timeouts.recover`, because an autoscaler may have removed those pods.
     private mutating func restorePodCount(of workload: WorkloadID, present: Int) {
         guard let lastNodeEventAt, now.since(lastNodeEventAt) < spec.timeouts.recover else { return }
         let end = lastNodeEventAt + spec.timeouts.recover

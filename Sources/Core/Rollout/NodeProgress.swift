@@ -64,8 +64,8 @@ package struct NodeProgress: Hashable, Sendable {
         var at: Instant
         /// The kubelet's last heartbeat time, read right after the reboot. Nil if the Node object was not visible then.
         var heartbeat: Instant?
-        /// When Evenkeel sent the reboot command. Nil if a script rebooted the node. Also nil after a later step
-        /// changes the node, because the reboot no longer shows its state.
+        /// When Evenkeel sent the reboot command. Nil if a script rebooted the node. Reset to nil when a later step
+        /// changes the node. The reboot then proves nothing about the node's current state.
         var requestedAt: Instant?
     }
 
@@ -134,7 +134,7 @@ package struct NodeProgress: Hashable, Sendable {
             leaving[uid] = pod
             leavingSince[uid] = instant
             (retryAt[uid], refusalMessages[uid]) = (nil, nil)
-            // The node is no longer powered off: the run evicts pods only after the kubelet has reported again.
+            // An eviction shows that the machine is on again. The run evicts pods only after the kubelet has reported.
             isPoweredOff = false
         case .evictionRefused(_, _, let uid, let reason, let retryAt):
             self.retryAt[uid] = retryAt

@@ -40,14 +40,14 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
 
     var isEmpty: Bool { self == NodeReadiness() }
 
-    /// Describes the first component that was ready on the node before its maintenance, and is not ready again yet. Nil
-    /// if all are ready.
+    /// Describes what the node still lacks after its maintenance, such as a Ready static pod. Only components that were
+    /// ready before count. Nil if nothing is missing.
     func missingComponent(on node: Node, in cluster: WatchedClusterCache) -> String? {
         let present = NodeReadiness(of: node, in: cluster)
         if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }
-        // The other components may need an evicted pod, such as CoreDNS. On the only node of a cluster, that pod starts
-        // after the uncordon.
+        // Skip the other checks in a single-node cluster. Evicted pods, such as CoreDNS, start only after the uncordon
+        // there. The other components may need these pods.
         if cluster.snapshot.onlyNode != nil { return nil }
         if let agent = missingAgent(on: node, in: cluster) { return "\(agent) has no Ready pod there" }
         for (name, count) in devices.sorted(by: { $0.key < $1.key }) where present.devices[name, default: 0] < count {
@@ -57,7 +57,7 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
         return driver.map { "the volume driver \($0) has not registered there" }
     }
 
-    /// Returns a DaemonSet whose pod on the node is not Ready again. Ignores one that was deleted in the meantime.
+    /// Returns a DaemonSet that still lacks a Ready pod on the node. Deleted DaemonSets are ignored.
     func missingAgent(on node: Node, in cluster: WatchedClusterCache) -> WorkloadID? {
         let present = NodeReadiness(of: node, in: cluster).agents
         return agents.first { !present.contains($0) && cluster.workloads[$0] != nil }

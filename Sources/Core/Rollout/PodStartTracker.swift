@@ -8,8 +8,8 @@ struct PodStartTracker: Sendable {
         var reason: String
     }
 
-    /// The first pod on a node after its maintenance, while that pod has not started. Its start shows that the node
-    /// works.
+    /// The first pod on a node after its maintenance. The pod has not started yet. When it starts, the node counts as
+    /// working.
     struct PendingFirstPodOnNode: Sendable {
         var pod: PodID
         var since: Instant

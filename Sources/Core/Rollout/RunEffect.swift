@@ -32,7 +32,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case evacuate(node: String)
     /// Delete the Node object of a node that is removed permanently.
     case deleteNode(node: String)
-    /// Put Evenkeel's `PreferNoSchedule` taint on exactly `nodes`: add it to `taint`, and remove it from `untaint`.
+    /// Update Evenkeel's `PreferNoSchedule` taint. The nodes in `taint` get it, and the nodes in `untaint` lose it.
+    /// Afterwards, exactly `nodes` have it.
     case steer(nodes: [String], taint: [String], untaint: [String])
     /// After the last wave, measure how full the nodes are. If `mayMove` is true, also choose the next pod to move to
     /// an emptier node.
@@ -77,7 +78,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
 }
 
 extension RunEffect {
-    /// The node that the effect changes. Nil if the effect is not about a single node.
+    /// The node that this action changes. Nil if the action is not about a single node.
     package var node: String? {
         switch self {
         case .prepare(let node), .cordon(let node), .evict(let node, _, _), .delete(let node, _, _, _),

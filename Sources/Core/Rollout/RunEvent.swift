@@ -71,7 +71,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case waveFinished(wave: Int)
     /// The run is about to put its `PreferNoSchedule` taint on `nodes`, to keep new pods away until their maintenance.
     case steering(nodes: [String])
-    /// Exactly these `nodes` now have the run's `PreferNoSchedule` taint. `failure` describes an error in setting it.
+    /// The run's `PreferNoSchedule` taint is now on `nodes`, and on no other node. `failure` is the error message if
+    /// setting the taint failed.
     case steered(nodes: [String], failure: String?)
     case nodeFailed(node: String, phase: NodePhase, reason: String)
     /// A node of the cluster turned NotReady. It does not have to be a node of the plan.
@@ -81,8 +82,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case skipRequested(node: String, by: String)
     /// The run was asked to stop.
     case interrupted
-    /// Records who asked the run to stop; `interrupted` follows. `user` is `USER@HOST`, the name of a signed
-    /// instruction to `evenkeel agent`, or nil if unknown.
+    /// Records who asked the run to stop. The event `interrupted` comes next. `user` is `USER@HOST`, or names a signed
+    /// instruction for `evenkeel agent`. It is nil if unknown.
     case stopRequested(by: StopRequester, user: String?)
     /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
     /// releases.

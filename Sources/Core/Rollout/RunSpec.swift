@@ -6,7 +6,7 @@ package struct RunSpec: Hashable, Sendable {
     package var waves: [Wave]
     /// The work between the waves, in the order in which it runs.
     package var tasks: [RunTask] = []
-    /// The control-plane nodes of the waves. They decide when a task is due.
+    /// The control-plane nodes in the waves. They determine between which waves each of the `tasks` runs.
     package var controlPlaneNodes: Set<String> = []
     /// The run's ID. The run annotates each cordoned node with it, to recognize its own cordons. If nil, the cordons of
     /// all Evenkeel runs count as its own.
@@ -56,8 +56,8 @@ package struct RunSpec: Hashable, Sendable {
     package var lastWave: Int?
     /// True if `evenkeel maintain` or `evenkeel agent` started the run.
     ///
-    /// Such a run halts between maintenance windows, so that the time, settings and instructions are read again. It
-    /// counts as finished even if some nodes failed their preparation steps.
+    /// The run then halts between maintenance windows, so that the clock, settings and instructions are read again. It
+    /// can finish even if preparation steps failed on some nodes.
     package var isUnattended = false
     /// True if the run starts no new wave, and halts when the nodes in maintenance are done.
     package var onlyFinishesStartedNodes = false
@@ -156,15 +156,16 @@ package struct PodStartCheckOptions: Hashable, Sendable {
 package enum NextWaveStartPolicy: String, Hashable, Sendable, Codable, CaseIterable {
     /// A wave starts when all nodes of the previous wave are back, and the workloads are as healthy as before.
     case wave
-    /// A node does not wait for its wave. It starts as soon as it can be drained safely while the current nodes are in
-    /// maintenance. The limit on unavailable nodes still applies.
+    /// A node may start before its wave, as soon as its drain is safe. Other nodes may still be in maintenance then.
+    /// The limit on unavailable nodes still applies.
     case eager
 }
 
 extension RunSpec {
-    /// Converts all wall-clock times, such as maintenance windows, to the run's clock.
+    /// Converts wall-clock times, such as maintenance windows, to the run's own clock.
     ///
-    /// The run's clock never goes backwards. So it is ahead by `lead` if the computer's clock was set back.
+    /// - Parameter lead: how far the computer's clock was set back. The run's clock never goes back, so it is that far
+    ///   ahead.
     package func convertedToRunClock(aheadBy lead: Duration) -> RunSpec {
         var spec = self
         spec.windows.clockOffset = lead

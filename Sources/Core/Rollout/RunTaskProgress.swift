@@ -5,7 +5,7 @@ package struct RunTaskProgress: Hashable, Sendable {
     /// The time when the first step started. Nil if no step has started.
     package internal(set) var startedAt: Instant?
     package internal(set) var stepsDone = 0
-    /// The machine's boot ID from before the reboot that the current step has started.
+    /// The machine's boot ID before the reboot. Set when the current playbook step starts a reboot.
     package internal(set) var rebootedFrom: String?
     /// The user who asked to skip the task.
     package internal(set) var skippedBy: String?

@@ -14,8 +14,8 @@ enum UncordonBlocker {
     /// The probe pod, which tests that the node can start pods, has not started. `reason` is nil until the pod's status
     /// was first read.
     case probePodNotStarted(reason: String?)
-    /// The node's Ready condition may be older than the last playbook step, and no test pod can be started. So the run
-    /// waits long enough for a broken node to turn NotReady.
+    /// The node's Ready condition may date from before the last playbook step. No test pod can be started to check the
+    /// node. So the run waits until a broken node would have turned NotReady.
     case staleReady(until: Instant)
 
     /// Describes why the node cannot be uncordoned.
@@ -53,8 +53,8 @@ extension RunStateMachine {
         if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, in: cluster) {
             return .missingComponent(missing)
         }
-        // Skip the version check for a node that failed after its uncordon, because it has already passed. Such a node
-        // was moved to the current wave, whose target version may be higher.
+        // A node with `hasFailedInService` has already passed the version check, so skip it. The node was moved to the
+        // current wave, and `wantedVersion` may now be higher.
         if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .outdatedAPIServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
@@ -72,8 +72,9 @@ extension RunStateMachine {
         return hasHeartbeat(liveNode, after: boot.at, newerThan: boot.heartbeat)
     }
 
-    /// True if the node has sent a heartbeat after `moment`. It must also be newer than the `last` known heartbeat,
-    /// because the node's clock may be ahead.
+    /// True if the node has sent a heartbeat after `moment`.
+    ///
+    /// If the node's clock is ahead, an old heartbeat can look new. So the heartbeat must also be newer than `last`.
     private func hasHeartbeat(_ liveNode: Node, after moment: Instant, newerThan last: Instant?) -> Bool {
         guard let heartbeat = liveNode.heartbeat, last.map({ heartbeat > $0 }) ?? true else { return false }
         return heartbeat + spec.windows.clockOffset > moment

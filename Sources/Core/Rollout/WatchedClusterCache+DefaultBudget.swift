@@ -1,11 +1,11 @@
 import ClusterModel
 
 extension WatchedClusterCache {
-    /// Returns how many pods of a workload without a PDB may be evicted. `count` must exclude the pods that are being
+    /// Returns how many pods may be evicted from a workload without a PDB. `count` must exclude the pods that are being
     /// evicted.
     ///
-    /// Pods that were unhealthy before the wave could block the drain forever. So one eviction may be allowed while the
-    /// workload is as healthy as at the wave's start.
+    /// Pods that were already unhealthy must not block the drain forever. So one eviction may still be allowed, unless
+    /// health has dropped since the wave began.
     func allowedEvictions(
         _ count: DisruptionBudgetPodCounts,
         of workload: WorkloadID,

@@ -9,7 +9,7 @@ final class HTTPTransfer: Sendable {
         case streaming
         /// Only fetches the server's certificate.
         case serverCertificate
-        /// Only completes a TLS 1.2 handshake, in which the server checks the client certificate.
+        /// Does a TLS 1.2 handshake and nothing else. This tests whether the server accepts the client certificate.
         case handshakeOnly
     }
 

@@ -63,7 +63,7 @@ extension SSHConnection {
 
     /// Connects with libssh2.
     ///
-    /// - Parameter hasNoFallback: true if Evenkeel cannot use the `ssh` program for host key types that libssh2 lacks.
+    /// - Parameter hasNoFallback: false if the `ssh` program can take over when libssh2 lacks a host key type.
     private static func dial(
         _ route: SSHConnectionParameters,
         login: LoadedSSHCredentials,

@@ -1,13 +1,14 @@
 package import ClusterModel
 
 extension Cluster {
-    /// Returns the cluster for the validation of a wave, so that no new plan puts an API server before `first`.
+    /// Returns a copy of the cluster in which the other API servers are marked as leaders. This keeps `first` ahead of
+    /// them when a wave is validated and replanned.
     ///
-    /// Plans drain the node with the leading controller manager last. After one version, that is usually `first`, which
-    /// must still begin the next version. So the other API servers count as the leaders while `first` has work left.
+    /// The planner drains the leader of the controller manager last. After one version, `first` is usually the leader,
+    /// but it must also start the next version.
     ///
     /// - Parameters:
-    ///   - first: the node that runs the playbook's steps for the first control-plane node, if there are any.
+    ///   - first: the node that runs the playbook's steps for the first control-plane node, if any.
     ///   - remaining: the nodes that still need maintenance.
     package func keepingFirst(_ first: String?, among remaining: [String]) -> Cluster {
         guard let first, remaining.contains(first) else { return self }

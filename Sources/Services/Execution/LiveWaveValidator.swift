@@ -33,8 +33,8 @@ package struct LiveWaveValidator: WaveValidator {
         self.run = run
         self.time = time
         self.drainAhead = drainAhead
-        // Use at least the default drain timeout. Pods that terminate too slowly for a shorter timeout were already
-        // checked during planning.
+        // Never go below the default drain timeout. The planner has already checked slow pods against a shorter
+        // timeout.
         var estimates = WaveDurationEstimates()
         estimates.drainTimeout = max(estimates.drainTimeout, drainLimit / .seconds(1))
         self.estimates = estimates
@@ -120,10 +120,10 @@ package struct LiveWaveValidator: WaveValidator {
         return .replaced(reason: "wave \(wave.number) no longer fits where its pods stand now", by: waves)
     }
 
-    /// Creates an extra, last wave for the nodes that cannot be planned now.
+    /// Puts the nodes that cannot be planned now into an extra, last wave.
     ///
-    /// In an upgrade, these nodes skip the intermediate versions. That is safe, because their version skew is checked
-    /// before each control plane upgrade.
+    /// In an upgrade, they go directly to the target version. This is safe: their version skew is checked before each
+    /// control plane upgrade.
     private func lastWave(of remaining: [String], _ unplannedNodes: Set<String>) -> [PlannedWave] {
         if unplannedNodes.isEmpty { return [] }
         var unplannedNodes = unplannedNodes
@@ -304,8 +304,8 @@ package struct LiveWaveValidator: WaveValidator {
 
     /// Makes a new plan for these nodes on the live cluster.
     ///
-    /// - Parameter isPlannedWave: true if the nodes already form one wave. The planner then accepts any number of
-    ///   eviction batches, which PDBs may require.
+    /// - Parameter isPlannedWave: true if the nodes are already one wave. The number of eviction batches is then
+    ///   unlimited, because PDBs may require many.
     private func plan(
         for nodes: [String],
         to version: Version?,

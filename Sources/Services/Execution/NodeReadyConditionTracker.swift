@@ -13,8 +13,9 @@ struct NodeReadyConditionTracker {
         if case .nodeReadyAgain(let node) = event { recordedNotReady.remove(node) }
     }
 
-    /// Returns the journal event for a change of the node's Ready condition. A node that is NotReady when first seen
-    /// gets none, because it may be new or long down.
+    /// Returns the journal event for a change of the node's Ready condition.
+    ///
+    /// Nil if the node is already NotReady when first seen. It may be new, or may have been down for long.
     mutating func event(for node: Node, inMaintenance: Bool) -> RunEvent? {
         if node.ready {
             ready.insert(node.name)

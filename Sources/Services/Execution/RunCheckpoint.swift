@@ -43,8 +43,8 @@ package struct RunCheckpoint: Sendable {
         }
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
-        // Drop the events of finished nodes, but keep `probeUnavailable`. No test pod could check such a node, so the
-        // run must keep watching it.
+        // Drop the events of finished nodes, except `probeUnavailable`. That event means that no test pod has checked
+        // the node. So the run must keep watching the node.
         recentEvents.removeAll { entry in
             !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }

@@ -8,7 +8,7 @@ package struct RunSetup: Sendable {
     package var run: RunMetadata
     package var spec: RunSpec
     package var jobs: [String: NodePlaybookSteps]
-    /// The steps that run once. There is one entry for each place where they run.
+    /// The playbook steps that run once instead of on every node, grouped by where they run.
     package var onceJobs: [NodePlaybookSteps] = []
     /// The time after which the Lease expires unless it is renewed.
     package var leaseDuration: Duration
@@ -81,7 +81,7 @@ package struct NodePlaybookSteps: Sendable {
     package var steps: [PlaybookStep]
     package var variables: [String: String]
     package var rebootTimeout: Duration
-    /// False if everything runs on the operator's computer, so that Evenkeel never logs in to the node.
+    /// False if the whole playbook runs on the local computer. Evenkeel then never logs in to the node.
     package var usesSSH = true
 
     package init(

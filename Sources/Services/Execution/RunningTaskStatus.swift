@@ -2,7 +2,7 @@ package import ClusterModel
 package import Planning
 package import Rollout
 
-/// The status of the task that a run is working on between two waves.
+/// The status of the current work between two waves: a run-once playbook step, or an external machine's maintenance.
 package struct RunningTaskStatus: Hashable, Sendable, Codable {
     package var task: RunTask
     /// The reason why the task cannot continue yet, such as an unhealthy etcd member.
@@ -13,7 +13,7 @@ package struct RunningTaskStatus: Hashable, Sendable, Codable {
         (self.task, self.wait, self.runningStep) = (task, wait, runningStep)
     }
 
-    /// Describes what the task does or waits for. Nil between two of its steps.
+    /// Describes the running step, or the reason for waiting. Nil between two steps.
     package func activity(at now: Instant) -> String? {
         runningStep?.text(at: now) ?? wait.map { "waits: \($0.reason)" }
     }

@@ -14,7 +14,7 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     /// Identifies the computer that wrote this state to the cluster. The value is that computer's holder name in the
     /// Lease.
     package var holder: String
-    /// The user who executes the run, as `USER@HOST`. The property `holder` identifies the user's computer.
+    /// The user who executes the run, as `USER@HOST`. To identify the computer, use `holder`.
     package var user: String
     package var savedAt: Instant
     /// An ID that changes each time another computer takes the run over. The ID comes from the journal of the computer
@@ -29,10 +29,11 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     var isReplanned: Bool?
     /// The finished waves, in the format of `RunCheckpoint`.
     var finishedWaves: [[String]]?
-    /// The number of healthy pods of each workload when the current wave started, as `KIND NAMESPACE NAME HEALTHY
-    /// WAITING`. While canary nodes are being observed, the numbers are those of the canary wave.
+    /// The healthy pods of each workload at the start of the current wave. The format is `KIND NAMESPACE NAME HEALTHY
+    /// WAITING`. During the observation after a canary wave, the canary wave's counts are kept.
     var baseline: [String]?
-    /// The run's events since the last finished wave. Encoding moves their counts of healthy pods to `baseline`.
+    /// The run's events since the last finished wave. In the JSON, their healthy pod counts are stored in `baseline`
+    /// instead.
     var events: [RecordedEvent]
 
     package init(run: RunMetadata, holder: String, user: String, savedAt: Instant) {
@@ -62,10 +63,10 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         return holder.dropLast(8) + bytes.joined()
     }
 
-    /// True if the run was last executed with this journal, even if its folder or host was renamed.
+    /// True if `journal` is the journal that last executed the run. Renaming its folder or host makes no difference.
     ///
-    /// - Throws: `FatalRunError.journalTruncated` if the cluster has newer events, for example from a copy of the
-    ///   folder.
+    /// - Throws: `FatalRunError.journalTruncated` if the cluster has newer events. For example, a copy of the folder
+    ///   continued the run.
     package func isLatest(in journal: any RunJournal) async throws -> Bool {
         guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
         // Each event goes to the journal first, and then to the cluster. So a complete journal has an event at
@@ -137,7 +138,7 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         switch event {
         // Not stored, because a computer that takes over can safely repeat these actions.
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .nodeStartsPaused, .prepared: false
-        // Not stored, because a computer that takes over checks the node again itself.
+        // Not needed: after a takeover, the new computer checks the node itself.
         case .nodeNotReady, .nodeReadyAgain, .podStarted: false
         case .stepNotice, .stepRetried: false
         default: true
@@ -166,8 +167,8 @@ extension RunEvent {
 
     fileprivate var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
 
-    /// Saves space in a `sessionStarted` event by dropping the node names if all nodes have the same steps. The stored
-    /// waves also have the names.
+    /// Drops the node names from a `sessionStarted` event to save space, if all nodes have the same steps. The names
+    /// can be restored from the stored waves.
     fileprivate mutating func dropNodeNames(_ all: [String]) {
         guard case .sessionStarted(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else {
             return
@@ -232,11 +233,10 @@ actor SharedRunStateWriter {
         self.version = version
     }
 
-    /// Stores the run's state in the cluster, and waits for the write. After a failure, writes are skipped until
-    /// `retryDelay` has passed.
+    /// Writes the run's state to the cluster, and waits for the result. A failure pauses the writes for `retryDelay`.
     ///
-    /// - Throws: `FatalRunError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable` for
-    ///   the first failed write only.
+    /// - Throws: `FatalRunError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable` if
+    ///   the write fails; repeated failures do not throw.
     func save(_ state: SharedRunState, after event: RunEvent) async throws {
         latest = state
         wanted += 1
@@ -312,8 +312,8 @@ actor SharedRunStateWriter {
 
     /// Replaces the run state in the cluster. Returns false if another process has written it.
     ///
-    /// A slow server may apply one of this process's own writes late. Such a write is recognized by its text, because a
-    /// cloned computer has the same holder name.
+    /// A conflict can also come from this process's own earlier write, if the server is slow. The stored text shows who
+    /// wrote it. The holder name does not, because a cloned computer has the same name.
     private func replaceStoredState(with text: String) async throws -> Bool {
         unconfirmedTexts.insert(text)
         for attempt in 1...Self.maxAttempts {

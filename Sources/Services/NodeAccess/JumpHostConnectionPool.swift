@@ -1,10 +1,10 @@
 import NIOCore
 import SSH
 
-/// A pool of SSH connections to a jump host, shared by the nodes behind it.
+/// A pool of SSH connections to one jump host. All nodes behind the jump host share the pool.
 ///
-/// A connection opens one channel at a time, and a dead node can block it for minutes. So the next node gets another
-/// connection.
+/// A connection can open only one channel at a time. Opening a channel to a dead node can take minutes. Meanwhile,
+/// other nodes use another connection.
 actor JumpHostConnectionPool {
     private struct Entry {
         let connection: SSHConnection

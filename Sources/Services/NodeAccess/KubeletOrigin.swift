@@ -5,8 +5,8 @@ import SSH
 package enum KubeletOrigin: Hashable, Sendable {
     case systemPackage, plainFile
 
-    /// Asks the package managers about the program that the kubelet's unit starts. It prints nothing if there is no
-    /// such unit, or if the unit starts a wrapper.
+    /// Prints `package` if a system package owns the kubelet binary, and otherwise `file`. Prints nothing if the
+    /// kubelet's systemd unit is missing, or starts a wrapper.
     static let script = #"""
         program=$(systemctl show --property ExecStart kubelet | sed -n 's/.*path=\([^ ;]*\/kubelet\) .*/\1/p')
         [ -e "$program" ] || exit 0
@@ -31,7 +31,7 @@ package enum KubeletOrigin: Hashable, Sendable {
 }
 
 extension SSHNodeShell {
-    /// Finds out whether the node's kubelet belongs to a package. Nil if the node does not show it.
+    /// Finds out whether the node's kubelet was installed from a package. Nil if that cannot be determined.
     package func kubeletOrigin(on node: NodeSSHTarget) async throws -> KubeletOrigin? {
         let result = try await run(
             "sh -s",

@@ -12,7 +12,7 @@ package struct OperatorComputer: Sendable {
     package var cluster = ""
     /// The folders for the lock files. The first writable one is used.
     package var lockFolders: [String] = []
-    /// The variables that lead kubectl and Helm to the cluster of the run.
+    /// Environment variables such as `KUBECONFIG`. They make kubectl and Helm use the run's cluster.
     package var variables: [String: String] = [:]
 
     private static let maxErrorBytes = 1 << 20

@@ -35,7 +35,7 @@ package struct ParallelNodeRunner: Sendable {
     /// Runs `work` on every node, and returns the results in node order. After a cancellation, the remaining results
     /// are `CancellationError`.
     ///
-    /// - Parameter onResult: receives each result as early as node order allows.
+    /// - Parameter onResult: receives each result as soon as it and all earlier results are ready.
     package func runOnEach<Value: Sendable>(
         onResult: @Sendable (PerNodeResult<Value>) -> Void = { _ in },
         _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value

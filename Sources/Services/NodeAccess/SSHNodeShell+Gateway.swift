@@ -24,8 +24,7 @@ extension SSHNodeShell {
         }
         let asRoot = try await read(script, become, on: node)
         if case .text(let path, let text) = asRoot { return (path, text) }
-        // Here `.failed` means that the script for reading the file as root did not even start. So report that sudo has
-        // failed.
+        // `.failed` here means that the script did not even start. So the problem is sudo, not the file.
         if case .failed(let message) = asRoot {
             throw NodeFileReadError.sudoRefused(node.node, user: user, message: message)
         }

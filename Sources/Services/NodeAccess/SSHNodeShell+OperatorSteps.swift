@@ -3,7 +3,7 @@ import Execution
 import SSH
 import Support
 
-/// Runs scripts on the operator's computer. They get the same lock, fencing token and timeout as scripts on a node.
+/// Runs scripts on the user's own computer. They get the same lock, fencing token and timeout as scripts on a node.
 extension SSHNodeShell {
     /// Runs the script, unless another Evenkeel script for the same node is running on this computer.
     func executeOnOperatorComputer(
@@ -35,7 +35,8 @@ extension SSHNodeShell {
             tail.append(.standardError(Array(errorText.utf8)))
             return .exited(exit, elapsed: elapsed())
         }
-        // Scripts without a lock are checks, which start for many nodes at once.
+        // Limit how many checks run in parallel, because they start for many nodes at once. Only checks run without a
+        // lock.
         return work.takesLock ? try await run() : try await operatorCheckSemaphore.withSlot(run)
     }
 

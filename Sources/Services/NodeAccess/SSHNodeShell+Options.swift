@@ -22,7 +22,7 @@ extension SSHNodeShell {
         /// The base folder for relative paths of files to upload.
         package var uploadFolder = "."
         package var operatorComputer = OperatorComputer()
-        /// Where the playbook's `needed` script runs, and where the programs of its `requires` must be.
+        /// Where the playbook's `needed` script runs. The programs listed under `requires` must be installed there too.
         package var mainLocation = PlaybookStep.Location.node
         package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.

@@ -29,7 +29,7 @@ extension SSHNodeShell.Options {
         /// The jump hosts, first to last.
         package var jumps: [JumpHostOptions]
         package var hostKeyAlias: String?
-        /// The node's SSH `ProxyCommand`. Nil with jump hosts, because the first jump host then has the command.
+        /// The node's SSH `ProxyCommand`. Nil if jump hosts are used: the command then belongs to the first jump host.
         package var proxyCommand: String?
         package var bindAddress: String?
 

@@ -164,8 +164,9 @@ extension SSHNodeShell {
         return end.failure(limit: work.step.timeout) == nil
     }
 
-    /// Finds out whether a script succeeded although its SSH connection was lost. Returns nil if it did, and otherwise
-    /// the reason for the failure.
+    /// Checks whether a script succeeded, after its SSH connection was lost.
+    ///
+    /// - Returns: the reason for the failure. Nil on success.
     private func failureUnlessDone(_ work: PlaybookStepExecution, _ failure: String) async throws -> String? {
         do {
             if let ticket = work.fencingToken {
@@ -313,7 +314,7 @@ extension SSHOutputChunk {
 }
 
 extension ScriptFencingToken.RejectionReason {
-    /// Reads from the end of a script's shell why the script did not run. Nil if it ran.
+    /// Finds out why a script was rejected, from its exit status and error output. Nil if the script ran.
     init?(exit: SSHExitStatus, errorText: String) {
         let reason = Self.allCases.first { exit == .status($0.exitCode) && errorText == "\($0.marker)\n" }
         guard let reason else { return nil }

@@ -10,7 +10,8 @@ package actor SSHNodeShell: NodeShell {
     let time: any WallClock
     private let group: any EventLoopGroup
     private let loginSemaphore: SSHLoginSemaphore
-    /// Limits the checks that run on the operator's computer at once. A program such as Ansible needs over 100 MB.
+    /// Limits how many playbook checks run locally at the same time. One check can need over 100 MB, for example with
+    /// Ansible.
     let operatorCheckSemaphore = SSHLoginSemaphore(slots: 4)
     var connections: [NodeSSHTarget: SSHConnection] = [:]
     /// The pools of connections to jump hosts: one pool for each chain of jump hosts.

@@ -21,7 +21,7 @@ final class ScriptNoticeScanner: Sendable {
     private let onLine: (@Sendable (String) -> Void)?
     private let state = Mutex(State())
 
-    /// - Parameter onLine: receives each other line that is not empty, with secrets masked.
+    /// - Parameter onLine: receives all output lines except notices and empty lines. Secrets are masked.
     init(secrets: [String], onLine: (@Sendable (String) -> Void)? = nil, notify: @escaping @Sendable (String) -> Void) {
         // Treat each line of a multi-line secret as its own secret, because the output is masked line by line.
         mask = SecretRedactor(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
@@ -70,7 +70,7 @@ final class ScriptNoticeScanner: Sendable {
         return seen.count > Self.maxCount ? "more than \(Self.maxCount) notices: the others are not kept" : text
     }
 
-    /// Returns at most `maxLength` bytes of the line, without secrets and control characters. Nil if they are blank.
+    /// Returns up to `maxLength` bytes of the line, without secrets and control characters. Nil if the result is blank.
     private func text(of line: [UInt8], from start: Int) -> String? {
         var end = min(line.count, start + Self.maxLength)
         // Move the end of the shortened line back to the start of a UTF-8 character, so that no character is cut in

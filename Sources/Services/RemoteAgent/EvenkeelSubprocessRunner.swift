@@ -21,7 +21,7 @@ package struct EvenkeelSubprocessRunner: Sendable {
     let selfUpdate: SelfUpdate
     /// The agent's own command-line arguments.
     let arguments: [String]
-    /// True for the agent, whose playbooks come from orders and not from a user of this computer.
+    /// True for `evenkeel agent`. Its playbooks come from signed instructions, not from a local user.
     var followsOrders = false
     private let log: @Sendable (String) -> Void
 

@@ -3,8 +3,8 @@ import ClusterModel
 /// Digests of the agent's last report. They decide whether the next report is skipped, overwrites the last one, or gets
 /// a new file.
 struct LastAgentReportDigests: Codable {
-    /// The digest of the fields that must not be overwritten, such as the run's ID. If it changes, the next report gets
-    /// a new file.
+    /// The digest of the report's key fields, such as the run's ID. If they change, the next report gets a new file, so
+    /// the old values are kept.
     var historyDigest: String
     /// The digest of the report's content. It leaves out the fields that change in every report: the number, the time
     /// and the availability figures.

@@ -41,8 +41,8 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
 }
 
 extension MaintenanceStatusReport {
-    /// Builds the report from the scheduler's saved state. Omits removed maintenances, whose last result would
-    /// otherwise stay forever.
+    /// Builds the report from the scheduler's saved state. Deleted maintenance entries are left out. Otherwise the
+    /// report would show their last result forever.
     init(_ record: UnattendedMaintenanceState) {
         entries = (record.accountedUntil ?? [:]).keys.sorted().map { ScheduleStatus($0, in: record) }
         undeliveredNotices = record.notices?.count ?? 0

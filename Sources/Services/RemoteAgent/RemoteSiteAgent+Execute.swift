@@ -127,8 +127,8 @@ extension RemoteSiteAgent {
     ) async throws {
         let now = try await status()
         let hasBegun = now?.marker != work.runBefore
-        // Clear this flag, which older agents set on exit. Otherwise a user's later pause would be mistaken for such an
-        // exit.
+        // Older agents set `isInterrupted` when they exit. Clear it, or a later pause by a user would look like an
+        // agent exit.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
         let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == "person"
@@ -151,8 +151,8 @@ extension RemoteSiteAgent {
         case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
         default:
             _ = try await execute(work, &record)
-            // A leftover child process may have just started the same run, so that the attempt above has failed. Wait
-            // for that child's run instead.
+            // The attempt above fails if a leftover child process has just started the same run. In that case, wait for
+            // the child's run.
             guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
             if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }

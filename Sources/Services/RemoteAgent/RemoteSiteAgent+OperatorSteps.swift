@@ -3,18 +3,20 @@ import Execution
 import Planning
 import Support
 
-/// Keeps orders from running code on the agent's computer, unless its own settings allow that.
+/// A signed instruction may run code on the agent's computer only if the agent's settings allow it. These methods
+/// enforce that.
 extension RemoteSiteAgent {
-    /// Checks the plan of an order, before the order brings any file or program.
+    /// Checks the plan in a signed instruction, before any attached file or executable is installed.
     ///
-    /// A plan that cannot be read passes here, because it may be for the program in the order. `evenkeel run` checks it
+    /// An unreadable plan passes, because it may need the attached Evenkeel version. `evenkeel run` checks the plan
     /// again.
     func requirePermissionForOperatorSteps(in order: WorkOrder) throws {
         guard order.action == .run, let text = order.plan else { return }
         try requirePermission { try PlanWithFileText(text: text, named: "its plan").plan.playbook }
     }
 
-    /// Checks the playbooks of a standing order. They are read with their includes, as `evenkeel plan` will read them.
+    /// Throws if a scheduled playbook would run steps on the local computer without permission. Included files are
+    /// checked too, because `evenkeel plan` will load them.
     func requirePermissionForOperatorSteps(in entries: [ScheduledMaintenanceSettings]) throws {
         for entry in entries {
             try requirePermission {
@@ -27,7 +29,7 @@ extension RemoteSiteAgent {
     private func requirePermission(for playbook: () throws -> EmbeddedPlaybook?) throws {
         guard let steps = tryOrLog({ try OperatorStepList(of: playbook()) }) else { return }
         do { try steps.requirePermission(maintenance.settings().allowOperatorSteps, from: "the order") } catch {
-            // The site can still allow the steps, and the same order then works.
+            // The rejection is temporary: the site can allow these steps in its settings later.
             throw WorkOrderRejectedError("\(error)", isTemporary: true)
         }
     }

@@ -169,7 +169,8 @@ extension RemoteSiteAgent {
             }
         )
         service.coverage = report.totals.coverage
-        // Do not cache an empty result. Data may arrive soon, and computing without data is fast.
+        // Cache the result only if it has availability data. Data may arrive soon, and an empty result is fast to
+        // compute.
         if service.availability != nil { try JSONEncoder().encode(service).write(to: url, options: .atomic) }
         return service
     }

@@ -27,14 +27,15 @@ extension RemoteSiteAgent {
         isTemporary: true
     )
 
-    /// Switches to a new Evenkeel executable if it can write a status report. The old one stays in use during this
-    /// test, so no rollback is needed.
+    /// Tests a new Evenkeel executable, and then switches to it. To pass, it must write a status report. The old
+    /// executable stays in use meanwhile, so no rollback is needed.
     ///
     /// - Throws: `UserError` if the test fails.
     func selfUpdate(by file: WorkOrderAttachment, of order: WorkOrder, _ record: inout PersistedAgentState) async throws
     {
         let program = self.program
-        // An earlier agent process may have switched executables, and been killed before recording the update.
+        // The new executable may already be selected. An earlier agent process may have been killed before it recorded
+        // the update.
         if program.selfUpdate.selectedDigest == file.sha256 { return }
         let path = program.executablePath(of: file.sha256)
         let limit = Duration.seconds(order.trialSeconds ?? WorkOrder.defaultTrialSeconds)

@@ -72,9 +72,10 @@ extension RemoteSiteAgent {
         return try siteSettings.schedule(entries, of: "its settings", order: order, from: time.now)
     }
 
-    /// Returns the scheduled maintenances of the active signed instruction. Empty if it has expired or was revoked.
+    /// Returns the scheduled maintenances from the current signed instruction. Empty if the instruction has expired or
+    /// was revoked.
     ///
-    /// - Throws: ``WorkOrderRejectedError`` if too few of its signers are still allowed.
+    /// - Throws: ``WorkOrderRejectedError`` if the instruction no longer has enough signatures from allowed signers.
     private func recurringMaintenances() async throws -> [ScheduledMaintenance] {
         guard let (text, order) = try readStandingOrder(), let standing = order.standing else { return [] }
         if let until = order.until, time.now >= until { return [] }

@@ -77,10 +77,10 @@ extension RemoteSiteAgent {
         return found
     }
 
-    /// Applies `pause`, `abort` and `revoke` instructions at once. They are recorded as accepted only after the run has
-    /// halted.
+    /// Applies `pause`, `abort` and `revoke` instructions at once. The agent marks them as accepted later, after the
+    /// run has halted.
     ///
-    /// - Parameter applied: the digests of those that were already applied.
+    /// - Parameter applied: the digests of the instructions applied so far.
     private func applyStopOrders(
         in files: [UnverifiedWorkOrder],
         except applied: inout Set<String>,
@@ -100,8 +100,8 @@ extension RemoteSiteAgent {
     func stopWork(by order: WorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
         guard order.action == .revoke else { return try await pause(by: order).failure == nil }
         try revokeStandingOrder(by: order, &record)
-        // Pause the run of the revoked maintenance. Normally the scheduler does that, but the run may have been resumed
-        // without the scheduler.
+        // The scheduled maintenance is revoked, so pause its run. Normally the scheduler pauses it. But a resumed run
+        // may be outside the scheduler's control.
         guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
         else { return true }
         return try await pause(by: order).failure == nil

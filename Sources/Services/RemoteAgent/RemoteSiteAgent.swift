@@ -63,7 +63,7 @@ package struct RemoteSiteAgent: Sendable {
         if record.isNew == true { rejectOrdersOlderThanAgent(&orders, &record) }
         rejectStoppedOrders(&orders, &record)
         for verified in orders {
-            // Stop here if the order has replaced the agent's executable. The new executable has already sent a report.
+            // Stop if the agent has just updated itself. The new executable has already sent a report.
             if try await process(verified, &record) { return }
         }
         try await maintain(&record)

@@ -4,7 +4,7 @@ import Support
 
 /// Loads site reports from a folder, in which each is stored as `SITE/NUMBER.json`.
 package struct RemoteSiteReportFolder {
-    /// The loaded reports, unsorted. With signature checks, only those signed by their own site.
+    /// The loaded reports, unsorted. If signatures are checked, each report here is signed with its site's key.
     package private(set) var reports: [RemoteSiteReport] = []
     /// For each site whose last report lacks a valid signature: the path of that report.
     package private(set) var unsigned: [String: String] = [:]

@@ -1,7 +1,7 @@
 import Foundation
 import LibCrypto
 
-/// A signature of `ssh-keygen -Y sign`, as OpenSSH's PROTOCOL.sshsig describes it, by an Ed25519 key.
+/// An Ed25519 signature from `ssh-keygen -Y sign`. OpenSSH's PROTOCOL.sshsig describes the format.
 struct SSHSignature {
     /// The signer's public key in SSH wire format. Used to look up the signer in the `allowed_signers` file.
     let signer: [UInt8]

@@ -1,10 +1,10 @@
 import Foundation
 import Support
 
-/// Lets the agent switch to a newer Evenkeel executable that arrives with a signed instruction.
+/// Lets the agent switch to a newer Evenkeel executable from a signed instruction.
 ///
-/// The installed executable is never overwritten: at each startup, it starts the newer one. It stops doing so if that
-/// file is missing, or if the user installs another version.
+/// The installed executable is never overwritten. Instead, it launches the newer one at each startup. This ends if the
+/// newer file is missing, or the user installs another version.
 package struct SelfUpdate: Sendable {
     /// Records which executable the agent should use. The agent may have received several Evenkeel executables through
     /// self-updates.
@@ -22,7 +22,9 @@ package struct SelfUpdate: Sendable {
 
     private static let (ownName, installedName) = ("EVENKEEL_RENEWED", "EVENKEEL_INSTALLED")
 
-    /// Creates the manager, which keeps the received executables in `folder`. `release` is the version of this process.
+    /// - Parameters:
+    ///   - folder: where the received executables are stored.
+    ///   - release: the Evenkeel version of this process.
     package init(in folder: String, release: String) {
         self.folder = folder
         let variables = ProcessInfo.processInfo.environment

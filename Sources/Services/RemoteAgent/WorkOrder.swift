@@ -24,7 +24,7 @@ package struct WorkOrder: Hashable, Sendable, Codable {
 
         var stopsRun: Bool { self == .pause || self == .abort }
 
-        /// True if this action starts work. An earlier instruction to pause or abort does not stop that work.
+        /// True if this action starts work. The agent then ignores older instructions to pause or abort.
         var startsWork: Bool { [.run, .resume, .maintain].contains(self) }
     }
 

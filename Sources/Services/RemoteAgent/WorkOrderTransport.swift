@@ -9,7 +9,8 @@ struct UnverifiedWorkOrder: Sendable {
     var name: String
     /// The order with its signatures.
     var text: Data
-    /// The archive that contains the order and its files. Nil if the order came as a plain file.
+    /// The archive with the order (a signed instruction for the agent) and its files. Nil if the order came as a plain
+    /// file.
     var bundle: IncomingWorkOrderBundle?
 }
 

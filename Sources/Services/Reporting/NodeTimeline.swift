@@ -84,8 +84,8 @@ struct NodeTimeline {
     mutating func cordon(at instant: Instant) {
         if let lastKnownCordonedAt { close(at: lastKnownCordonedAt) }
         lastKnownCordonedAt = nil
-        // The run cordons a node again if it fails its checks after the uncordon. That starts no drain, so the state
-        // stays `failed`.
+        // A node is cordoned again if it fails its checks after the uncordon. No drain follows, so the state stays
+        // `failed`.
         let isIsolated = state == .failed && failedIn == .verifying
         if !isIsolated { state = .draining }
         wasCordoned = true

@@ -16,8 +16,8 @@ struct NodeTimelines {
     /// The nodes of each wave by its number.
     private var waves: [Int: [String]]
 
-    /// Builds the timelines from a run's events. Unfinished phases last until `end`, but a cordoned node is out of
-    /// service until `now`.
+    /// Builds the timelines from a run's events. Unfinished work ends at `end`. A node that is still cordoned counts as
+    /// out of service until `now`.
     init(of plan: Plan, events: [RecordedEvent], until end: Instant, now: Instant) {
         self.init(of: plan)
         for entry in events { apply(entry.event, at: entry.at) }
@@ -98,8 +98,8 @@ struct NodeTimelines {
         updateNode(node) { $0.admit(to: present) }
     }
 
-    /// Replaces the unfinished waves with the replanned ones. The numbering starts at the first unfinished wave that
-    /// still has nodes.
+    /// Replaces the unfinished waves with the replanned waves. Numbering continues from the first non-empty unfinished
+    /// wave.
     private mutating func numberReplannedWaves(_ waves: [PlannedWave]) {
         let open = self.waves.filter { $0.key > wavesDone && !$0.value.isEmpty }.keys
         let first = open.min() ?? wavesDone + 1

@@ -7,7 +7,8 @@ struct RunTimeSpan {
     var interval: TimeRange
     var state = SingleRunReport.Run.State.running
     var reason: String?
-    /// The times at which the run was left without a process. Each pause lasts until the next health sample.
+    /// The start time of each pause. During a pause, no process executes the run. The next health sample ends the
+    /// pause.
     private(set) var pauseStarts: [Instant] = []
     /// The time of the first health sample in this journal. Set only if the run began on another computer, which has
     /// the earlier samples.
@@ -25,7 +26,8 @@ struct RunTimeSpan {
         var lastSeen = start
         var followsSessionStart = false
         for entry in events {
-            // A user can skip a task of a halted run. The run observes nothing at that time.
+            // Ignore a skip request that a user made while the run was halted. The run was not observing the cluster at
+            // that time.
             if case .skipRequested = entry.event, state != .running { continue }
             let isSessionStart = if case .sessionStarted = entry.event { true } else { false }
             // A process that resumes the run records two events: `sessionStarted`, and then `resumed`. Count only one pause

@@ -9,7 +9,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     package var run: Run
     /// The nodes of the run, in the order in which the plan lists them.
     package var nodes: [Node]
-    /// The steps that run once, and the machines that are no Nodes. Nil if the run has none.
+    /// The work between waves: steps that run once, and the maintenance of machines without a Node object. Nil if there
+    /// is none.
     package var tasks: [TaskSummary]?
     /// Affected workloads come first, by descending downtime. The rest is sorted by namespace and name.
     package var workloads: [Workload]
@@ -128,7 +129,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         /// The workloads that were already down before the run's first cordon, as `NAMESPACE/NAME`, by descending
         /// downtime.
         package var workloads: [String]
-        /// The seconds of the PDB violations that began before the run's first cordon, summed over all workloads.
+        /// The total duration of PDB violations over all workloads. Counts only violations that began before the run's
+        /// first cordon.
         package var secondsBelowBudget: Double
         /// The seconds of the outages that began before the run's first cordon, summed over all workloads.
         package var secondsDown: Double

@@ -10,8 +10,8 @@ package struct SkippedNodeEntry: Hashable, Sendable, Codable {
 }
 
 extension SkippedNodeEntry {
-    /// Returns the nodes that the plan skipped, followed by those that the run skipped. Omits nodes that are gone or up
-    /// to date, and machines that are no Nodes.
+    /// Returns the skipped nodes: first the plan's, then the run's. Deleted nodes, up-to-date nodes and external
+    /// machines are not listed.
     package static func all(of plan: Plan, _ events: [RecordedEvent]) -> [SkippedNodeEntry] {
         let unlisted = Set(plan.nodes + plan.request.allMachines.map(\.name))
         var found: [SkippedNodeEntry] = []

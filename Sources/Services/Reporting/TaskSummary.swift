@@ -1,7 +1,7 @@
 package import ClusterModel
 import Rollout
 
-/// The result of one task of a run: a playbook step that runs once, or the maintenance of a machine that is no Node.
+/// The result of one piece of work between waves: a run-once playbook step, or an external machine's maintenance.
 package struct TaskSummary: Hashable, Sendable, Codable {
     package enum State: String, Hashable, Sendable, Codable, CaseIterable {
         case waiting, running
@@ -30,7 +30,7 @@ package struct TaskSummary: Hashable, Sendable, Codable {
     package var seconds = 0.0
     package var steps: [SingleRunReport.PlaybookStepSummary] = []
 
-    /// The name with the version, because an upgrade can have the same task for each minor version.
+    /// The name and the version, such as `NAME (VERSION)`. An upgrade can repeat the same work for each minor version.
     package var label: String { version.map { "\(name) (\($0))" } ?? name }
 
     /// True if the task has failed, or has started and was not finished.
@@ -61,7 +61,7 @@ extension TaskSummary.State {
 }
 
 extension [TaskSummary] {
-    /// Counts what is done, as in `3 of 5 nodes and 1 of 3 machines`. A machine is done when it has all its versions.
+    /// Returns a text such as `3 of 5 nodes and 1 of 3 machines`. A machine is done only after all its version steps.
     package func progressText(nodesDone: Int, nodesTotal: Int) -> String {
         let nodes = "\(nodesDone) of \(nodesTotal) nodes"
         let byMachine = Dictionary(grouping: filter { $0.role != nil }, by: \.name)

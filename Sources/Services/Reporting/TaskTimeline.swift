@@ -47,7 +47,8 @@ package struct TaskTimeline: Sendable {
             var timeline = TaskTimeline(task)
             for (index, entry) in events.enumerated() {
                 if case .sessionStarted = entry.event, index > 0 {
-                    // A killed process records no halt. Its work ended when it was last seen.
+                    // A killed process cannot record that it stopped. So end its work at the time of its last recorded
+                    // activity.
                     timeline.interrupt(at: pauseStarts.last { $0 <= entry.at } ?? events[index - 1].at)
                 }
                 timeline.apply(entry.event, at: entry.at)

@@ -3,11 +3,11 @@ import ClusterModel
 
 /// Merges the health observations of two computers into one history.
 ///
-/// Each computer stores only changes. Example: A sees 3 healthy pods, then B sees 2, then A sees 3 again and stores
-/// nothing. The merged history would stay at 2, so the merger adds the missing row.
+/// A computer stores a value only if it differs from its own last value. The other computer may have stored a different
+/// value in between. The merger then adds the missing row.
 struct HealthObservationMerger {
-    /// The times when one computer began observing while the other was not, the earliest first. While both observe,
-    /// they see the same values.
+    /// The times when one computer started observing alone, the earliest first. Overlaps do not matter, because both
+    /// computers then see the same values. `isKept` is true for the existing history, and false for the imported one.
     private let observationStarts: [(at: Instant, isKept: Bool)]
 
     /// Prepares the merge from the observed periods of the database and of the imported history.
@@ -30,11 +30,11 @@ struct HealthObservationMerger {
         }
     }
 
-    /// True if, for example, only one of the two computers has observed the cluster.
+    /// True if the merge can skip `extraRows`. Example: only one of the two computers has observed the cluster.
     var needsNoExtraRows: Bool { observationStarts.isEmpty }
 
-    /// Returns the rows that the merged history of one workload or node lacks: its health whenever a computer began
-    /// observing.
+    /// Returns extra rows for the merged history of one workload or node. Each row has its health at the moment when a
+    /// computer began observing.
     func extraRows(existing: HealthTimeline, imported: HealthTimeline) -> [HealthTimeline.DataPoint] {
         // If an existing row and an imported row have the same time, the existing row is kept.
         let common = HealthTimeline(imported.dataPoints + existing.dataPoints)
@@ -42,8 +42,8 @@ struct HealthObservationMerger {
         for begin in observationStarts {
             guard var present = common.dataPoint(at: begin.at) else { continue }
             if let last = rows.last, last.at > present.at { present = last }
-            // Use the value from the computer that began observing. It lists all objects at its start, so a missing row
-            // means that the object did not exist.
+            // Use the value from the computer that began observing at this moment. A computer records all objects when
+            // it begins. So if it has no row, the object did not exist.
             let own = (begin.isKept ? existing : imported).dataPoint(at: begin.at)
             let (healthy, wanted) = (own?.healthy ?? 0, own?.wanted ?? 0)
             if present.at == begin.at || present.healthy == healthy && present.wanted == wanted { continue }

@@ -15,8 +15,8 @@ enum HealthObservationSchema {
         return migrator
     }
 
-    /// True if the file has the first schema migration. Reading needs no later one, so older files are read without
-    /// migrating.
+    /// True if the file has the first schema migration. That is enough for reading, so a reader does not migrate older
+    /// files.
     static func isReadable(_ db: Database) throws -> Bool { try migrator.appliedIdentifiers(db).contains(first) }
 
     static func check(_ db: Database, file: String) throws {

@@ -12,8 +12,8 @@ extension HistoryImportExport {
         case newer(version: Int)
         case badLine(Int)
         case truncated(after: Int)
-        /// The journal has different entries for this run. Merging must know which computer wrote each entry, and older
-        /// exports do not say.
+        /// The journal and the export have different entries for this run. A merge needs to know which computer wrote
+        /// each entry. Older exports lack this information.
         case cannotMerge(run: String)
 
         package var description: String {

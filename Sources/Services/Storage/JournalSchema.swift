@@ -33,8 +33,8 @@ enum JournalSchema {
 
     /// Creates the tables that record which computer executed a run, and when.
     ///
-    /// Each start or takeover adds a row and increments a counter. A counter above the number of rows reveals a deleted
-    /// run.
+    /// Each start or takeover adds a row and increments a counter. If the counter is higher than the number of rows, a
+    /// run was deleted.
     private static func createOwnerships(_ db: Database) throws {
         try db.execute(
             sql: """

@@ -37,8 +37,8 @@ struct RunImporter {
         )
         let known = try RunOwnership.all(of: id, db)
         if run.term == nil, let present = known.first(where: { $0.entriesKey == id }) {
-            // An older export does not say which computer wrote the run's entries. So accept it only if they equal the
-            // journal's entries.
+            // An older export does not name the computer that wrote it. Accept the export only if this journal has the
+            // same entries.
             guard try isSame(lines, as: present.entriesKey, db) else {
                 throw HistoryImportExport.ImportError.cannotMerge(run: id)
             }
@@ -105,8 +105,8 @@ struct RunImporter {
         }
     }
 
-    /// True if the export has more entries than this journal for one computer's part of the run. For another computer's
-    /// part, this journal may have only a summary.
+    /// Several computers may each execute a part of a run. True if the export has more entries for this part than the
+    /// journal. The journal may hold only a summary of another computer's part.
     private func hasMoreEntries(
         _ lines: [HistoryImportExport.ExportedHistoryLine],
         than ownership: RunOwnership,

@@ -7,13 +7,13 @@ struct RunOwnership: Hashable {
     /// The ID of the computer's journal and a counter, such as `9f3a…/7`.
     var id: String
     var run: String
-    /// The value of the `run` column in this computer's journal entries. For the run's last computer, it is the run's
-    /// ID.
+    /// The key of this computer's journal entries, in the `run` column. It equals the run's ID until another computer
+    /// takes over.
     var entriesKey: String
     /// The sequence number of the last event that was copied from the cluster at the takeover. 0 for the computer that
     /// started the run.
     var lastCopiedSequence: Int64 = 0
-    /// The events that were copied at the takeover are complete up to this time, in milliseconds.
+    /// A takeover copies the run's events from another computer. The copy is complete up to this time, in milliseconds.
     var copiedUntil: Int64?
     /// The ID of the previous `RunOwnership`, if this computer took the run over from another computer.
     var previousID: String?
@@ -84,20 +84,21 @@ extension RunOwnership {
 struct RunOwnershipHistory {
     struct JournalEntryRange: Hashable {
         var key: String
-        /// Entries up to this sequence number are skipped, because they are copies from earlier computers.
+        /// The last entry that was copied from an earlier computer. The range starts after this sequence number.
         var lastSkippedSequence: Int64
         /// The time when the next computer took the run over. Nil for the last computer that executed the run.
         var takenOverAt: Int64?
     }
 
     private(set) var parts: [JournalEntryRange] = []
-    /// Ranges from which only the health samples are read. Needed if another computer ended the run, because the copy
-    /// of its events has no samples.
+    /// Journal ranges that supply only health samples. They are needed if another computer ended the run. The events
+    /// copied from that computer include no samples.
     private(set) var sampleOnlyParts: [JournalEntryRange] = []
     /// The ID of the `RunOwnership` of the last computer that executed the run.
     private(set) var lastOwnershipID: String?
 
-    /// The time of one computer's last entry, and whether it wrote any entries besides the copied ones.
+    /// The time of one computer's last journal entry. `wroteNewEntries` is false if the computer only copied entries
+    /// when it took the run over.
     private struct LastJournalEntry {
         var time: Int64
         var wroteNewEntries: Bool

@@ -19,7 +19,7 @@ package struct JournalTail: Sendable {
     /// read before.
     package var isFromStart: Bool
     package var events: [RecordedEvent]
-    /// The new health samples. If the run is read from its beginning, only the last sample of each workload and PDB.
+    /// The new health samples. If `isFromStart` is true, this has only the latest sample of each workload and PDB.
     package var samples: [RunHealthSample]
 }
 

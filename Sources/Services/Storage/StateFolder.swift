@@ -96,8 +96,8 @@ package enum StateFolder {
         URL(fileURLWithPath: file).deletingLastPathComponent().path
     }
 
-    /// Returns the journal for a report: from the folder `state`, or else of the named `cluster`, or else of the only
-    /// cluster.
+    /// Returns the journal path for a report. Uses the folder `state` if given, and otherwise the folder of `cluster`.
+    /// Without both, uses the only recorded cluster.
     ///
     /// - Throws: ``UserError`` if nothing was ever recorded there.
     package static func existingJournalPath(state: String?, cluster: String?) throws -> String {
@@ -177,8 +177,8 @@ package enum StateFolder {
         return " (there is a record in \(other)/\(name))"
     }
 
-    /// Returns the folders for the locks of scripts on this computer. The first does not depend on the journal, so that
-    /// a takeover into a new state folder finds the same locks.
+    /// Returns the lock folders for scripts on this computer. The first folder is the same for every journal. So a run
+    /// still finds its locks after a takeover with a new state folder.
     package static func scriptLockFolders(beside journal: String) -> [String] {
         [base + "/evenkeel-locks", folder(of: journal) + "/locks"].map { URL(fileURLWithPath: $0).path }
     }

@@ -107,7 +107,7 @@ package final class LeaseManager: Sendable {
     }
 }
 
-/// Lets concurrent writes wait for one renewal of the Lease. Several renewals would conflict with each other.
+/// Concurrent writes share one renewal of the Lease, because parallel renewals would conflict.
 private actor SharedLeaseRenewal {
     private var running: Task<LeaseAcquisitionResult, any Error>?
 

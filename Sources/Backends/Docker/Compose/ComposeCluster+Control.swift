@@ -99,9 +99,9 @@ extension ComposeCluster: ClusterBackend {
         restartedContainers.withLock { $0.subtract(state.containers.map(\.id)) }
         try await drainInBalancer(link.name, for: owner)
         let wasOurs = state.maintenance?.owner == owner
-        // Disable the host in the load balancer if it is idle. Normally the first eviction does this, but an empty host
-        // gets no eviction. Also, a repeated cordon reruns the `balancer.out` command, which may let sticky sessions in
-        // again.
+        // Finish removing the host from the load balancer, once it is idle. Normally the first eviction does this, but
+        // two cases need it here. An empty host gets no eviction. A repeated cordon reruns `balancer.out`, and that may
+        // let sticky sessions in again.
         if wasOurs || running.isEmpty { _ = try await balancer?.finishDraining(link.name) }
         await refresh(link)
         return wasOurs ? .alreadyOurs : .cordoned

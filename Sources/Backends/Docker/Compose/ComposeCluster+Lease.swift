@@ -17,8 +17,8 @@ extension ComposeCluster {
         if fence.holder == holder { await detectLeaseLoss(of: holder) }
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [ComposeHostClient] = []
-        // All hosts must store the same start time for the lock. So an existing time on the first reachable host
-        // replaces this value.
+        // The lock's start time must be the same on all hosts. If the first reachable host already stores one, that
+        // time is used instead.
         var since = "\(time.now)"
         for link in reachableClients {
             guard let found = await tryOrLog({ try await recordHolder(holder, since: since, on: link) }) else {
@@ -38,7 +38,8 @@ extension ComposeCluster {
         return .held
     }
 
-    /// Only these hosts get the cluster lock. That is safe, because no run can change a host that is down.
+    /// The cluster lock is written only to the reachable hosts. This is safe, because no run can change an unreachable
+    /// host.
     private var reachableClients: [ComposeHostClient] {
         lastStates.filter(\.isReachable).compactMap { client($0.name) }
     }
@@ -71,8 +72,9 @@ extension ComposeCluster {
         return try await link.createMarker(Self.name, [Self.holderLabel: holder, Self.sinceLabel: since])
     }
 
-    /// Marks the cluster lock as lost if no host names this run any more. The run must not take it again: a user may
-    /// have run `evenkeel lock break`.
+    /// Each host stores the name of the lock holder. If no host has `holder` any more, marks the cluster lock as lost.
+    ///
+    /// The run must not take the lock again, because a user may have run `evenkeel lock break`.
     private func detectLeaseLoss(of holder: String) async {
         var others: [String] = []
         for link in reachableClients {

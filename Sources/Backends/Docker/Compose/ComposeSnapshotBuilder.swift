@@ -81,8 +81,8 @@ struct ComposeSnapshotBuilder {
 
     private static let maxContainers: Int64 = 10_000
 
-    /// Returns an eviction risk for each service that is known on only one host, if another host has never answered.
-    /// The silent host may have the service's only other container.
+    /// Returns eviction risks if a host has never answered. A service with containers on only one known host gets a
+    /// risk. Its only other container may be on the silent host.
     private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
         guard let unreachable = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
         let risk = EvictionRisk.forbidden(
@@ -170,8 +170,8 @@ struct ComposeSnapshotBuilder {
         )
     }
 
-    /// A note about a service without a running container. It is no warning if all exit codes are 0, because the
-    /// service may be a finished job.
+    /// Reports a service without a running container. If all containers exited with 0, it may be a finished job. The
+    /// result is then a note, not a warning.
     private static func remark(onService containers: [(host: String, container: ComposeContainer)]) -> SnapshotWarning?
     {
         let worst = containers.first { $0.container.hasFailed } ?? containers.first { !$0.container.hasSucceeded }

@@ -49,8 +49,8 @@ extension SwarmCluster {
         }
     }
 
-    /// Uncordons the host. First removes the constraints that exclude it, or Docker would reject those services' tasks
-    /// there.
+    /// Uncordons the host. Some services may have a constraint that excludes this host. These constraints are removed
+    /// first, or Docker would reject the services' tasks on the host.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let host = try await host(named: node) else { return .nothingToDo }
         if host.availability != .active, !host.isAboutToReopen, host.labels[SwarmNode.ownerLabel] != owner {
@@ -90,8 +90,8 @@ extension SwarmCluster {
         if let host = try await host(named: node) { try await removeExcludingConstraints(host) }
     }
 
-    /// Lets services use this host again. The constraints of a run that has cordoned the host stay, because that run
-    /// may be resumed.
+    /// Lets services use this host again. If a run has cordoned the host, that run's constraints stay. The run may
+    /// still be resumed.
     private func removeExcludingConstraints(_ host: SwarmNode) async throws {
         try await removeTemporaryConstraints(
             TemporaryServiceChange.excludeLabelPrefix,
@@ -114,8 +114,8 @@ extension SwarmCluster {
         return returningHosts(in: state).map { state.name(of: $0) }
     }
 
-    /// The uncordoned hosts that are not fully back in service. Omits hosts past `hostReturnTimeout`; the next run
-    /// activates them.
+    /// The hosts that are uncordoned, but not yet fully in service. A host drops out of this list after
+    /// `hostReturnTimeout`. The next run then activates it.
     private func returningHosts(in state: SwarmState) -> [SwarmNode] {
         let hosts = state.nodes.filter { state.isReturning($0) }
         let now = time.now

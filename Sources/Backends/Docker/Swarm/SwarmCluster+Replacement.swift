@@ -47,8 +47,8 @@ extension SwarmCluster: NodeReplacementAPI {
         guard let host = try await host(named: name) else { return true }
         guard host.availability != .active, host.labels[SwarmNode.ownerLabel] == owner else { return false }
         if host.isManager { try await setRole(.worker, of: host, in: name) }
-        // Remove Evenkeel's constraints for this host first, or a task that is tied to it could never start. They still
-        // exist if the plan has no playbook steps.
+        // First remove Evenkeel's placement constraints for this host. A task pinned to a deleted host could never
+        // start. The constraints are still there if the plan has no playbook steps.
         try await removeTemporaryConstraints(TemporaryServiceChange.excludeLabelPrefix, host.id)
         try await removeTemporaryConstraints(TemporaryServiceChange.pinLabelPrefix, host.id)
         try await requireLease()

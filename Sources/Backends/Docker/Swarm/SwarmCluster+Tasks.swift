@@ -17,12 +17,12 @@ extension SwarmCluster {
         guard let host = try await hostObject.map({ SwarmNode(json: $0) }),
             let service = try await serviceObject.map({ SwarmService(json: $0) })
         else { return .gone }
-        // Move tasks only off a cordoned host. On an active host, the new constraint would stop all of the service's
-        // tasks there at once.
+        // The host must be cordoned. A task is moved by adding a placement constraint to its service. On an active
+        // host, that would stop all the service's tasks at once.
         guard host.availability != .active, !host.isAboutToReopen else {
             return .denied(message: "\(host.hostName) is not paused")
         }
-        // A service label records who moves the task. Name the current run, even if another run or a user has cordoned
+        // The move's owner is stored in a service label. Prefer the current run as the owner, even if it did not cordon
         // the host.
         let owner = currentRunID ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
         if service.mode == .job { return try await stopJob(task, of: service, on: host) }
@@ -88,8 +88,8 @@ extension SwarmCluster {
         let now = time.now
         let justReopenedHosts = try await list("/nodes").map { SwarmNode(json: $0) }
             .filter { $0.isJustReopened && $0.id != host && ($0.opensAt ?? now) > now }.map(\.id)
-        // Also exclude the hosts that have just returned from maintenance. Skip a host where the service has a task,
-        // because the constraint would move that task.
+        // Also exclude hosts that have just returned from maintenance. But keep a host allowed if the service already
+        // runs there. Otherwise Swarm would move that task too.
         let avoided = justReopenedHosts.filter { id in !present.contains { $0.node == id } }
         try await changeService(service.id) { service in
             if service.labels[TemporaryServiceChange.excludeLabelPrefix + host] == owner { return nil }
@@ -197,10 +197,11 @@ extension SwarmCluster {
         try await list("/tasks", where: ["service": [service]], timeout: timeout).map { SwarmTask(json: $0) }
     }
 
-    /// How long to wait for a starting task before the next service update. An earlier update could stop the old task,
-    /// so after this timeout the update is skipped.
+    /// How long a service update waits for a new task to start. Updating sooner could stop the old task, which still
+    /// serves. So after this timeout, the update is given up.
     private static let newTaskTimeout: Duration = .seconds(120)
-    /// Replaces `newTaskTimeout` if the starting tasks come from another host's drain, which may have just begun.
+    /// A longer form of `newTaskTimeout`, used if another host's drain has started the new tasks. That drain may have
+    /// only just begun.
     private static let otherDrainTimeout: Duration = .seconds(600)
 
     private func waitForNewTasks(of service: String, from host: String) async throws {

@@ -57,8 +57,8 @@ extension SwarmCluster {
         let reopened = state.nodes.filter { host in
             host.isJustReopened && (areAllMovesDone || host.opensAt.map { $0 <= now } ?? true)
         }
-        // Remove `opensAtLabel` only when no service excludes the host. A label change makes Docker check all
-        // constraints again, and reject such a service's tasks.
+        // Keep the host's `opensAtLabel` while any service still excludes the host. After a label change, Docker checks
+        // all constraints again. It would then reject that service's tasks.
         for host in reopened
         where !state.services.contains(where: { $0.labels[TemporaryServiceChange.excludeLabelPrefix + host.id] != nil })
         {
@@ -130,8 +130,8 @@ extension SwarmState {
 
     private func hasHost(_ id: String) -> Bool { nodes.contains { $0.id == id } }
 
-    /// True if `owner` no longer needs the constraint that excludes this host. An earlier run that still has the host
-    /// cordoned needs it, because that run may be resumed.
+    /// True if the constraint that keeps tasks off this host is a leftover of the earlier run `owner`. It is no
+    /// leftover while that run still has the host cordoned, because the run may be resumed.
     private func isConstraintAbandoned(_ host: String, by owner: String, _ run: String?) -> Bool {
         guard let run, owner != run else { return false }
         return !nodes.contains { $0.id == host && $0.labels[SwarmNode.ownerLabel] == owner }

@@ -12,7 +12,7 @@ import Synchronization
 package final class SwarmCluster: Sendable {
     let api: any SwarmAPI
     let time: any WallClock
-    /// Nil if only the managers can be reached, and not each host's Docker engine.
+    /// Stops containers directly on a host. Nil if Evenkeel can reach only the managers' Docker engines.
     let containerStopper: (any HostContainerStopper)?
     package let lease: LeaseManager
     /// The latest snapshot from the watch.

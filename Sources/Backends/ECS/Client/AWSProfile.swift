@@ -15,10 +15,11 @@ package struct AWSProfile: Hashable, Sendable {
         self.init(name, config: config, credentials: keys)
     }
 
-    /// Returns the AWS profile from the settings, or else from the environment, or else `default`.
+    /// Returns the AWS profile. The name comes from the settings, then from the environment, and is otherwise
+    /// `default`.
     ///
-    /// - Throws: `ClusterAPIError.refused` if a named profile is missing, as in the AWS CLI. Other credentials could
-    ///   select a different account.
+    /// - Throws: `ClusterAPIError.refused` if the named profile does not exist. The AWS CLI fails too. A fallback to
+    ///   other credentials could use the wrong account.
     package static func chosen(
         _ name: String?,
         environment: [String: String],
@@ -27,8 +28,8 @@ package struct AWSProfile: Hashable, Sendable {
         let variable = ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].first { environment[$0]?.isEmpty == false }
         let named = name ?? variable.flatMap { environment[$0] }
         if let profile = AWSProfile(named ?? "default", environment: environment, home: home) { return profile }
-        // `AWS_ACCESS_KEY_ID` takes precedence over a profile that only the environment names. So that profile may be
-        // missing.
+        // The profile is missing. That is no error if its name came from the environment and `AWS_ACCESS_KEY_ID` is
+        // set. The key takes precedence then.
         guard let named, name != nil || environment["AWS_ACCESS_KEY_ID"] == nil else { return nil }
         throw ClusterAPIError.refused(
             "\(name == nil ? variable ?? "" : "ecs.profile"): there is no profile \(named) in ~/.aws: "

@@ -115,7 +115,8 @@ extension APIServerClient {
         }
     }
 
-    /// The server may be stopping or starting, or may use another protocol than TLS.
+    /// The error for a TLS handshake that the server broke off. The server may be stopping or starting, or may not use
+    /// TLS.
     private var abortedHandshakeFailure: RequestFailure {
         let line = "\(server): it broke off the TLS handshake: is it coming up just now, and is the port right?"
         return RequestFailure(error: .unreachable(line), isRetryable: true, isUnsent: true)

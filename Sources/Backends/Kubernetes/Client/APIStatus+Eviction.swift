@@ -31,7 +31,7 @@ extension APIStatus {
             }
             if let retryAfter { return .outcome(.budgetNotProcessed(retryAfter: retryAfter)) }
             return .outcome(.blockedByBudget(message: cause.message))
-        // An eviction fails with 500 and no reason only if more than one PDB selects the pod.
+        // A 500 with an empty `reason` always means that several PDBs select the pod.
         case 500 where isStatus && reason.isEmpty: return .outcome(.impossible(message: message))
         default: return .other
         }

@@ -85,8 +85,9 @@ struct ParsedNodeConditions {
         }
     }
 
-    /// Returns the patch entry that sets one condition, or removes it if `text` is nil. Nil if nothing changes, or if
-    /// another tool has set the condition.
+    /// Builds the patch entry for one node condition. A nil `text` removes the condition.
+    ///
+    /// - Returns: nil if nothing changes, or if another tool has set the condition.
     func change(of kind: MaintenanceNodeCondition.Kind, to text: String?, at now: Instant) -> String? {
         let present = entries[kind.type]
         let isOurs = present?.reason.hasPrefix(Self.reasonPrefix) == true

@@ -91,7 +91,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
 
     /// True if at most one PDB selects the pod. False if the PDBs cannot be read.
     ///
-    /// This explains a 500 from an eviction, which means either several PDBs or a server error.
+    /// An eviction returns 500 both for overlapping PDBs and for a server error. This check tells the two apart.
     private func hasAtMostOneBudget(_ pod: PodID) async throws -> Bool {
         let namespacePath = "/namespaces/\(pod.namespace)"
         let podRequest = APITransport.Request(path: "/api/v1\(namespacePath)/pods/\(pod.name)", purpose: "get pods")

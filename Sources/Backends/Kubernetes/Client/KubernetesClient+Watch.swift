@@ -192,8 +192,8 @@ extension KubernetesClient {
         return errorResponse.map { APIStatus($0) } ?? ended
     }
 
-    /// Builds a watch request that the server ends after about a minute. If the end does not arrive, the connection is
-    /// dead.
+    /// Builds a watch request. The server should close the watch after about a minute. If it does not, the connection
+    /// is dead.
     private func request(_ kind: WatchedResourceKind, _ version: String) -> APITransport.Request {
         let seconds = Int64(50 + retryPolicy.jitter() * 20)
         let query = "watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion=\(version)"

@@ -8,8 +8,8 @@ import Synchronization
 /// moment.
 final class TransientAuthErrorDetector: Sendable {
     private struct State {
-        /// The last result for each kind of request, such as "list pods". The empty key stands for the user's
-        /// credentials.
+        /// Whether the server last allowed each kind of request, such as "list pods". The empty key records whether it
+        /// accepted the user's credentials.
         var wasAllowed: [String: Bool] = [:]
         /// For each kind of request, such as "list pods": the time of the first 401 or 403 that may still be temporary.
         var deniedSince: [String: Instant] = [:]
@@ -51,8 +51,8 @@ final class TransientAuthErrorDetector: Sendable {
             let began = record.deniedSince[key] ?? now
             if record.wasAllowed[key] ?? isRecent, now < began + Self.denialGracePeriod {
                 record.deniedSince[key] = began
-                // The server allowed this request earlier, so assume that it has restarted. Behind a load balancer, the
-                // denial may be the only sign.
+                // The server allowed this request before, and denies it now. Assume that the server has restarted. A
+                // load balancer can hide all other signs of a restart.
                 if record.wasAllowed[key] == true { record.lastUnavailable = now }
                 return true
             }

@@ -78,7 +78,7 @@ extension WatchEventMapper.WatchedObjectCache {
 }
 
 extension KubernetesObjectCollector {
-    /// The objects of the new list that each need their own `ClusterChange`. Examples are nodes, pods and PDBs.
+    /// The listed objects, such as nodes, pods and PDBs. Each needs its own `ClusterChange`.
     fileprivate var objects: [ParsedKubernetesObject] {
         let workloads = owners.controllers.values.map { ParsedKubernetesObject.controller($0) }
         let claims = storage.claims.values.map { ParsedKubernetesObject.claim($0) }

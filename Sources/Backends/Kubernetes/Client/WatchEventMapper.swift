@@ -61,7 +61,8 @@ final class WatchEventMapper: Sendable {
 
     /// Runs `body` under a lock, so that only one watch at a time emits changes.
     ///
-    /// A controller's watch emits cached pods. Without the lock, such an outdated pod could follow the current one.
+    /// The watch of a controller, such as a ReplicaSet, emits pods from the cache. Without the lock, an old copy of a
+    /// pod could arrive after the new one.
     func serialized<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value {
         try emitLock.withLock { _ in try body() }
     }
@@ -87,7 +88,7 @@ final class WatchEventMapper: Sendable {
 }
 
 extension ParsedKubernetesObject {
-    /// Has one entry if this object is the pod of an API server, and is empty otherwise.
+    /// If this object is an API server pod, returns it under its node's name. Otherwise empty.
     ///
     /// - Parameter start: a cursor at the start of the object's JSON.
     fileprivate func apiServerPodsByNode(from start: JSONCursor) -> [String: APIServerPod] {

@@ -7,7 +7,8 @@ struct WatchedResourceKind: Sendable, Hashable {
     /// True if planning works without this kind. The kind is skipped if RBAC forbids it or the server does not serve
     /// it.
     var isOptional = false
-    /// True if the kind is listed but not watched. Such kinds serve only storage capacity and some findings.
+    /// True if the kind is listed but not watched. Evenkeel needs such kinds only for storage capacity and for some
+    /// findings.
     var isListOnly = false
     /// True if only some clusters serve this API.
     var mayBeAbsent = false

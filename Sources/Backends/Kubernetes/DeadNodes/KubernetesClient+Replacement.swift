@@ -74,8 +74,8 @@ extension KubernetesClient: NodeReplacementAPI {
         }
     }
 
-    /// Omits the labels in a volume's node affinity. The volume's data stays on the old node, so the replacement must
-    /// not match.
+    /// Returns the metadata to copy, without the labels that volumes use for node affinity. A volume's data stays on
+    /// the old node, so the volume must not match the new node.
     private func copyableMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         var collector = KubernetesObjectCollector()
         for kind in WatchedResourceKind.storageKinds {

@@ -61,10 +61,10 @@ final class JSONParseCache {
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
         let make = PodSpecAtCreation(pod, reading, self)
-        // The parser can copy this pod for a nearly identical next pod, except in these cases:
-        // - Ephemeral volumes: their claim names depend on the pod's name.
+        // If the next pod is nearly identical, the parser copies this pod. Three kinds of pods cannot be copied:
+        // - A pod with ephemeral volumes: the claim names depend on the pod's name.
         // - A static pod: its commands must be read.
-        // - `hostPath` or `emptyDir` volumes without a template: their mounts may differ, and are not compared.
+        // - A pod with `hostPath` or `emptyDir` but no template: its mounts may differ, and are not compared.
         let areFoldersAlike = !hasFolders || pod.owner?.recreatesPods == true
         let isReusable = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
         previousPod = isReusable ? currentPod?.finished(pod, make, at: cursor) : nil
@@ -84,7 +84,8 @@ final class JSONParseCache {
         return value
     }
 
-    /// Skips a value, and lets it differ when the next pod is parsed as a copy of this pod.
+    /// Skips a value, and marks it as irrelevant. The next pod can then reuse this pod's parse result, even if that
+    /// value differs.
     func skip(_ cursor: inout JSONCursor) throws { try variableField(.ignored, &cursor) { try $0.skip() } }
 
     /// Skips a field's value. Returns the field's name if it is not in `known` and its value is not empty.

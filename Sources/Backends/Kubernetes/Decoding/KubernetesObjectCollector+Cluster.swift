@@ -91,7 +91,8 @@ extension KubernetesObjectCollector {
 
     private mutating func resolvePodOwners(_ owners: WorkloadControllerIndex) {
         let changesNextPods = owners.mayChangeReplacements
-        // Consecutive pods often share a template. Compare them with an unchanged copy of the first one.
+        // Consecutive pods often share a template. The loop changes the pods, so keep the first one unchanged for
+        // comparison.
         var firstPodOfTemplate: Pod?
         for index in pods.indices {
             if let firstPodOfTemplate, pods[index].sharesTemplate(with: firstPodOfTemplate) {
@@ -125,8 +126,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// True if the input shows whether this Service exists: it has Services, or the Service's namespace is known to be
-    /// missing.
+    /// True if the input tells whether this Service exists. It does if it contains any Services. It also does if it
+    /// lists namespaces, and the Service's namespace is missing.
     private func isExistenceKnown(of service: PodID) -> Bool {
         !serviceSelectors.isEmpty || !namespaces.isEmpty && namespaces[service.namespace] == nil
     }
@@ -146,8 +147,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// True if the input seems to cover all kinds, because it has namespaces and controllers. The output of `kubectl
-    /// get` does not say which kinds were requested.
+    /// Guesses whether the input has all kinds of objects, because `kubectl get` output does not say so. Namespaces
+    /// together with controllers suggest a full dump.
     private var hasAllKinds: Bool {
         kinds.contains("Namespace") && !kinds.isDisjoint(with: KubernetesObjectType.controllers)
     }
@@ -174,7 +175,7 @@ extension KubernetesObjectCollector {
 extension Pod {
     /// True if the controller would give both pods equal replacements.
     fileprivate func hasSameReplacement(_ podOfSameTemplate: Pod) -> Bool {
-        // A StatefulSet applies new revisions by pod ordinal, so its pods may get different replacements.
+        // Two pods of a StatefulSet may get different revisions, depending on their ordinals.
         !podOfSameTemplate.hasDifferentReplacement && owner?.kind != "StatefulSet"
             && isFinished == podOfSameTemplate.isFinished
             && terminating == podOfSameTemplate.terminating

@@ -110,8 +110,8 @@ extension KubernetesObjectCollector {
         return try cursor.map().compactMapValues { Version($0) }
     }
 
-    /// Reads a list in an Evenkeel snapshot: the deprecated APIs in use if `areAPIs`, or else the kinds that could not
-    /// be listed.
+    /// Reads one of two lists in an Evenkeel snapshot. With `areAPIs`, it reads the deprecated APIs in use. Otherwise
+    /// it reads the kinds that Evenkeel failed to list.
     private mutating func readFindings(_ cursor: inout JSONCursor, areAPIs: Bool) throws {
         guard try cursor.peek() == .array else { return try cursor.skip() }
         for fields in try cursor.list({ try $0.map() }) {

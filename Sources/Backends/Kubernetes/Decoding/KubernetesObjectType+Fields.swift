@@ -1,6 +1,5 @@
 extension KubernetesObjectType {
-    /// Fields that occur in only one kind of object. The first of these fields that an object has determines the
-    /// object's kind.
+    /// Each of these fields occurs in only one object kind. The first match in this list decides an object's kind.
     private static let identifyingFields = [
         ("spec.containers", "Pod"), ("status.nodeInfo", "Node"), ("status.allocatable", "Node"),
         ("status.disruptionsAllowed", "PodDisruptionBudget"), ("spec.minAvailable", "PodDisruptionBudget"),

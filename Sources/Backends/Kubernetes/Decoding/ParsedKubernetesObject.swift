@@ -139,7 +139,7 @@ enum ParsedKubernetesObject {
         }
     }
 
-    /// Uses the part of the metadata that is readable before the parse error.
+    /// Names the object for an error message. Reads the metadata as far as it can be parsed.
     private static func objectNameForError(_ type: KubernetesObjectType, _ start: JSONCursor) -> String {
         var ahead = start
         var head = ObjectMetadata()

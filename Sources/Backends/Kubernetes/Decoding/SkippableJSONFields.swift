@@ -72,7 +72,9 @@ extension JSONCursor {
         }
     }
 
-    /// Skips a field's value. Returns the field's name if it is not in `known` and its value is not empty.
+    /// Skips a field's value.
+    ///
+    /// - Returns: the field's name if the field is unknown and has content. Otherwise nil.
     mutating func skip(_ name: JSONStringSlice, knowing known: SkippableJSONFields) throws -> String? {
         let isKnown = known.contains(name)
         let isUsed = try isKnown || !isBlank()

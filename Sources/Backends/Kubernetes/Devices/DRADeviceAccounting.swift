@@ -12,7 +12,8 @@ struct DRADeviceAccounting {
     private var users: [ClaimID: Int] = [:]
     private var filterIndices: [DeviceRequestMatcher: Int] = [:]
     private var names: [String] = []
-    /// Further extended resource names for the same devices, by the index of their `DeviceRequestMatcher`.
+    /// The same devices can have several extended resource names. `names` has the first name, and this has the others.
+    /// The key is the index of the `DeviceRequestMatcher`.
     private var extraResourceNames: [Int: [String]] = [:]
     /// How many devices each pod requests, by the index of their `DeviceRequestMatcher`.
     private var requestedCounts: [PodID: [Int: Int64]] = [:]

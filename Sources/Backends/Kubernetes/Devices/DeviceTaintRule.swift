@@ -26,8 +26,10 @@ struct DeviceTaintRule: Hashable, Sendable {
         }
     }
 
-    /// True if the rule taints this device. Ignores the alpha selectors by class and by CEL, which only makes a plan
-    /// more cautious.
+    /// True if the rule taints this device.
+    ///
+    /// The alpha selectors for device class and CEL are ignored. So more devices count as tainted, and the plan stays
+    /// safe.
     func taints(_ device: DeviceID) -> Bool {
         guard let selector, effect != "None" else { return false }
         let fields = [("driver", device.driver), ("pool", device.pool), ("device", device.name)]

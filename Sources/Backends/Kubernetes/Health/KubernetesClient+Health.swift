@@ -76,8 +76,8 @@ extension KubernetesClient: ClusterHealthSource {
 
     /// Checks that the API server can reach etcd. Without etcd, watches stay open but send nothing.
     ///
-    /// `/readyz` can fail for other reasons too. A list without a `resourceVersion` then decides, because it needs etcd
-    /// (kubernetes.io, API concepts).
+    /// A failed `/readyz` may have other causes, so Evenkeel then tries to list nodes. A list without a
+    /// `resourceVersion` needs etcd (kubernetes.io, API concepts).
     package func confirmLiveState() async throws {
         let readiness = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
         let read = APITransport.Request(

@@ -10,7 +10,7 @@ struct SignsOfIncompleteSnapshot: Hashable, Sendable {
     /// True if at least one node has a Ready condition.
     var hasAnyReadyCondition = false
 
-    /// Every cluster has four built-in namespaces. So a `kubectl cluster-info dump` with fewer pod lists is incomplete.
+    /// Every cluster has at least four namespaces. A complete `kubectl cluster-info dump` has one pod list for each.
     private static let minNamespaces = 4
 
     /// True if the cluster seems to have pods that are not in the snapshot.

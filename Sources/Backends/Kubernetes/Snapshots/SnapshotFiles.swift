@@ -4,7 +4,8 @@ import Foundation
 enum SnapshotFiles {
     private static let extensions = [".json", ".yaml", ".yml"].flatMap { [$0, $0 + ".gz"] }
 
-    /// Returns the file itself, or all files below a folder that may contain objects.
+    /// Lists the snapshot files at `path`. A folder is searched recursively for files that may contain Kubernetes
+    /// objects.
     static func files(at path: String) throws(SnapshotError) -> [String] {
         if path == "-" { return [path] }
         var isFolder: ObjCBool = false

@@ -55,7 +55,8 @@ enum SnapshotFormat: Hashable {
     ///
     /// - Parameter prefix: the start of a line that is not empty.
     private static func format(of prefix: String, from offset: Int, line: Int, isFirst: Bool) -> SnapshotFormat? {
-        // A `[` may start a JSON array or a log line. After the first line, an array needs `{` or white space next.
+        // A log line can start with `[` too. So on later lines, `[` starts a JSON array only if `{` or white space
+        // follows.
         let isArray =
             prefix.hasPrefix("[") && (isFirst || prefix.dropFirst().first.map { $0 == "{" || $0.isWhitespace } ?? true)
         if prefix.hasPrefix("{") || isArray { return .json(at: offset) }

@@ -129,10 +129,10 @@ struct AgentCommand: AsyncParsableCommand {
         }
     }
 
-    /// Returns the cluster's name and other details. If the cluster is unreachable, uses the last known ones, so that
-    /// reports and revocations still work.
+    /// Reads the cluster's name and other details. Falls back to the last known values if the cluster is unreachable.
+    /// The agent can then still send reports and revoke instructions.
     ///
-    /// During the test of a newly installed executable, an unreachable cluster is an error.
+    /// There is no fallback while a self-update tests a new executable.
     private func cluster(_ settings: Settings, lastKnown: AgentClusterInfo?) async throws -> AgentClusterInfo {
         do { return try await clusterOptions.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
             where !trial && !Task.isCancelled

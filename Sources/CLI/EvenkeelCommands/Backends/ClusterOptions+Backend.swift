@@ -14,9 +14,9 @@ extension ClusterOptions {
     /// Connects to the cluster's API, as the command line or the settings specify.
     ///
     /// - Parameters:
-    ///   - access: nil uses the SSH options and settings.
-    ///   - sudoPassword: nil uses the password file in the settings.
-    ///   - serverWait: nil unless the command resumes a run.
+    ///   - access: if nil, SSH access comes from the options and settings.
+    ///   - sudoPassword: if nil, the password file from the settings is used.
+    ///   - serverWait: waits for an unreachable API server. Set only when a run is resumed.
     func backend(
         _ settings: Settings,
         access: SSHAccessResolver? = nil,

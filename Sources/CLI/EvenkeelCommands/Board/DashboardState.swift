@@ -98,8 +98,8 @@ struct DashboardUpdate: Hashable, Sendable, Encodable {
 
     /// Creates the update that changes a page from the state `shown` to `state`. Nil if nothing has changed.
     init?(to state: DashboardState, from shown: DashboardState?, now: Int64) {
-        // If the page shows another run, send the full state. Within one run the changes are enough, because nodes and
-        // workloads are never removed.
+        // Send the full state if the page still shows another run. Otherwise send only new and changed entries. That is
+        // enough, because a run never removes nodes or workloads.
         let shown = shown?.head.run == state.head.run ? shown : nil
         isFullState = shown == nil
         self.now = now

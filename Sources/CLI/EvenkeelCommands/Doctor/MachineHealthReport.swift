@@ -21,10 +21,10 @@ struct MachineHealthReport: Sendable {
         self.failedChecks = failedChecks
     }
 
-    /// Reads facts such as disk space and clock skew from every node. Also reads the etcd status from each node that
-    /// may run an etcd member.
+    /// Reads facts such as disk space and clock skew from every node. Possible etcd members also report their etcd
+    /// status.
     ///
-    /// - Parameter machines: the targets of `runner` that are no Nodes.
+    /// - Parameter machines: the SSH targets that have no Node object.
     static func read(
         _ runner: ParallelNodeRunner,
         of cluster: Cluster,

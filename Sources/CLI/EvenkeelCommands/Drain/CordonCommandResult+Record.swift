@@ -41,8 +41,8 @@ extension CordonCommandResult {
         } catch { Console.printNote("evenkeel: no record says that the nodes are cordoned: \(error)") }
     }
 
-    /// Records that a user has uncordoned nodes by hand. Leaves the journal of a resumable run alone, because that run
-    /// checks its nodes itself.
+    /// Records a manual uncordon. If `run` can still be resumed, its journal is not changed. A resumed run checks its
+    /// nodes itself.
     ///
     /// - Parameters:
     ///   - run: the run or user that had cordoned the nodes.

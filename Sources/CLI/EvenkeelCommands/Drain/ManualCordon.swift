@@ -11,7 +11,7 @@ struct ManualCordon {
 
     /// - Parameters:
     ///   - dryRun: true to only report what would happen.
-    ///   - steps: checks before an uncordon that no playbook step is still executing on the node.
+    ///   - runningStepCheck: checks before an uncordon whether a playbook step is still running on the node.
     init(_ backend: any ClusterBackend, dryRun: Bool, runningStepCheck: PlaybookStillRunningCheck? = nil) {
         (self.backend, self.dryRun, self.runningStepCheck) = (backend, dryRun, runningStepCheck)
     }
@@ -106,9 +106,10 @@ struct ManualCordon {
         return try await removeOutOfServiceTaint(on: node, of: expectedOwner, after: state(name, outcome))
     }
 
-    /// Returns the name in a leftover `evenkeel.io/cordoned-by` annotation, for example after `kubectl uncordon`.
+    /// Returns the value of `evenkeel.io/cordoned-by` on a schedulable node. For example, `kubectl uncordon` leaves
+    /// this annotation behind.
     ///
-    /// Nil unless `expectedOwner` is that name or the current user.
+    /// `expectedOwner` must be that value or the current user. Otherwise the result is nil.
     private func staleOwner(of node: Node?, _ expectedOwner: String?) -> String? {
         guard let node, !node.unschedulable, let owner = node.cordonOwner else { return nil }
         return [owner, CurrentUser.name].contains(expectedOwner) ? owner : nil

@@ -10,8 +10,8 @@ struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
     private var etcdMemberRemoval: EtcdMemberRemoval?
     /// Runs commands over SSH on the nodes of the other etcd members.
     private var etcdNodeRunner: ParallelNodeRunner?
-    /// The UID of the Node object to delete. Set only if the cluster lacks the out-of-service taint, because deleting
-    /// the Node also removes its pods.
+    /// The UID of the Node object to delete. Set only if Kubernetes does not support the out-of-service taint. Deleting
+    /// the Node then removes its pods instead.
     private var uidToDelete: String?
     private let control: any PoweredOffNodeAPI
 

@@ -1,10 +1,10 @@
 import ClusterModel
 import NodeAccess
 
-/// The etcd members and controllers that `init` has found outside of the cluster's Nodes.
+/// The etcd and control-plane machines that `init` has found outside Kubernetes.
 ///
-/// Evenkeel maintains such a machine without a drain. So if it may be a Node under another address, the user must
-/// confirm it first.
+/// Evenkeel maintains these machines without a drain. But a machine could really be a Node with a second address. In
+/// case of doubt, the user must confirm the machine.
 struct DiscoveredMachines {
     private(set) var confirmed: [ExternalMachine] = []
     private(set) var unconfirmed: [ExternalMachine] = []
@@ -15,7 +15,8 @@ struct DiscoveredMachines {
             if lacksControlPlaneNode { unconfirmed = match.machines } else { confirmed = match.machines }
             return
         }
-        // The inventory knows all addresses of the members, and it has shown that they are Nodes.
+        // The Ansible inventory has an `etcd` group, and all its hosts are cluster nodes. So there is no external etcd
+        // machine to guess.
         if match?.hosts.values.contains(where: { $0.groups.contains("etcd") }) == true { return }
         unconfirmed = ExternalControlPlane(of: cluster, cluster.controlPlane, machines: []).unlistedHosts.enumerated()
             .map {

@@ -1,7 +1,8 @@
 import NodeAccess
 
 extension InventoryMatch {
-    /// The lines for the summary of `init`: the Nodes that the inventory lacks, and the values that were skipped.
+    /// The summary lines for `evenkeel init`. They list the nodes missing from the inventory, and the inventory values
+    /// that Evenkeel skipped.
     func lines(nodeCount: Int) -> [String] {
         var lines = [
             missingNodes.isEmpty

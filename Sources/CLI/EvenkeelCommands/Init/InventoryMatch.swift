@@ -2,13 +2,13 @@ import ClusterModel
 import Config
 import NodeAccess
 
-/// The hosts of an Ansible inventory, assigned to the cluster's Nodes and to the machines that are no Nodes.
+/// Matches the hosts of an Ansible inventory to cluster nodes and to external machines, such as etcd hosts.
 struct InventoryMatch {
     let inventory: AnsibleInventory
-    /// The host of each Node and of each machine, by the name that Evenkeel uses.
+    /// Maps the name of each node or external machine to its Ansible host.
     private(set) var hosts: [String: AnsibleHost] = [:]
     private(set) var machines: [ExternalMachine] = []
-    /// The names of the Nodes for which the inventory has no host, or several equally good ones.
+    /// The names of the Nodes that match no inventory host, or match several hosts equally well.
     private(set) var missingNodes: [String] = []
 
     /// The groups of k0s controllers, from site.yml in movd/k0s-ansible.
@@ -37,7 +37,8 @@ struct InventoryMatch {
         }
     }
 
-    /// Assigns a host to a Node if they have a name in common, and neither has one in common with another candidate.
+    /// Matches inventory hosts to Nodes by name. Ambiguous matches are skipped, for example if one host matches two
+    /// Nodes.
     private mutating func assign(
         _ unassigned: inout [AnsibleHost],
         to nodes: [Node],
@@ -58,9 +59,9 @@ struct InventoryMatch {
         unassigned.removeAll { assigned.contains($0.name) }
     }
 
-    /// Returns the SSH settings that all hosts share, and those that differ, by Node or machine.
+    /// Splits the SSH settings into shared values and values for single hosts. `own` is keyed by Node or machine name.
     ///
-    /// - Parameter flags: the values from the command line. They replace those of the inventory.
+    /// - Parameter flags: the command-line values. They override the inventory.
     func sshSettings(overriddenBy flags: NodeSSHSettings) -> (shared: NodeSSHSettings, own: [String: NodeSSHSettings]) {
         var (shared, own) = (flags, hosts.mapValues(\.ssh))
         let (machineNames, defaultJump) = (Set(machines.map(\.name)), bastion)

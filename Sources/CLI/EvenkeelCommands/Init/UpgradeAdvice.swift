@@ -3,7 +3,8 @@ import Config
 import Foundation
 import NodeAccess
 
-/// What `init` says about the kind of site: its name, the command that plans its next upgrade, and its guide.
+/// The upgrade advice that `evenkeel init` prints. It names the cluster's installer or distribution, the command to
+/// plan the next upgrade, and a guide.
 struct UpgradeAdvice {
     private let cluster: Cluster
     private let inventory: AnsibleInventory?
@@ -17,7 +18,8 @@ struct UpgradeAdvice {
         self.configArguments = configArguments
     }
 
-    /// The kind of site. Where the API shows only kubeadm, the machines and the inventory decide. Nil if not known.
+    /// How the cluster was installed; nil if unknown. Different installers use kubeadm. To tell them apart, this also
+    /// checks the machines and the Ansible inventory.
     var kind: SiteKind? {
         let shown = SiteKind(of: cluster)
         guard shown == .kubeadm else { return shown }
@@ -72,7 +74,8 @@ struct UpgradeAdvice {
     func commands(for kind: SiteKind) throws -> [String] {
         var arguments = ["plan", "upgrade", "--to", exampleTarget]
         if kind.upgrade == .managed, cluster.controlPlane.servers.isEmpty {
-            // A plan for the live cluster would only say that the provider must upgrade the API servers first.
+            // Suggest planning on a snapshot. On the live cluster, the plan would only say that the provider must
+            // upgrade the API servers first.
             let file = "site.json.gz"
             let check = arguments + ["--snapshot", file, "--server-version", exampleTarget]
             return [["snapshot", "--file", file], check].map { ShellCommandText.command($0 + configArguments) }
@@ -84,7 +87,8 @@ struct UpgradeAdvice {
         return [ShellCommandText.command(arguments + configArguments)]
     }
 
-    /// The version of the API server if an upgrade to it is unfinished, and otherwise a release of the next minor.
+    /// The target version for the example command. Normally a release of the next minor version. During an unfinished
+    /// upgrade, the API server's version.
     private var exampleTarget: String {
         guard let current = cluster.currentVersion else { return "VERSION" }
         let isUnfinished = cluster.nodes.compactMap(\.kubeletVersion).contains { current.hasLaterMinor(than: $0) }
@@ -92,7 +96,8 @@ struct UpgradeAdvice {
         return "\(current.major).\(minor).\(patch)"
     }
 
-    /// Returns `NAME=VALUE` for the inputs that a first plan needs. They are the paths of the user's files.
+    /// Suggests `NAME=VALUE` playbook inputs for the user's first plan. Each value is a path, such as the Ansible
+    /// inventory.
     private func inputs(of playbook: Playbook) -> [String] {
         let examples = [
             "PACKAGES": "packages", "KUBESPRAY": kubesprayFolder ?? "/srv/kubespray",

@@ -123,8 +123,8 @@ struct MaintainCommand: AsyncParsableCommand {
                     "the next window opens at \(ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now))"
                 )
             }
-            // While sleeping, check every second for a pause request and save it in the cluster. If Evenkeel's pod were
-            // deleted first, the request would be lost.
+            // Wake up every second to check for a pause request. It must be saved in the cluster quickly, or it is lost
+            // when Evenkeel's pod is deleted.
             let end =
                 MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.pollInterval)
             let known = tool.pauseRequest

@@ -76,8 +76,8 @@ final class RealScheduledMaintenanceContext: ScheduledMaintenanceContext {
             let remote = try Self.run(of: copy, isActive: isLeased)
             guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
             if history.record.id != copy.run.id { return local }
-            // If this pod wrote both the local journal and its copy in the cluster, prefer the journal. It is written
-            // first, so it is never older.
+            // The cluster holds a copy of the run's state. If this pod wrote that copy, prefer the local journal. The
+            // journal is written first, so it is never older.
             let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
             return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
         }

@@ -4,9 +4,10 @@ import Planning
 import Support
 
 extension PlanRequest {
-    /// Decides which machines that are no Nodes the plan maintains with this playbook.
+    /// Selects the control-plane machines outside the cluster for this plan. The playbook must have steps for their
+    /// role.
     ///
-    /// - Throws: ``UserError`` if an upgrade would take only some of the controllers.
+    /// - Throws: ``UserError`` if an upgrade would include only some of the API server machines.
     mutating func selectMachines(for playbook: Playbook?, in cluster: Cluster) throws {
         let withSteps = allMachines.filter { playbook?.steps(for: PlaybookNodeRole(of: $0)).isEmpty == false }
         selectMachines(withRoles: Set(withSteps.map(\.role)), in: cluster)

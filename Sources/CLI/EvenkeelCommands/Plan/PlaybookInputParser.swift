@@ -36,8 +36,8 @@ enum PlaybookInputParser {
 }
 
 extension Playbook {
-    /// Resolves the inputs that are relative paths of files to upload. Searches the working folder first, then the
-    /// playbook's folder.
+    /// Some inputs name files to upload. Resolves their relative paths against the working folder first, then against
+    /// the playbook's folder.
     func resolvingPaths(in providedInputs: [String: String], relativeTo folder: String?) -> [String: String] {
         resolvingUploadPaths(providedInputs) { path in
             let typed = "\(FileManager.default.currentDirectoryPath)/\(path)"

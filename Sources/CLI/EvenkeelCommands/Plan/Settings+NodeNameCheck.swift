@@ -25,10 +25,11 @@ extension Settings {
         }
     }
 
-    /// A machine is maintained without a drain, so it must not be a node under another name.
+    /// Throws if an entry under `machines` is really a cluster node. Evenkeel would maintain that node without draining
+    /// it.
     private func checkMachines(against cluster: Cluster, file: String) throws {
         for machine in machines {
-            // One address may lead to several machines, each behind its own port or jump host.
+            // Compare the SSH port and jump host too, because several machines can share one address.
             let own = sshSettings(to: machine.name, labels: machine.labels)
             let same = cluster.nodes.first { node in
                 guard node.namesAndAddresses.contains(own.host ?? machine.address) else { return false }

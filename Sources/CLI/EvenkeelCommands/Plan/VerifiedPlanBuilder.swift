@@ -85,8 +85,8 @@ struct VerifiedPlanBuilder: Sendable {
         return PlanFileContent(plan: plan, notes: notes)
     }
 
-    /// Returns a policy that lets the plan include nodes that the current user has cordoned. Normally cordoned nodes
-    /// are left out. These nodes stay cordoned after the run.
+    /// A plan normally leaves out cordoned nodes. The returned policy allows the nodes that the current user has
+    /// cordoned. They stay cordoned after the run.
     private func policyAccepting(
         ownCordonsIn request: PlanRequest,
         _ policy: MaintenancePolicy,

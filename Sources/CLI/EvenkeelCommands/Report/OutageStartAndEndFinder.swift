@@ -12,8 +12,9 @@ struct OutageStartAndEndFinder {
     let window: TimeRange
     let now: Instant
 
-    /// Adds the health data of `workloads` from before and after the report's period. Returns false if no outage
-    /// extends beyond the period.
+    /// Some outages extend beyond the report's period. Loads the earlier and later health data of their `workloads`.
+    ///
+    /// - Returns: false if there is no such outage.
     func add(
         to entries: inout [AvailabilityHistory.JournaledRun],
         _ watch: inout RecordedClusterHealth,
@@ -36,7 +37,8 @@ struct OutageStartAndEndFinder {
         return true
     }
 
-    /// Reads one run after another to find the start or end of an outage. Stops once each workload has been seen up.
+    /// Loads health samples from `runs` in order, to find the start or end of an outage. Stops when every workload has
+    /// an "up" sample.
     private func addSamples(
         of workloads: Set<WorkloadID>,
         to entries: inout [AvailabilityHistory.JournaledRun],

@@ -19,8 +19,8 @@ struct AbortCommand: RunLifecycleCommand {
     @Flag(help: "Abort a run whose machine or pod is gone, using the copy of the run in the cluster.")
     var fromCluster = false
 
-    /// The `maintenance` entry of the settings that started the run. `evenkeel maintain` and `evenkeel agent` pass it
-    /// to abort a waiting run whose entry has changed.
+    /// The name of the scheduled maintenance that started the run. If its settings change, `evenkeel maintain` or
+    /// `evenkeel agent` aborts the waiting run with this option.
     @Option(help: .hidden)
     var maintenance: String?
 

@@ -31,7 +31,8 @@ struct CommonRunOptions: ParsableArguments {
     @Option(help: "text or json: what is printed at the end.")
     var output: OutputFormat = .text
 
-    /// Passed by `evenkeel agent`. Steps on this computer then need `allowOperatorSteps` in the settings.
+    /// `evenkeel agent` passes this flag. Playbook steps may then run on the local computer only if the settings have
+    /// `allowOperatorSteps`.
     @Flag(help: .hidden)
     var fromOrder = false
 }

@@ -4,7 +4,8 @@ import Execution
 import Planning
 import Support
 
-/// Keeps a takeover from starting a step that may still be running on the computer that had the run before.
+/// Checks that the old computer has finished its script before this computer takes over the run. Otherwise a step could
+/// run twice at the same time.
 struct OldComputerScriptCheck {
     let plan: Plan
     let state: SharedRunState

@@ -33,8 +33,8 @@ struct PauseCommand: AsyncParsableCommand {
     @Flag(help: "Return once the run has halted.")
     var wait = false
 
-    /// The name to record as the requester of the pause. `evenkeel agent` passes the name of the remote user's work
-    /// order here.
+    /// The name to record as the requester of the pause. For a remote request, `evenkeel agent` passes its serial
+    /// number, such as `order 12`.
     @Option(help: .hidden)
     var by: String?
 

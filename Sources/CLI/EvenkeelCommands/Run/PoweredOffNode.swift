@@ -11,11 +11,11 @@ struct PoweredOffNode {
     let proof: String?
     let control: PoweredOffNodeCleaner
 
-    /// Checks that the node to replace is powered off, and prepares the removal of its pods. Nil if no node is declared
-    /// powered off.
+    /// Verifies that the node to replace is powered off, and prepares the removal of its pods. Nil if no node is
+    /// declared powered off.
     ///
-    /// Evidence in the run's earlier `events` is reused, unless the node has contacted the cluster since. `claim` is
-    /// the user's new evidence.
+    /// `claim` is new proof from the user. Older proof in `events` stays valid until the node contacts the cluster
+    /// again.
     init?(
         of plan: Plan,
         after events: [RecordedEvent],

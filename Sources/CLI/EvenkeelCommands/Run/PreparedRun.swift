@@ -22,7 +22,8 @@ struct PreparedRun {
     private let gates: [HealthGateSettings]
     /// The nodes whose maintenance has started or is complete.
     let startedNodes: Set<String>
-    /// The nodes that have passed the playbook's steps before the cordon, or that need no maintenance.
+    /// The nodes that have finished the playbook's `prepare` steps, or that need no maintenance. These steps run before
+    /// the cordon.
     let preparedNodes: Set<String>
     /// The files that the run has uploaded to nodes so far.
     let uploads: UploadedFileTracker
@@ -121,7 +122,8 @@ struct PreparedRun {
         return (try await machines.uploadAllFiles(through: shell, skipping: done, isQuiet: isQuiet), unreached)
     }
 
-    /// Refuses to start a run that would stop at a task. An upgrade cannot leave out a machine that is no Node.
+    /// Refuses a new run if SSH fails on a host that cannot be skipped. These are the hosts of run-once steps, and the
+    /// external machines of an upgrade.
     private func requireLoginsForTasks(failures: [String: String]) throws {
         let upgradedMachines = choice.plan.tasks.filter { $0.version != nil }.compactMap(\.machine?.name)
         let required = machines.jobs.once.map(\.target.node) + upgradedMachines

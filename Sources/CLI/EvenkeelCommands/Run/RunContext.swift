@@ -48,8 +48,8 @@ struct RunContext {
         )
     }
 
-    /// Checks by the node UIDs that the plan was made for this cluster. Once its run has started, UIDs may differ,
-    /// because a playbook can reinstall nodes.
+    /// Compares the node UIDs, to check that the plan belongs to this cluster. A mismatch is allowed if the plan's run
+    /// has already started, because a playbook can reinstall nodes.
     private static func requireOwnNodes(
         _ source: PlanWithFileText,
         in cluster: Cluster,

@@ -28,7 +28,7 @@ struct RunExecutionOptions: ParsableArguments {
     @Option(help: .hidden)
     var maintenance: String?
 
-    /// The serial number of the work order that made `evenkeel agent` start this run.
+    /// `evenkeel agent` starts runs on signed instructions. This is the serial number of the instruction for this run.
     @Option(help: .hidden)
     var order: Int?
 

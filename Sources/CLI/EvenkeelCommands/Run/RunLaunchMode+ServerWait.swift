@@ -5,10 +5,10 @@ import Storage
 import Support
 
 extension RunLaunchMode {
-    /// Lets a command that continues a run wait for an unreachable API server.
+    /// Returns a waiter for an unreachable API server, if this command continues a stopped run.
     ///
-    /// Nil if this computer has no record of such a run. A connection error then more likely means a wrong address.
-    /// Only local files are read, because the cluster may be down.
+    /// Nil if this computer has no record of that run. A connection error then probably means a wrong address. Reads
+    /// only local files, because the cluster may be down.
     func apiServerWaiter(state: String?, cluster: String?) async -> APIServerWaiter? {
         for file in StateFolder.journalPaths(state: state) {
             // Ignore an unreadable journal here. The error is reported later, when the run opens the journal.

@@ -31,10 +31,9 @@ struct RunLauncher: Sendable {
     /// True to show the run in a browser.
     var showsWebPage = false
     var failsOnSkippedNodes = false
-    /// True if `evenkeel agent` has started this command, so that no user at this computer has chosen the playbook.
+    /// True if `evenkeel agent` started this command. The playbook was then not chosen by a local user.
     var followsOrder = false
-    /// Lets the command wait for an unreachable API server. Only set when the command continues a run that is recorded
-    /// on this computer.
+    /// Waits while the API server is unreachable. Set only when continuing a run from this computer's journal.
     var apiServerWaiter: APIServerWaiter?
     var verbosity = Verbosity.normal
     var output = OutputFormat.text
@@ -76,7 +75,8 @@ struct RunLauncher: Sendable {
         try await RunResultPrinter(choice, context, self).printResult(conclusion, of: executor)
     }
 
-    /// Names the steps that run on this computer. Throws if an order brings them, and the settings do not allow that.
+    /// Tells the user which playbook steps run on this computer. If `evenkeel agent` started the run, throws unless the
+    /// settings allow such steps.
     private func announceOperatorSteps(of plan: Plan) throws {
         guard let steps = try OperatorStepList(of: plan.playbook) else { return }
         if followsOrder { try steps.requirePermission(settings.allowOperatorSteps, from: "the run") }
@@ -362,15 +362,15 @@ struct RunLauncher: Sendable {
 
     /// Returns the user who has continued this run on another computer, if any.
     private func userWhoTookOver(in run: PreparedRun, at context: RunContext, after error: any Error) async -> String? {
-        // If the API server is unreachable, do not ask it who has taken the run over.
+        // The lookup below needs the API server, so skip it if the server is unreachable.
         if case ClusterAPIError.unreachable = error { return nil }
         let lock = await tryOrLog { try await context.backend.lock() }
         var stored = await tryOrLog { try await context.backend.runStateStore?.loadRunState() }
         if let kept = stored.flatMap({ stored in tryOrLog { try SharedRunState(text: stored.text) } }),
             await tryOrLog({ try await kept.isLatest(in: context.journal) }) == true
         {
-            // This computer wrote the run's copy in the cluster, so no other computer has taken over. Ignore the holder
-            // name in the copy: it changes when the state folder is moved.
+            // This computer wrote the stored state, so there was no takeover. The stored holder name could wrongly
+            // suggest one: moving the state folder changes the name.
             stored = nil
         }
         let holder = "\(run.run.id) \(context.holder)"

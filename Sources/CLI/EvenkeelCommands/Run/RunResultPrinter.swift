@@ -91,8 +91,8 @@ struct RunResultPrinter {
         }
     }
 
-    /// Returns those of the run's cordoned nodes that are still cordoned. If a user has uncordoned one by hand, prints
-    /// why the run had left it cordoned.
+    /// Returns the nodes in `left` that are still cordoned. For a node uncordoned by hand, prints a note with the run's
+    /// reason for the cordon.
     private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
         var cordoned: [(node: String, reason: String)] = []
         for (node, reason) in left {

@@ -13,8 +13,8 @@ enum RunSignalHandler {
     /// Executes the run, and halts it safely if a signal arrives.
     ///
     /// - Parameters:
-    ///   - serverWait: waits for an unreachable API server. A signal interrupts it, or the run could not stop.
-    ///   - files: show who has paused the run.
+    ///   - serverWait: waits for an unreachable API server. A signal cancels this wait, so that the run can stop.
+    ///   - files: the state files that record who paused the run.
     static func run(
         _ executor: RunExecutor,
         _ commands: SuggestedCommands,
@@ -76,8 +76,8 @@ enum RunSignalHandler {
         for await signal in signals {
             defer { stage += 1 }
             let who = files?.pauseRequest
-            // Record who stopped the run. Skip a SIGINT that follows another signal: unattended maintenance sends one
-            // if the run stops too slowly.
+            // Record who stopped the run. A SIGINT after another signal may not be from a user, so skip it. Unattended
+            // maintenance sends one to hurry a slow stop.
             if who != nil || signal != .sigint || stage == 0 {
                 executor.recordStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)
             }

@@ -12,7 +12,7 @@ import Support
 struct SSHAccessForPlan: Sendable {
     let jobs: PlaybookStepsByNode
     let requires: PlaybookRequirements
-    /// The SSH options. They need no keys or known hosts if the playbook runs nothing on the nodes.
+    /// The SSH options. Keys and known hosts are needed only if the playbook runs something on the nodes.
     var options: SSHNodeShell.Options
 
     /// The maximum number of concurrent logins.

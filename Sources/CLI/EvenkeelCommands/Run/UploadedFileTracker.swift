@@ -10,8 +10,8 @@ struct UploadedFileTracker: Sendable {
     /// The digest of the last uploaded version of each file, by path.
     private var digests: [String: String] = [:]
 
-    /// The step indices, for each node that is still cordoned. A resumed run skips these steps, so the node keeps its
-    /// version of an edited file.
+    /// The indices of the finished upload steps of each cordoned node. A resumed run skips these steps. So the node
+    /// does not get later edits to those files.
     private var completedUploadSteps: [String: Set<Int>] = [:]
 
     /// Reads from the run's events which files were uploaded so far. `steps` has the indices of each node's upload

@@ -13,7 +13,8 @@ extension SSHAccessResolver {
         )
         let ask: @Sendable (String) throws -> String = { try SecretPrompt.ask($0) }
         try self.init(settings, flags, ask: SecretPrompt.canAsk ? ask : nil, note: Console.printNote)
-        // With `kubernetes.via`, the kubeconfig of the settings is a file on a node.
+        // Ignore the kubeconfig in the settings if `kubernetes.via` is set. That file is on a node, not on this
+        // computer.
         let kubeconfig =
             clusterOptions.kubeconfig ?? (settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil)
         let context = clusterOptions.context ?? settings.kubernetes.context

@@ -6,7 +6,8 @@ struct SiteKind: Equatable, Sendable {
     enum UpgradeMethod: Equatable, Sendable {
         /// The name of a built-in playbook.
         case playbook(String)
-        /// A provider or a controller upgrades the cluster, so a plan is only a check.
+        /// A cloud provider or a controller upgrades the cluster. Evenkeel's plan only checks that the upgrade can
+        /// work.
         case managed
         case ownPlaybook
     }
@@ -22,7 +23,8 @@ struct SiteKind: Equatable, Sendable {
 }
 
 extension SiteKind {
-    /// kubeadm without a sign of another installer. The API does not show whether its programs come from packages.
+    /// A plain kubeadm cluster: no other installer was detected. The API does not show whether its binaries come from
+    /// system packages.
     static let kubeadm = SiteKind(name: "kubeadm", upgrade: .playbook("kubeadm-upgrade"), guide: "first-upgrade.md")
     static let kubeadmFiles = plainFiles("kubeadm as plain files")
     static let kubespray = SiteKind(
@@ -33,7 +35,8 @@ extension SiteKind {
 
     private enum Sign {
         case installer(InstallerSign)
-        /// The name of the cluster's ``VersionSkewPolicy``, which has the signs of the distributions.
+        /// A distribution's name. It is compared with the name of the cluster's ``VersionSkewPolicy``, which already
+        /// detects distributions.
         case distribution(String)
         case nodeLabel(String)
         case kubeadmOn(OSFamily)
@@ -49,8 +52,8 @@ extension SiteKind {
         }
     }
 
-    /// The first matching row wins. So a controller that owns the machines comes before the distribution that it
-    /// installs, and an installer comes before kubeadm.
+    /// The first matching row wins, so the order matters. Machine controllers come before the distributions they
+    /// install. Installers come before kubeadm.
     private static let table: [(sign: Sign, kind: SiteKind)] = [
         (.distribution("EKS"), managed("EKS")),
         (.distribution("GKE"), managed("GKE")),
@@ -75,7 +78,7 @@ extension SiteKind {
 
     static var all: [SiteKind] { table.map(\.kind) + [kubeadmFiles] }
 
-    /// Recognizes the kind from the cluster's objects. Nil if they show no sign.
+    /// Detects from the cluster's objects how it was installed. Nil if they do not show it.
     init?(of cluster: Cluster) {
         let distribution = cluster.skewPolicy.name
         guard let row = Self.table.first(where: { $0.sign.isShown(by: cluster, distribution: distribution) }) else {

@@ -110,7 +110,7 @@ extension RunEvent {
         }
     }
 
-    /// The node that this event reports as ready for its cordon, or as needing no maintenance. Nil for other events.
+    /// The node's name, if the event says that the node is prepared or needs no maintenance.
     var preparedNode: String? {
         switch self {
         case .prepared(let node, _): node

@@ -11,7 +11,7 @@ struct RunStatusRenderer {
     private let commands: SuggestedCommands
     private let now: Instant
     var style: TextLayoutOptions
-    /// The run's progress at the moment when its process started or resumed it.
+    /// How far the run had got when the current Evenkeel process began.
     var start: RunStatus.SessionStart?
 
     /// - Parameters:

@@ -5,7 +5,7 @@ import Reporting
 import Rollout
 
 extension RunStatusReport {
-    /// The status of a playbook step that runs once, or of a machine that is no Node.
+    /// The status of a run-once playbook step, or of an external machine's maintenance.
     struct TaskEntry: Encodable {
         var summary: TaskSummary
         var explanation: String
@@ -15,7 +15,7 @@ extension RunStatusReport {
         /// The last output lines of the task's failed step.
         var output: [String]?
 
-        /// Encodes the keys of the summary and the other keys into one object.
+        /// Encodes one flat object: the keys of `summary` are not nested.
         func encode(to encoder: any Encoder) throws {
             try summary.encode(to: encoder)
             var container = encoder.container(keyedBy: CodingKeys.self)

@@ -96,7 +96,8 @@ struct RunStatusReport: Encodable {
     var nodesDone: Int
     var nodesTotal: Int
     var nodes: [NodeEntry]
-    /// The steps that run once, and the machines that are no Nodes. Nil if the run has none.
+    /// The work between waves: one-time playbook steps, and the maintenance of machines without a Node object. Nil if
+    /// there is none.
     var tasks: [TaskEntry]?
     /// The nodes that the user has selected for maintenance, but that the plan or the run skips.
     var skippedNodes: [SkippedNodeEntry]

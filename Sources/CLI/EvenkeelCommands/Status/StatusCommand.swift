@@ -76,8 +76,9 @@ struct StatusCommand: AsyncParsableCommand {
         }
     }
 
-    /// Returns the journal's path; the file need not exist. Nil if the user named no state folder or cluster, unless
-    /// this computer has exactly one journal.
+    /// Returns the journal of the given state folder or cluster. The file need not exist.
+    ///
+    /// If neither is given, returns this computer's only journal. Nil if it has none or several.
     private func journalFile() throws -> String? {
         if records.state != nil || records.clusterName != nil {
             return try StateFolder.journalPath(

@@ -1,7 +1,7 @@
 import ClusterModel
 import Reporting
 
-/// Renders the tasks in the status of a run: the steps that run once, and the machines that are no Nodes.
+/// Renders the status of the work between waves: one-time playbook steps, and machines without a Node object.
 struct TaskStatusRenderer {
     let tasks: [RunStatusReport.TaskEntry]
     let runState: RunHistory.State
@@ -10,7 +10,8 @@ struct TaskStatusRenderer {
 
     private static let maxRows = 6
 
-    /// The table of tasks. A long table starts just before the first task that has not ended.
+    /// The table of run-once steps and external machines. A long table is shortened: it starts one row above the first
+    /// unfinished entry.
     var table: [String] {
         if tasks.isEmpty { return [] }
         let current = tasks.firstIndex { ![.done, .notNeeded, .skipped].contains($0.summary.state) } ?? tasks.count
@@ -48,7 +49,7 @@ struct TaskStatusRenderer {
         guard summary.needsAttention else { return nil }
         let subject = summary.state == .failed ? "\(summary.label) needs you:" : "\(summary.label):"
         let output = task.output ?? []
-        // The failure ends with the step's last output line, which is printed separately.
+        // Remove the step's last output line from the failure message. The output is printed separately below.
         let why = output.last.map { task.explanation.replacing(": \($0)", with: "") } ?? task.explanation
         let offersSkip = summary.role == nil && [.halted, .paused].contains(runState)
         return wrapped("\(subject) \(why)") + style.quoted(output)

@@ -35,8 +35,8 @@ private struct DrainRelevantPodFilter {
         var evicted: [Pod] = []
         /// The PDBs that select a pod to evict.
         var budgets: [DisruptionBudget] = []
-        /// Selectors for other pods that affect the evictions: from topology spread constraints, and for an operator's
-        /// failover.
+        /// Pods that match these selectors also affect the drain. The selectors come from topology spread constraints,
+        /// and from an operator's failover targets.
         var selectors: [LabelSelector] = []
         var terms: Set<PodAffinityTerm> = []
     }

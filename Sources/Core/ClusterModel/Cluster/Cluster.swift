@@ -32,8 +32,8 @@ package struct Cluster: Hashable, Sendable {
     ///
     /// Examples: single-pod workloads behind one Service, the workloads of one custom resource, or a LeaderWorkerSet.
     package var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
-    /// The StatefulSets that run the leader pods of LeaderWorkerSets. `serviceGroups` groups each with its worker
-    /// StatefulSets.
+    /// The leader StatefulSets of LeaderWorkerSets. In `serviceGroups`, a leader and its worker StatefulSets form one
+    /// group.
     package var leaderStatefulSets: Set<WorkloadID> = []
     /// DaemonSets whose pods are selected by a Service.
     package var daemonSetsWithService: Set<WorkloadID> = []
@@ -67,7 +67,8 @@ package struct Cluster: Hashable, Sendable {
     package var lastHeartbeat: Instant?
     /// The time when the snapshot was anonymized. Nil if it has the real names.
     package var anonymizedAt: Instant?
-    /// The full cluster's `allNodeBoundServices`. Set only in a reduced copy, which lacks the pods to compute it.
+    /// A reduced copy of the cluster has too few pods to compute `allNodeBoundServices`. So it stores the full
+    /// cluster's value here.
     var cachedNodeBoundServices: [NonEvictedWorkload]?
     /// The full cluster's `exceededQuotas`. Set only in a reduced copy, which lacks the pods to compute it.
     var cachedExceededQuotas: [String: [QuotaUsage]]?

@@ -30,10 +30,10 @@ extension Cluster {
         apiVersionFromPod(on: node)?.isBehind(version) ?? false
     }
 
-    /// Records the API server version of one node. Raises `serverVersion` once all API servers are newer.
+    /// Records the API server version of one node. Once all API servers are newer than `serverVersion`, updates that
+    /// too.
     ///
-    /// Otherwise `serverVersion` could stay outdated after an upgrade, because `/version` is only read again when a
-    /// watch is lost.
+    /// This keeps it current during an upgrade: `/version` is read again only when a watch is lost.
     mutating func setEffectiveServerVersion(_ version: Version, on name: String) {
         effectiveServerVersions[name] = version
         let servers = controlPlane.servers.keys

@@ -124,8 +124,8 @@ private struct ControlPlanePods {
 
     /// Returns the health of the etcd pods, by node. `nodes` are the nodes with an etcd member.
     ///
-    /// Pods outside the system namespaces are only a fallback, and must run on a majority of `nodes`. The cluster's own
-    /// etcd has a quorum, so fewer pods must be some other etcd.
+    /// Pods outside the system namespaces are only a fallback. They count only if they run on a majority of `nodes`. A
+    /// minority has no quorum, so it cannot be the cluster's own etcd.
     func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.ComponentHealth] {
         if !members.isEmpty { return members }
         let strays = nonSystemMembers.filter { nodes.contains($0.key) }

@@ -1,4 +1,4 @@
-/// A machine that runs a part of the control plane, and is no Node of the cluster.
+/// A control-plane machine without a Node object, such as an external etcd host.
 package struct ExternalMachine: Hashable, Sendable, Codable {
     package enum Role: String, Hashable, Sendable, Codable, CaseIterable {
         /// The machine runs an etcd member.

@@ -14,10 +14,11 @@ package struct EvictionRiskFinder: Sendable {
     private let volumesWithOnlyLocalReplica: [ClaimID: String]
     /// For each pod of a virtual machine that cannot be migrated: the claim that prevents the migration.
     private let claimsBlockingMigration: [PodID: ClaimID]
-    /// The revisions of each StatefulSet that may recreate a pod from another revision, as in an unfinished rolling
-    /// update.
+    /// Some StatefulSets may recreate a pod with a different revision, for example during a rolling update. These are
+    /// their revisions.
     private let revisions: [WorkloadID: StatefulSetRevisions]
-    /// One example pod of each revision that has no Ready pod, by StatefulSet and revision name.
+    /// A revision is broken if none of its pods is Ready. Holds one example pod for each, by StatefulSet and revision
+    /// name.
     private let brokenRevisions: [WorkloadID: [String: PodID]]
     /// The namespaces in which Pod Security admission would reject the replacement of an existing pod. The value is the
     /// enforced level.
@@ -155,7 +156,7 @@ extension Cluster {
             + "\(command: "kubectl delete node \(podNode.name)")"
     }
 
-    /// Finds the StatefulSet revisions that have pods, none of which is Ready. Returns one pod of each such revision.
+    /// Finds the broken StatefulSet revisions: they have pods, but no Ready pod. Returns one pod of each.
     fileprivate func brokenRevisions(of workloads: [WorkloadID: StatefulSetRevisions]) -> [WorkloadID: [String: PodID]]
     {
         var broken: [WorkloadID: [String: PodID]] = [:]

@@ -101,8 +101,8 @@ package struct DisruptionBudget: Hashable, Sendable {
         /// Selects the pods that can take over from each other, such as the instances of a database. Nil if the
         /// operator needs no failover.
         package var failoverPeers: LabelSelector?
-        /// Selects pods on other nodes that must all be healthy before the Kubernetes operator allows a drain. Nil if
-        /// there is no such condition.
+        /// The Kubernetes operator allows a drain only if these pods on other nodes are all healthy. Nil if it has no
+        /// such condition.
         package var requiredHealthyPods: LabelSelector?
         /// Advice for the user if no failover is possible. Editing the PDB does not help, because the operator reverts
         /// the edit.

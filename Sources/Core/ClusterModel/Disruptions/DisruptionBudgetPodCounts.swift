@@ -32,11 +32,11 @@ package struct DisruptionBudgetPodCounts: Hashable, Sendable {
         return desired > 0 && healthy >= desired
     }
 
-    /// Returns how many evictions Evenkeel's own limit allows for a workload without a PDB. Negative if too many pods
-    /// are down.
+    /// Returns how many evictions Evenkeel's default limit allows for a workload without a PDB. Negative if too many
+    /// pods are down.
     ///
-    /// Optionally, a mostly healthy workload still gets one eviction when unhealthy pods have used up the limit. Its
-    /// team did not choose the limit, so the limit must not block a drain forever.
+    /// With `toleratesUnhealthy`, a mostly healthy workload gets one eviction even if the limit is used up. Its team
+    /// did not choose this limit, so it must not block a drain forever.
     package func allowedWithoutPDB(limit share: CountOrPercent, toleratesUnhealthy: Bool) -> Int {
         let maxUnavailable = share.roundedUp(of: desired)
         let allowed = maxUnavailable - max(0, desired - healthy)

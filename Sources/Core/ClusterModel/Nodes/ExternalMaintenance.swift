@@ -36,7 +36,8 @@ package struct ExternalMaintenance: Hashable, Sendable {
         "Degraded", "Unreconcilable", "upgrade-failed", "drain-failed", "remediation-failed",
     ]
 
-    /// True if a run must leave the node alone for now. False if another tool only might delete the node.
+    /// False if Evenkeel only suspects that another tool is deleting the node. Otherwise a run must leave the node
+    /// alone for now.
     package var isCertain: Bool { state != .maybeDeleting }
 
     /// True if the external maintenance makes the node unavailable. False for an `evenkeel.io/hold` annotation, which
@@ -51,8 +52,8 @@ package struct ExternalMaintenance: Hashable, Sendable {
         return until <= moment
     }
 
-    /// Whether this entry overrides `other`, a request to keep the node in service (`evenkeel.io/hold`). An unavailable
-    /// node or a longer request overrides it. False for any other kind of `other`.
+    /// True if this entry replaces `other`, an `evenkeel.io/hold` annotation. Work that makes the node unavailable
+    /// replaces it, and so does a longer hold. Always false if `other` is not such an annotation.
     func takesPrecedence(_ other: ExternalMaintenance) -> Bool {
         guard other.state == .holding else { return false }
         guard state == .holding else { return takesNodeOut }

@@ -7,7 +7,8 @@ struct SystemMetadataKeys {
     /// Domains such as `karpenter.sh`. Every key in one of these domains, or in a subdomain, counts as set by the
     /// system and not by a user.
     private var domains: [String] = []
-    /// Words that mark a key as set by the system, if they are a dot-separated part of the key's domain.
+    /// A key counts as a system key if its domain contains one of these words. For example, the word `b` matches
+    /// `a.b.io/name`.
     private var domainParts: Set<Substring> = []
 
     func contains(_ key: String) -> Bool {

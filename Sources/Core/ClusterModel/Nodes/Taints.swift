@@ -60,8 +60,8 @@ package struct Toleration: Hashable, Sendable {
 
     package func tolerates(_ taint: Taint) -> Bool {
         if let effect, effect != taint.effect { return false }
-        // Treat a `NoExecute` taint as not tolerated if the toleration has `tolerationSeconds`. The scheduler would
-        // place the pod on the tainted node, and the pod would be evicted again and again.
+        // A toleration with `tolerationSeconds` does not count for a `NoExecute` taint. The pod would be scheduled on
+        // the node and evicted, again and again.
         if !isPermanent, taint.effect == .noExecute { return false }
         guard let key else { return exists }
         return key == taint.key && (exists || accepts(taint.value))

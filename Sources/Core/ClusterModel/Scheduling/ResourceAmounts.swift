@@ -95,8 +95,7 @@ package struct ResourceAmounts: Hashable, Sendable {
 
     /// Combines each amount with the same resource in `other`, for example by adding them.
     ///
-    /// `change` must keep an amount if the second amount is 0, because it is skipped for extended resources that
-    /// `other` lacks.
+    /// `change(x, 0)` must return `x`, because extended resources missing from `other` are skipped.
     @inline(__always)
     private mutating func change(by other: ResourceAmounts, _ change: (Int64, Int64) -> Int64) {
         cpu = change(cpu, other.cpu)

@@ -31,7 +31,7 @@ package struct SchedulingRequirements: Hashable, Sendable {
         self.volumes = volumes.compactMap(\.nodeConstraints)
     }
 
-    /// Creates the requirements that a node must meet to count in the skew of a topology spread constraint.
+    /// A topology spread constraint counts only some nodes. Creates the requirements that select these nodes.
     package init(of spread: TopologySpread, in pod: Pod) {
         self.init(of: pod)
         topologyKeys = Set(topologyKeys).sorted()

@@ -1,5 +1,5 @@
-/// A value in the cluster's objects that shows which tool has installed the cluster. Snapshots store the raw values,
-/// because they omit the flags and ConfigMaps that contain the signs.
+/// The tool that installed the cluster, detected from flags and ConfigMaps. A snapshot omits those, so it stores this
+/// enum's raw values instead.
 package enum InstallerSign: String, Hashable, Sendable, CaseIterable {
     case kubespray, kubeKey, sealos, clusterAPI
 }

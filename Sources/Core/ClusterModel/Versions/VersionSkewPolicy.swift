@@ -3,7 +3,7 @@ package struct VersionSkewPolicy: Hashable, Sendable {
     package var name: String
     /// True if a worker may skip minor versions.
     package var workersMaySkipMinors: Bool
-    /// True if the API servers usually run on the user's own machines, which are no Nodes.
+    /// True if the API servers usually run on user-managed machines without a Node object.
     package var hasExternalControllers = false
     /// How many minors a kubelet may be behind an API server during the upgrade.
     fileprivate var maxSkew = MaxSkew.ofKubernetes

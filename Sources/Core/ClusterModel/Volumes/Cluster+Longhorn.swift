@@ -14,7 +14,7 @@ extension Cluster {
         }
         guard let first = managers.first else { return nil }
         let managerNodes = Set(managers.compactMap { pods[$0].node })
-        // Also recognize a Longhorn node by its CSI driver, because a drain removes its instance manager pod.
+        // A drained Longhorn node has no instance manager pod. So also look for Longhorn's CSI driver.
         let names = nodes.map(\.name).filter { managerNodes.contains($0) || volumeLimits[$0]?[Volume.longhorn] != nil }
         // Find the lowest replica count. Ignore volumes with one replica, because they are down with their node in any
         // case.

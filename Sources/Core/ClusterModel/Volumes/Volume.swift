@@ -54,8 +54,8 @@ package struct Volume: Hashable, Sendable {
     /// True if the claim allows several nodes to write at once (`ReadWriteMany`).
     package var isForManyNodes = true
     package var deletion: PendingDeletion?
-    /// The bytes that a volume needs on its node if it is not provisioned yet, by `capacityKey(of:for:)`. Empty if the
-    /// CSI driver reports no capacity.
+    /// The storage in bytes that the volume will need when it is provisioned. The keys come from
+    /// `capacityKey(of:for:)`. Empty if the CSI driver reports no capacity.
     package var requiredCapacity: [String: Int64] = [:]
 
     package init(
@@ -78,9 +78,9 @@ package struct Volume: Hashable, Sendable {
         self.driver = driver
     }
 
-    /// Whether a pod with this claim may run on `node`, as the scheduler's volume plugins judge it.
+    /// Whether a pod with this claim may run on `node`. Follows the scheduler's volume plugins.
     ///
-    /// The volume's zone labels do not exclude a node that has no zone or region labels at all.
+    /// A node without any zone or region label always passes the zone check.
     package func allows(_ node: Node) -> Bool {
         if binding == .unbound { return false }
         if !nodeAffinity.isEmpty, !nodeAffinity.contains(where: { $0.matches(node) }) { return false }

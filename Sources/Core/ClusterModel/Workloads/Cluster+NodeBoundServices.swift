@@ -76,10 +76,10 @@ extension Cluster {
         return pod.hostPorts.contains { $0.port < 1024 } || pod.workload.map(exposedDaemonSets.contains) == true
     }
 
-    /// How many pods of this DaemonSet or set of static pods may be down at once. Nil means no limit.
+    /// How many pods of this DaemonSet, or of these static pods, may be down at once. Nil means no limit.
     ///
-    /// Their PDB is respected, because they go down with their node. Without a PDB, more than half must stay up if they
-    /// serve clients, because they may share load or need a quorum.
+    /// These pods go down with their node, so their PDB applies. Without a PDB, pods that serve clients must keep a
+    /// majority up. They may share load or need a quorum.
     private func maxUnavailable(of members: [Int]) -> Int? {
         let first = pods[members[0]]
         let count = DisruptionBudgetPodCounts(desired: members.count, healthy: members.count { pods[$0].isHealthy })

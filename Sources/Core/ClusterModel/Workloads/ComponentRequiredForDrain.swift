@@ -152,8 +152,8 @@ package struct UnavailableRequiredComponent: Hashable, Sendable {
     package let reason: LocalizableMessage
     package let fix: LocalizableMessage
 
-    /// Returns the risk that the pod does not run again after its eviction, because this component is down. Nil if the
-    /// pod does not need this component.
+    /// This component is down, so an evicted pod may not start again. Returns that risk, or nil if `pod` does not need
+    /// the component.
     func risk(for pod: Pod, with volumes: [Volume]) -> EvictionRisk? {
         let loss: LocalizableMessage
         if component.isScheduler {

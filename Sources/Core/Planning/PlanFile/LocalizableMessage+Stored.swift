@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension LocalizableMessage {
-    /// Rebuilds a message from its plain text in a plan file. The object `names` and a final command become arguments
-    /// again.
+    /// Rebuilds a message from its plain text in a plan file. The `names` are marked as names again. A command at the
+    /// end, such as `kubectl …`, is marked as a command.
     init(stored text: String, naming names: [String]) {
         let starts = [": kubectl ", ": evenkeel ", ": sudo "].compactMap { text.firstRange(of: $0)?.lowerBound }
         guard let start = starts.min() else {

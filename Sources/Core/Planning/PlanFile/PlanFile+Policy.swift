@@ -19,8 +19,7 @@ struct PlanFilePolicy: Hashable, Codable {
         var reason: String
         /// When the waiver (the user's acceptance of a finding) expires, as an RFC 3339 time in UTC.
         var expires: String
-        /// The user who has cordoned the node. If set, this waiver accepts a cordon on the node only if this user has
-        /// set the cordon.
+        /// If set, the waiver (an accepted finding) applies only to a cordon by this user.
         var cordonOwner: String?
     }
 

@@ -25,7 +25,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var estimate: EstimatedDurationRange?
     private var totals: PlanTotals
 
-    /// Converts a plan into its JSON form. A caller that leaves out the pod moves must write them itself.
+    /// Converts a plan into its JSON form. If `includingMoves` is false, the caller must write the pod moves itself.
     package init(_ plan: Plan, includingMoves: Bool = true) {
         createdAt = plan.createdAt
         namesReplacedAt = plan.anonymizedAt

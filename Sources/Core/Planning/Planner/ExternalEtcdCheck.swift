@@ -1,9 +1,10 @@
 import ClusterModel
 
-/// Tells the user about the machines of the control plane that are no Nodes, and that the plan leaves as they are.
+/// Reports the control-plane machines that the plan does not maintain. Covers only machines without a Node object, such
+/// as external etcd hosts.
 struct ExternalEtcdCheck {
     let cluster: Cluster
-    /// The request before the planner has taken blocked machines out. These have findings of their own.
+    /// The original request, which still includes the blocked machines. Other findings already report those machines.
     let request: PlanRequest
 
     func findings(of plan: Plan) -> [Finding] {
@@ -17,7 +18,8 @@ struct ExternalEtcdCheck {
         return [unlistedHosts(plane, on: server), leftOut].compactMap(\.self)
     }
 
-    /// A node may have further addresses, so a drained node might still be one of these hosts.
+    /// Reports etcd hosts that match no node and no machine in the settings. Such a host might still be a drained node,
+    /// under another address.
     private func unlistedHosts(_ plane: ControlPlane, on server: String?) -> Finding? {
         let hosts = ExternalControlPlane(of: cluster, plane, machines: request.allMachines).unlistedHosts
         if hosts.isEmpty { return nil }
@@ -43,7 +45,8 @@ struct ExternalEtcdCheck {
         )
     }
 
-    /// Reports the machines that a plan for the whole cluster lacks, unless the user has skipped them.
+    /// Reports machines from the settings that the plan does not maintain. Applies only to plans for the whole cluster.
+    /// Machines that the user has skipped are not reported.
     private func machinesLeftOut() -> Finding? {
         guard request.returnsNodes, request.selector.isEmpty, request.nodeNames == nil else { return nil }
         let machines = request.otherMachines.filter { !request.skippedNodes.contains($0.name) }

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Decides which of the requested machines that are no Nodes can be maintained, once the waves are known.
+/// Checks whether the requested machines outside the cluster, such as external etcd hosts, can be maintained. Runs
+/// after the waves are planned.
 struct ExternalMachineCheck {
     private let cluster: Cluster
     private let request: PlanRequest
@@ -16,9 +17,9 @@ struct ExternalMachineCheck {
         external = ExternalControlPlane(of: cluster, plane, machines: request.allMachines)
     }
 
-    /// Adds the findings about the machines to the plan, and takes the blocked machines out of it.
+    /// Adds the findings about external machines to the plan, and removes the blocked machines.
     ///
-    /// In an upgrade, the machines go before all nodes. So if one of them is blocked, nothing is upgraded.
+    /// An upgrade does these machines before all nodes. So one blocked machine blocks the whole upgrade.
     func apply(to plan: inout Plan) {
         let skew = skewProblem(of: plan)
         for machine in request.machines {
@@ -116,7 +117,8 @@ struct ExternalMachineCheck {
         }
     }
 
-    /// Finds the first version of the plan that the controllers must not get.
+    /// Checks the plan's target versions against the version skew policy, for the external API server machines. Returns
+    /// the first problem.
     private func skewProblem(of plan: Plan) -> SkewProblem? {
         guard request.upgradesControllers, let current = cluster.currentVersion else { return nil }
         if let first = plan.versions.first, first < current, !current.satisfies(first) {

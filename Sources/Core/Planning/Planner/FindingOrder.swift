@@ -8,8 +8,8 @@ extension Finding {
             return false
         }
         if Rule.machineRules.contains(rule) { return node == other.node && problem == other.problem }
-        // For findings about a change in a Kubernetes release, also compare the messages. One node may have several
-        // arguments that the same release rejects, and each needs its own finding.
+        // A Kubernetes release may reject several arguments on one node. Each needs its own finding, so compare the
+        // messages too.
         if fact != nil || other.fact != nil { return (fact, node, message) == (other.fact, other.node, other.message) }
         if severity != .obstacle, pod != nil { return true }
         return node == other.node && (pod != nil || node != nil || budget != nil || message == other.message)

@@ -2,8 +2,8 @@ import ClusterModel
 import KubernetesReleases
 
 extension [Finding] {
-    /// Makes each warning about an add-on say when it is due, if the control plane goes through several minor versions.
-    /// The check of one version step cannot say that, because it does not know the other steps.
+    /// Adds to each add-on warning when the add-on must be upgraded, for example before 1.33. Only for control-plane
+    /// upgrades over several minor versions. The earlier checks cannot tell this, because each sees only one version.
     func withAddOnUpgrades(for request: PlanRequest, in cluster: Cluster) -> [Finding] {
         let steps = UpgradePath(of: request, in: cluster)?.versionSteps.filter { !$0.controlPlane.isEmpty } ?? []
         guard let first = steps.first?.version.minor, let last = steps.last?.version.minor, first < last,

@@ -51,6 +51,6 @@ package struct NodeExplanation: Hashable, Sendable {
     package var findings: [Finding]
     /// Why the request does not select the node. Nil if it does.
     package var skipReason: String?
-    /// True for a machine that is no Node, if the plan maintains it between the waves.
+    /// True if this is an external machine, and the plan maintains it between the waves.
     package var isMaintainedMachine = false
 }

@@ -5,7 +5,8 @@ package import ClusterModel
 package struct PlanExplainer: Sendable {
     private let plan: Plan
     private let cluster: Cluster
-    /// How often the explainer may plan again to compute the cost of an earlier wave. Each time needs a new search.
+    /// The maximum number of extra planning attempts, because each needs a new search. An attempt computes the cost of
+    /// draining the node in an earlier wave.
     private let maxReplans = 12
 
     package init(_ plan: Plan, on cluster: Cluster) {

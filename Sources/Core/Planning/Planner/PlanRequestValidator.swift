@@ -14,7 +14,8 @@ struct PlanRequestValidator {
         self.now = now
     }
 
-    /// Returns findings for the kinds of mistakes that `existingFindings` does not report yet.
+    /// Reports missing nodes, expired waivers (accepted findings) and empty node pools. Skips the first two checks if
+    /// `existingFindings` already has such findings.
     func findings(excluding existingFindings: [Finding]) -> [Finding] {
         var found: [Finding] = []
         if !existingFindings.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }

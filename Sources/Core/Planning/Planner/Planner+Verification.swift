@@ -8,7 +8,8 @@ package enum PlanVerificationResult: Sendable {
     /// The original plan failed verification with this violation. A second search has found a valid plan, which
     /// replaces the original plan.
     case replaced(by: Plan, violation: PlanViolation)
-    /// The plan had this violation, and a second search found no valid plan that drains at least one node.
+    /// The plan has this violation, and no replacement was found. A replacement must be valid and drain at least one
+    /// node.
     case refused(PlanViolation)
 }
 

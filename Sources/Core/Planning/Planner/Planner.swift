@@ -65,7 +65,8 @@ package struct Planner: Sendable {
         return plan
     }
 
-    /// Completes the plan with the machines that are no Nodes. They have no pods, so the search ignores them.
+    /// Adds the control-plane machines without a Node object to the plan. The search for waves ignores them, because
+    /// they have no pods.
     private func addMachines(to plan: inout Plan) {
         if !request.machines.isEmpty {
             if let target = request.targetVersion {
@@ -188,15 +189,16 @@ package struct Planner: Sendable {
 /// The version steps that are already planned, and the simulated cluster after them.
 private struct UpgradePlanningState {
     var state: PredictedClusterState
-    /// The policy for the next version step. Its number of canary nodes is reduced by those of earlier steps.
+    /// The policy for the next version step. Canary nodes of earlier steps are subtracted from its canary count.
     var policy: MaintenancePolicy
     var waves: [Wave] = []
     private var found: [Finding] = []
-    /// The warnings about waivers (accepted findings) that no version step has used so far.
+    /// The "unused waiver" warnings. A waiver is the user's acceptance of a finding. Its warning stays only while no
+    /// version step has needed it.
     private var unusedWaivers: Set<Finding>?
     var bounds = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
-    /// The first version step that could not upgrade all control-plane nodes. Later steps are only checked, and add no
-    /// waves.
+    /// An upgrade can pass through several versions. This is the first version that some control-plane node cannot
+    /// reach. Later versions are still checked, but get no waves.
     private var firstBlockedStep: BlockedVersionStep?
 
     private struct BlockedVersionStep {
@@ -215,8 +217,8 @@ private struct UpgradePlanningState {
         if let firstBlockedStep {
             holdBack(versionStep, for: firstBlockedStep)
         } else {
-            // The search's lower bounds, such as the minimum number of evictions, are valid only if no earlier wave has
-            // moved a pod.
+            // The search computes lower bounds, such as the minimum number of evictions. They become invalid once an
+            // earlier wave has moved a pod.
             let bound = VersionStepLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
@@ -292,8 +294,8 @@ private struct UpgradePlanningState {
     }
 }
 
-/// The minimum numbers of waves and evictions for one version step of an upgrade. They hold wherever earlier steps have
-/// moved the pods.
+/// The minimum numbers of waves and evictions for one version step of an upgrade. They do not depend on where earlier
+/// steps have moved the pods.
 private struct VersionStepLowerBounds {
     let bounds: PlanLowerBounds
 

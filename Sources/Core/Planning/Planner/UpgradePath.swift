@@ -5,8 +5,8 @@ package import ClusterModel
 /// API servers go one minor version at a time. Workers skip minor versions if the skew policy and their distribution
 /// allow it.
 package struct UpgradePath: Hashable, Sendable {
-    /// One step of the path: these nodes are upgraded to one version, control-plane nodes first. A step has no nodes
-    /// if only the controllers that are no Nodes get its version.
+    /// The upgrade of some nodes to one version, control-plane nodes first. The node lists are empty if only
+    /// control-plane machines outside Kubernetes get this version.
     package struct VersionStep: Hashable, Sendable {
         package var version: Version
         package var controlPlane: [String]
@@ -92,8 +92,8 @@ package struct UpgradePath: Hashable, Sendable {
         for index in behind { (members[index].version, members[index].apiServerVersion) = (version, nil) }
     }
 
-    /// Adds a step for the workers that would be too old for API servers at `minor`. Other workers join if that saves
-    /// them an upgrade later.
+    /// Upgrades workers before the API servers move to `minor`, if the version skew would get too large. Other workers
+    /// are included if they then need fewer upgrades later.
     private mutating func addWorkerStep(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
         let now = intermediateVersion(target.major, minor - 1)
         let limit = allowedLag(minor)
@@ -162,7 +162,8 @@ extension UpgradePath {
                 return upgrading
             }
         }
-        // Only one controller tells its version, and the others may be older. So they always get the target version.
+        // Always upgrade the control-plane machines outside the cluster. Only one of them reports its version, and the
+        // others may be older.
         var controllers = UpgradingNode(name: "", version: cluster.currentVersion)
         controllers.hasOlderServer = true
         self.init(

@@ -29,8 +29,8 @@ extension WaveDurationEstimates {
         return total
     }
 
-    /// Estimates the duration of overlapping waves. At best, as many nodes as the policy allows are maintained at once.
-    /// At worst, only as many as the largest wave has.
+    /// Estimates how long overlapping waves take. The best case maintains as many nodes in parallel as the policy
+    /// allows. The worst case maintains only as many as the largest wave has.
     private func overlappedTime(
         _ group: [(wave: Wave, time: EstimatedDurationRange)],
         _ policy: MaintenancePolicy,
@@ -38,8 +38,8 @@ extension WaveDurationEstimates {
         _ slow: LongGracePeriods
     ) -> EstimatedDurationRange {
         let nodes = group.flatMap { wave, _ in
-            // Give each node an equal share of the wave's eviction time, because it is not cordoned while it waits for
-            // other nodes.
+            // Divide the wave's eviction time equally among its nodes. A node is not cordoned while it waits for its
+            // turn.
             var own = wave
             own.rounds = (wave.rounds + wave.nodes.count - 1) / max(1, wave.nodes.count)
             let drain = drain(of: own, policy: policy, in: cluster, slow: slow)

@@ -130,7 +130,8 @@ package struct WaveDurationEstimates: Hashable, Sendable {
     }
 }
 
-/// The pods' grace periods above 30 seconds, in seconds. The estimate for an eviction already includes shorter ones.
+/// The pods' grace periods in seconds, but only those longer than 30. The normal eviction estimate already covers 30
+/// seconds.
 struct LongGracePeriods {
     private(set) var byPod: [PodID: Double] = [:]
     /// For each node: the longest grace period among its pods that are already terminating.

@@ -86,8 +86,10 @@ struct BlockingPDBExplainer {
         )
     }
 
-    /// The advice for a PDB that allows no eviction now. Suggests another replica only for a fixed `minAvailable`,
-    /// because other PDBs would then require more pods.
+    /// The advice for a PDB that allows no eviction now.
+    ///
+    /// An extra replica helps only if `minAvailable` is an absolute number. In other PDBs, the required number of pods
+    /// grows with the replicas.
     private func exhaustedBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
         let wait: LocalizableMessage = "wait until its \(context.wording.pod)s are healthy"
         if case .minAvailable(.count) = limit.rule {

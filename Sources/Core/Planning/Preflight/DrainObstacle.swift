@@ -8,8 +8,8 @@ struct DrainObstacle {
     var rule: Finding.Rule
     var pod: PodID?
     var budget: BudgetID?
-    /// The object names that the user can type to accept this problem. Empty if it cannot be accepted. Nil means the
-    /// default: the pod and its workload, or else the PDB or node.
+    /// The names that the user can type to accept this problem. Empty if it cannot be accepted. If nil, the names of
+    /// the pod and its workload are used. Without a pod, the name of the PDB or node is used.
     var subjects: [String]?
     var fact: ReleaseChangeID?
     var message: LocalizableMessage

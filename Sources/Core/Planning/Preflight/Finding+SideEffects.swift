@@ -1,6 +1,6 @@
 extension Finding {
-    /// True for a side effect of a drain, such as the downtime of a single replica. False for an accepted blocking
-    /// finding, which has a `subject`.
+    /// True if the finding describes a side effect of a drain, such as a single replica's downtime. Blocking findings
+    /// never count, even if the user has accepted them. An accepted finding has a `subject`.
     fileprivate var isSideEffect: Bool {
         severity != .obstacle && subject == nil && Self.sideEffectRules.contains(rule)
     }
@@ -12,7 +12,8 @@ extension Finding {
 }
 
 extension [Finding] {
-    /// Drops the findings about side effects on other nodes than `nodes`, because those are not drained.
+    /// Keeps a finding about a side effect only if its node is in `nodes`. The other nodes are not drained. Findings
+    /// without a node are kept.
     func keepingSideEffects(onlyOn nodes: Set<String>) -> [Finding] {
         filter { finding in !finding.isSideEffect || finding.node.map(nodes.contains) != false }
     }

@@ -6,7 +6,7 @@ struct UnschedulableReason {
     var why: LocalizableMessage
     var fix: LocalizableMessage
 
-    /// Adds why the pod cannot wait for its own node either. In the message, `reason.why` follows the node's name.
+    /// Extends the message: the pod also cannot wait for its own node. `reason.why` is appended to the node's name.
     mutating func add(_ reason: (why: LocalizableMessage, fix: LocalizableMessage?), waitingFor node: String) {
         why += "; and it cannot wait for \(node)\(reason.why)"
         fix += reason.fix.map { ", or \($0)" } ?? ""
@@ -36,7 +36,7 @@ struct PodNodeMismatchSummary {
     /// True if some other node can run the pod's images, regardless of other mismatches.
     private var hasNodeForImages = false
 
-    /// Records why each other node does not match the pod. `returns` is true if the pod's node returns to service.
+    /// Checks the pod against all other nodes, and records why each one does not match.
     init(
         _ cluster: Cluster,
         _ pod: Pod,

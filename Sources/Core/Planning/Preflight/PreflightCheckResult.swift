@@ -10,7 +10,7 @@ struct PreflightCheckResult {
         var duration: LocalizableMessage
     }
 
-    /// The findings that go into the plan unchanged. Unlike with `obstacles`, the user cannot accept them.
+    /// These findings go into the plan unchanged. The user can override only `obstacles`, not these.
     var findings: [Finding] = []
     var obstacles: [DrainObstacle] = []
     /// The nodes that must not be drained. The user cannot override this by accepting findings. For each node, a
@@ -20,8 +20,8 @@ struct PreflightCheckResult {
     var ignoredNodes: Set<Int> = []
     /// Pods that fit on no other node, and may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
-    /// The waivers (accepted findings) that this check has used, so that they are not reported as unused. Those that
-    /// match `obstacles` need not be listed.
+    /// Lists the waivers (accepted findings) that this check has used. Other waivers may be reported as unused. Waivers
+    /// for `obstacles` need no entry.
     var usedWaivers: Set<Waiver> = []
     /// The outages that the user has accepted. `PreflightRunner` adds each one to the existing warnings about its pod.
     var waivedOutages: [WaivedOutage] = []

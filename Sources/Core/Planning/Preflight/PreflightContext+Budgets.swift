@@ -17,8 +17,8 @@ extension PreflightContext {
         return budgetChange(pods, under: limit, workload) + quorumWarning
     }
 
-    /// Describes how to let `pods` pods be down at once. On Kubernetes, prefers adding a PDB, because
-    /// `--default-budget` affects all workloads.
+    /// Advises how to allow `pods` unavailable pods at once. For a Kubernetes workload without a PDB, it suggests
+    /// adding one. The alternative, `--default-budget`, would affect all workloads.
     private func budgetChange(_ pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage
     {
         if !limit.isDefault { return "let the \(wording.budget) \(limit.name) allow \(pods)" }

@@ -6,8 +6,8 @@ extension PreflightContext {
         indexed.mayWaitForNode(pod, for: node, isUncordoned: assumesUncordon(node))
     }
 
-    /// True if the checks ignore the node's cordon, which another user or tool has set. Unless the user has accepted
-    /// that cordon, it must be removed before the run anyway.
+    /// True if the checks pretend that the node is uncordoned. This applies to a cordon from another user or tool,
+    /// which must be removed before the run anyway. False if the user has accepted that cordon.
     private func assumesUncordon(_ node: Int) -> Bool {
         indexed.node(node).staysCordoned && waivers.matchingWaiver(for: .externalCordon, [nodeName(node)]) == nil
     }
@@ -74,15 +74,16 @@ extension PreflightContext {
         )
     }
 
-    /// Explains why the pod could not return to its own node, even if it were empty. In the message, `why` follows the
-    /// node's name.
+    /// Explains why the pod could not return to its own node, even if that node were empty. `why` is appended to the
+    /// node's name: `node-1, which stays cordoned`.
     func reasonNotToReturn(_ pod: Int, to node: Int) -> (why: LocalizableMessage, fix: LocalizableMessage?)? {
         if !indexed.letsPodsWait { return nil }
         let fits = indexed.fitsWhenEmpty(node, pod)
         var reason = mismatch(of: pod, with: node)
         if reason == nil, let (why, fix) = misschedulingReason(pod) { reason = (": \(why)", fix) }
         if let (why, fix) = reason {
-            // Include `fix` only if it solves the whole problem: the pod must also fit, and its PDB must let it wait.
+            // Offer `fix` only if nothing else is wrong. The pod must fit on its node, and its PDB must let it stay
+            // Pending.
             return (why: why, fix: fits && budgetsAllowWaiting(of: pod, on: node) ? fix : nil)
         }
         if !fits { return (why: ": its next pod asks for more than that node has", fix: nil) }
@@ -94,7 +95,8 @@ extension PreflightContext {
         )
     }
 
-    /// Explains why the pod's own node no longer admits it. In the message, the text follows the name of the node.
+    /// Explains why the pod's own node no longer accepts the pod. The text is appended to the node's name: `node-1,
+    /// which stays cordoned`.
     private func mismatch(of pod: Int, with node: Int) -> (LocalizableMessage, LocalizableMessage?)? {
         let home = indexed.node(node)
         if home.staysCordoned, !assumesUncordon(node) {
@@ -137,8 +139,8 @@ extension PreflightContext {
     /// Builds the blocking finding for a pod that fits on no other node.
     ///
     /// - Parameters:
-    ///   - searchFailed: True if the node could not be planned, even with the findings that the user has accepted.
-    ///   - mayReturn: False if pod affinity or topology spread also keeps the pod off its own node.
+    ///   - searchFailed: True if planning the node failed despite the user's waivers (accepted findings).
+    ///   - mayReturn: False if pod affinity or topology spread prevents the pod's return to its own node.
     func obstacle(
         forUnschedulable pod: Int,
         on node: Int,
@@ -147,8 +149,8 @@ extension PreflightContext {
         mayReturn: Bool = true
     ) -> DrainObstacle {
         let id = indexed.pod(pod).id
-        // Suggest leaving the pod Pending only if it can return to its node. Check its original node too, because the
-        // user's acceptance is checked against that node.
+        // Suggest leaving the pod Pending only if it can return to this node. Its original node must admit it too:
+        // Evenkeel later checks the user's permission against that node.
         let mayReturn =
             mayReturn && indexed.fitsWhenEmpty(node, pod) && !indexed.soleNodeWebhookPods.contains(id)
             && [node, indexed.initialNode[pod] ?? node].allSatisfy {
@@ -167,7 +169,8 @@ extension PreflightContext {
         )
     }
 
-    /// True if the node's other pods can still be evicted while this pod is Pending, and so counts as disrupted.
+    /// True if the drain can finish while this pod stays Pending. A Pending pod uses up one of the disruptions that its
+    /// PDB allows.
     private func budgetsAllowWaiting(of pod: Int, on node: Int) -> Bool {
         var areEnough = true
         ledger.forEachLimit(of: pod) { limit in
@@ -176,7 +179,7 @@ extension PreflightContext {
             for other in indexed.evictablePods[node] {
                 ledger.forEachLimit(of: other) { evictions += $0 == limit ? 1 : 0 }
             }
-            // Assume that at least one eviction is allowed, because a limit of zero gets its own finding.
+            // Treat a limit of zero as one. A separate finding reports a limit of zero.
             if evictions > max(1, ledger.allowedOnNode(limit)) { areEnough = false }
         }
         return areEnough

@@ -57,8 +57,8 @@ extension PreflightContext {
         )
     }
 
-    /// True if the disruption limit, such as a PDB, covers several workloads and never lets all their healthy pods be
-    /// evicted at once.
+    /// True if several workloads share this disruption limit (such as a PDB), and it always keeps one healthy pod
+    /// running.
     private func keepsOneMember(_ limit: Int) -> Bool {
         ledger.limits[limit].podCountByWorkload.count > 1 && ledger.limits[limit].healthy > ledger.allowed[limit]
     }
@@ -69,14 +69,14 @@ extension PreflightContext {
 private struct ReplicatedSystemKey: Hashable {
     private var kind: String
     private var manager: OwnerReference?
-    /// The first of the single-pod workloads that are behind the same Service as this pod. Nil if there are none.
+    /// Several single-pod workloads can share one Service. The first workload identifies that group. Nil if the pod is
+    /// in no such group.
     private var serviceGroup: WorkloadID?
     private var names: [String?]
 
     private static let nameLabels = ["app", "k8s-app", "app.kubernetes.io/name", "app.kubernetes.io/component"]
 
-    /// Creates the key from the owner of the pod's workload, or from a Service that it shares with other single-pod
-    /// workloads. Nil if it has neither.
+    /// Creates the key for a pod. Nil unless its workload has an owner, or is in `Cluster.serviceGroups`.
     init?(_ pod: Pod, in cluster: Cluster) {
         guard let id = pod.workload else { return nil }
         kind = id.kind

@@ -41,8 +41,8 @@ final class PreflightContext {
         acceptsWaivers(for: rule) ? waivers.matchingWaiver(for: rule, subjects) : nil
     }
 
-    /// Whether the user can accept a finding of this rule. A pod that fits nowhere else cannot be accepted if its node
-    /// never comes back.
+    /// True if the user can accept findings of this rule. A finding that a pod fits on no other node is acceptable only
+    /// if the pod's node comes back.
     func acceptsWaivers(for rule: Finding.Rule) -> Bool {
         request.letsPodsWait || !ActiveWaivers.placementRules.contains(rule)
     }

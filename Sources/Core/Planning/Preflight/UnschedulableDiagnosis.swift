@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension PlacementRuleKinds {
-    /// Maps each scheduling rule to the finding rule that reports it, in reporting order. A PDB deadlock (`.rounds`) is
-    /// reported before pod affinity.
+    /// Pairs each scheduling rule with its finding rule. Findings are reported in this order. `.rounds` means a PDB
+    /// deadlock, and comes before pod affinity.
     static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRuleKinds)] = [
         (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
         (.budgetDeadlock, .rounds),
@@ -145,7 +145,8 @@ struct UnschedulableDiagnosis {
         return nil
     }
 
-    /// The other nodes on which the pod may run. If there are none, all other schedulable nodes.
+    /// Returns the nodes where the pod may run, except `node`. If there are none, returns all schedulable nodes except
+    /// `node`.
     private func candidateNodes(of pod: Int) -> [Int] {
         let others = indexed.nodeFilters.nodes(for: pod).filter { $0 != node }
         return others.isEmpty

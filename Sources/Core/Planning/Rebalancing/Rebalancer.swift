@@ -8,8 +8,8 @@ package import ClusterModel
 package struct Rebalancer: IteratorProtocol {
     /// The maximum number of moves in one run.
     package static let maxMoves = 50
-    /// How much emptier the new node must be after a move than the old node was before it. 0.1 means 10 percentage
-    /// points.
+    /// A move must gain at least this much utilization. Example with 0.1: a pod leaves a node at 80 %. Its new node may
+    /// then reach at most 70 %.
     private static let minUtilizationGap = 0.1
     /// Pods are moved away from at most this many of the fullest nodes.
     private static let maxSourceNodes = 50

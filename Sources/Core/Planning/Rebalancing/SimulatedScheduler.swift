@@ -63,8 +63,8 @@ struct SimulatedScheduler {
         nodeOfPod[pod] = node
     }
 
-    /// Returns the table with the pod's requests on this node. On a new node, the pod is recreated from its template,
-    /// whose requests may differ.
+    /// Returns the table of resource requests to use for `pod` on `node`. A moved pod is recreated from its template,
+    /// so its requests may differ.
     private func requestTable(for pod: Int, on node: Int) -> ResourceAmountMatrix {
         indexed.initialNode[pod] == node ? indexed.currentRequests : indexed.requests
     }

@@ -10,8 +10,8 @@ struct ActiveWaivers: Sendable {
     private let waivesPlacement: Bool
     private let ownCordons: [Waiver]
 
-    /// Collects the policy's waivers (accepted findings) that are still valid at `moment`. A waiver with a
-    /// `cordonOwner` must also be in `ownCordons`.
+    /// Collects the policy's unexpired waivers (accepted findings). Waivers with a `cordonOwner` are taken only from
+    /// `ownCordons`.
     init(policy: MaintenancePolicy, moment: Instant, ownCordons: [Waiver] = []) {
         self.ownCordons = ownCordons.filter { moment < $0.expires }
         self.policy = policy
@@ -35,10 +35,10 @@ struct ActiveWaivers: Sendable {
 
     func waives(_ rule: Finding.Rule, _ subjects: [String]) -> Bool { waiver(rule, subjects) != nil }
 
-    /// The rules of findings about a PDB or other disruption limit that allows no eviction.
+    /// These kinds of findings mean that a disruption limit, such as a PDB, blocks all evictions.
     static let budgetRules: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
 
-    /// The rules whose waivers let a PDB be broken in a cluster of one node.
+    /// In a one-node cluster, the user can allow a PDB violation by accepting any of these kinds of findings.
     static let oneNodeRules: [Finding.Rule] = [.oneNodeBudget] + budgetRules
 
     /// The finding rules which report that a pod fits on no other node.
@@ -74,7 +74,7 @@ enum PodEvictionOutcome: UInt8, Sendable {
 }
 
 extension ActiveWaivers {
-    /// The rules whose acceptance by the user also accepts a finding of `rule`.
+    /// The user can accept a finding of `rule` by naming any of these rules.
     private static func relatedRules(of rule: Finding.Rule) -> [Finding.Rule] {
         if rule == .oneNodeBudget { return oneNodeRules }
         if budgetRules.contains(rule) { return budgetRules }
@@ -84,7 +84,8 @@ extension ActiveWaivers {
         return rule.isWaivable ? [rule] : []
     }
 
-    /// Returns the waiver that accepts the cordon which the plan's author has set on this node.
+    /// The user may have cordoned this node before making the plan. Returns the waiver that lets the plan include it
+    /// anyway.
     func ownCordon(of node: String) -> Waiver? { ownCordons.first { $0.subject == node } }
 
     /// Finds the waiver that accepts a blocking finding of this rule. A waiver for a related rule also matches; see

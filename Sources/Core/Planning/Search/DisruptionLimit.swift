@@ -30,8 +30,8 @@ struct DisruptionLimit {
 
     /// The Kubernetes operator that relaxes the PDB when a node is cordoned. It lets one node be drained at a time.
     var managingOperator: DisruptionBudget.ManagingOperator?
-    /// The Kubernetes operator that manages the PDB. Set only if the operator needs more than a cordon before it
-    /// relaxes the PDB.
+    /// The Kubernetes operator that manages the PDB, if a cordon alone does not make it relax the PDB. See
+    /// `ManagingOperator.condition`.
     var conditionalOperator: DisruptionBudget.ManagingOperator?
     /// The reason why the Kubernetes operator that manages the PDB will not allow an eviction.
     var operatorBlocker: EvictionBlockReason?
@@ -45,11 +45,12 @@ struct DisruptionLimit {
     var allowedOnNode = 0
     /// True if all pods on one node may be down during its maintenance, even if they are more than `allowed`.
     var toleratesNodeOutage = false
-    /// The number of pods that are down together in a cluster of one node. Nil if the limit allows that.
+    /// In a single-node cluster, a drain takes all pods of this limit down together. This is their number. Nil if the
+    /// limit allows that outage.
     var podsDownWithOnlyNode: Int?
 
-    /// The index of an unhealthy pod that would normally block evictions. Set only if the workload has no PDB, and
-    /// Evenkeel allows one eviction anyway.
+    /// Evenkeel may allow one eviction although a pod is unhealthy. This is the index of that pod. Only set for
+    /// workloads without a PDB.
     var toleratedUnhealthyPod: Int?
 
     /// The value of `allowed` before the user overrode this limit. Nil if the user did not override it.
@@ -62,7 +63,7 @@ struct DisruptionLimit {
     /// True if the limit allows no eviction even when all pods are healthy.
     var isImpossible: Bool { desired >= expected && (expected > 0 || !isDefault) }
 
-    /// The maximum number of evictions that the limit allows in a wave with this many eviction rounds.
+    /// How many pods a wave may evict in `rounds` batches. For example, 3 batches of 2 pods allow 6 evictions.
     func maxEvictions(inRounds rounds: Int) -> Int { managingOperator == nil ? rounds * allowed : 1 }
 
     /// How many batches these evictions need. For example, 6 evictions need 3 batches if 2 are allowed at once. Nil if
@@ -76,7 +77,8 @@ struct DisruptionLimit {
 extension DisruptionLimit {
     /// Creates the disruption limit for a PDB.
     ///
-    /// - Parameter finishedPods: Only pods of controllers without a replica count, such as Jobs.
+    /// - Parameter finishedPods: The PDB's finished pods. Pass a pod only if its controller has no replica count, like
+    ///   a Job.
     init(
         _ budget: DisruptionBudget,
         pods: [Int],
@@ -130,8 +132,8 @@ extension DisruptionLimit {
         pods.lazy.flatMap { cluster.volumes(of: cluster.pods[$0]) }.first { !$0.isForManyNodes }?.claim
     }
 
-    /// Records that a Kubernetes operator will relax the PDB during a drain. If the PDB allows no eviction only because
-    /// pods are unhealthy, it still blocks the drain.
+    /// Records that a Kubernetes operator will relax the PDB during a drain. A PDB that is exhausted by unhealthy pods
+    /// still blocks the drain.
     private mutating func delegate(to manager: DisruptionBudget.ManagingOperator) {
         if manager.condition != nil {
             conditionalOperator = manager
@@ -160,8 +162,8 @@ extension DisruptionLimit {
         } else {
             expected = cluster.workloads[workload]?.replicas ?? pods.count
         }
-        // Evenkeel's default limit is not a real PDB, so it must not block a node forever. In the cases below, all its
-        // pods on one node may be down together.
+        // This workload has no PDB, so Evenkeel applies its own limit. That limit must not block a node forever. In the
+        // cases below, it lets all its pods on one node go down together.
         let home = pods.first.map { cluster.pods[$0].node }
         toleratesNodeOutage =
             isShared || workload.hasInterchangeablePods || pods.allSatisfy { cluster.pods[$0].node == home }
@@ -192,7 +194,7 @@ extension DisruptionLimit {
 }
 
 extension DisruptionBudget.ManagingOperator {
-    /// Whether the database or other workload has a second pod for a failover, or needs none.
+    /// True if the workload has a second pod to fail over to. Also true if this operator needs no failover.
     fileprivate func canFailOver(in cluster: Cluster, namespace: String) -> Bool {
         guard let failoverPeers else { return true }
         let all = cluster.pods.lazy.filter {

@@ -26,8 +26,8 @@ struct DisruptionLimitTable {
         var memo = SelectorMatchCache()
         let selecting = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
         var members: [[Int]] = Array(repeating: [], count: cluster.budgets.count)
-        // Also collect each PDB's finished pods whose controller has no replica count, such as a Job. Even a finished
-        // pod of this kind can keep Kubernetes from computing the PDB's status.
+        // Also collect finished pods if their controller has no replica count, as with a Job. Such a pod can make
+        // Kubernetes fail to compute the PDB's status.
         var finishedMembers = members
         for (pod, budgets) in selecting.enumerated() where !budgets.isEmpty {
             if !cluster.pods[pod].isFinished {
@@ -76,8 +76,8 @@ struct DisruptionLimitTable {
         if let node = cluster.onlyNode { markBudgets(brokenBy: node, in: cluster, waivers) }
     }
 
-    /// Finds the PDBs that the drain of the cluster's only node would break. With a waiver, all their pods leave in one
-    /// round.
+    /// Marks the PDBs that a drain would violate in a one-node cluster. If the user accepts that, all pods of the PDB
+    /// are evicted at once.
     private mutating func markBudgets(brokenBy node: String, in cluster: Cluster, _ waivers: ActiveWaivers) {
         var evictions: [Int: Int] = [:]
         for (index, pod) in cluster.pods.enumerated() where pod.isEvictable && !pod.terminating {
@@ -86,7 +86,8 @@ struct DisruptionLimitTable {
         for (index, count) in evictions where !limits[index].isDefault && count > limits[index].allowedOnNode {
             let limit = limits[index]
             let isWaived = waivers.matchingWaiver(for: .oneNodeBudget, [limit.waiverSubject, node]) != nil
-            // A PDB that keeps a single pod blocks a drain in any cluster, so it has its usual finding and waiver.
+            // Skip a PDB that forbids evicting its one pod. Such a PDB blocks drains in larger clusters too, so the
+            // normal PDB finding covers it.
             if count == 1, limit.managingOperator == nil, !isWaived || limit.allowedWithoutWaiver != nil { continue }
             limits[index].podsDownWithOnlyNode = count
             limits[index].toleratesNodeOutage = true
@@ -99,8 +100,7 @@ struct DisruptionLimitTable {
         perNodeLimits.isEmpty || !perNodeLimits.contains(limit) ? rounds * allowed[limit] : 1
     }
 
-    /// How many pods of one node may stay down during that node's whole maintenance, according to this disruption limit
-    /// (such as a PDB).
+    /// How many pods this disruption limit, such as a PDB, allows to be down during one node's whole maintenance.
     func allowedOnNode(_ limit: Int) -> Int { max(allowed[limit], limits[limit].allowedOnNode) }
 
     /// Calls `body` with each disruption limit (such as a PDB) that the pod's eviction counts against.

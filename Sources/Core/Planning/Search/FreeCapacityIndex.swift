@@ -66,8 +66,8 @@ struct FreeCapacityIndex {
         }
     }
 
-    /// Converts one pod's requests into a query for ``first(from:having:)``. A resource that the pod does not request
-    /// matches every indexed node.
+    /// Converts one pod's requests into a query for ``first(from:having:)``. If the pod does not request a resource,
+    /// any free amount of it is enough.
     func query(_ requests: ResourceAmountMatrix, _ row: Int) -> [Int64] {
         (0..<width).map { requests[row, $0] > 0 ? requests[row, $0] : Self.notIndexed + 1 }
     }

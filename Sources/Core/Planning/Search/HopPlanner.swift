@@ -104,7 +104,8 @@ package struct HopPlanner: Sendable {
         guard let draftVerification else { return { _ in true } }
         var verifier = PlanVerifier(cluster: cluster, policy: policy, request: request)
         verifier.ownCordons = ownCordons
-        // The machines that are no Nodes are verified only with the complete plan.
+        // Leave out machines outside Kubernetes, such as external etcd members. They are verified later, with the
+        // complete plan.
         var forNodes = request
         forNodes.machines = []
         return { [verifier, forNodes] draft in

@@ -39,8 +39,8 @@ final class IndexedCluster: Sendable {
     /// True if the drained nodes return to service. An evicted pod that fits nowhere else may then stay Pending until
     /// its node is back.
     let letsPodsWait: Bool
-    /// The pods that are the only backend of an admission webhook for Node objects. They must move to another node,
-    /// because the uncordon needs the webhook.
+    /// Each of these pods is the only backend of an admission webhook for Nodes. The uncordon needs that webhook, so
+    /// the pod must move to another node.
     let soleNodeWebhookPods: Set<PodID>
     /// For each resource: 1 divided by the average capacity of a node. This makes CPU, memory and other resources
     /// comparable.
@@ -105,8 +105,8 @@ final class IndexedCluster: Sendable {
 
     /// Computes what happens to each pod after its eviction.
     ///
-    /// A pod may wait for its own node only if that node would accept it again. It must not wait if the uncordon needs
-    /// the pod's admission webhook.
+    /// A pod may stay Pending until its node is back, but only if the node would accept it again. The only pod of an
+    /// admission webhook for Nodes must move, because the uncordon needs it.
     private static func evictionResults(
         of cluster: Cluster,
         _ waivers: ActiveWaivers,
@@ -260,8 +260,8 @@ struct InitialPodPlacement: Sendable {
 
     /// Adds a pod to the counts for inter-pod rules, such as affinity.
     ///
-    /// A terminating pod satisfies no affinity, but still counts in `totals`. The reason: the scheduler ignores an
-    /// unmet affinity only while no matching pod exists at all.
+    /// A terminating pod cannot satisfy an affinity, but it still counts in `totals`. The scheduler lets a group's
+    /// first pod start only if no matching pod exists, not even a terminating one.
     private mutating func countForRules(_ pod: Int, on node: Int?, _ relations: InterPodRules, isTerminating: Bool) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         let kind = relations.ruleSets[Int(relations.ruleSetOfPod[pod])]

@@ -8,9 +8,9 @@ struct PlacementRuleKinds: OptionSet, Hashable {
     /// The rule that pods which share a `ReadWriteOnce` volume must be on the same node.
     static let sharedVolume = Self(rawValue: 16)
     static let capacity = Self(rawValue: 32)
-    /// The rule that PDBs let the pods move only one after another, and not all at once.
+    /// PDBs force the pods to move in batches, not all at once.
     static let rounds = Self(rawValue: 64)
-    /// The pod's node selector and similar requirements. The search can ignore them only for a pod that is pinned to
+    /// The pod's node selector and similar requirements. The search may ignore them, but only if they pin the pod to
     /// its current node.
     static let nodeRequirements = Self(rawValue: 128)
 }
@@ -22,15 +22,16 @@ struct InterPodRuleCheck {
     private let relaxed: PlacementRuleKinds
     /// For each topology spread constraint of the pod: the lowest number of matching pods in any domain.
     private let minCounts: [Int32]
-    /// True if no pod matches the pod's affinity yet, except the pod itself. The scheduler then lets the pod start.
+    /// True if the pod matches its own affinity, and no other pod matches yet. The scheduler lets such a first pod
+    /// start.
     private let mayStartWithoutMatch: Bool
-    /// The pod's old node, if pods that satisfy its affinity still run there. Those pods are evicted later.
+    /// The pod's old node. Set only while the pods that satisfy its affinity still wait there for their eviction.
     private let origin: Int?
 
     /// Prepares to check `pod` on its candidate nodes.
     ///
     /// - Parameters:
-    ///   - mayBeFirst: Whether the pod may start as the first of a group with affinity to each other.
+    ///   - mayBeFirst: If true, the pod's affinity may be unmet while no matching pod exists yet.
     ///   - defersSpread: If true, topology spread is checked only when the wave is complete.
     init(
         _ pod: Int,

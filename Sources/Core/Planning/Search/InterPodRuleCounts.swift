@@ -39,15 +39,15 @@ struct InterPodRuleCounts {
         countForAffinity(pod, on: node, by: change)
     }
 
-    /// Counts an evicted pod that waits for its node to be uncordoned. The pod counts for host ports and anti-affinity,
-    /// but not for affinity or topology spread.
+    /// Counts an evicted pod that waits for its node's uncordon. Host port and anti-affinity rules see this pod.
+    /// Affinity and topology spread rules do not.
     mutating func countWaitingPod(_ pod: Int, on node: Int, by change: Int32) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         add(ruleSet(of: pod).incrementedCounters.filter { !relations.counters[$0].isSpread }, node, change)
     }
 
-    /// Counts a pod for topology spread on its cordoned node. The pod is evicted last, so it still runs there while the
-    /// others are placed.
+    /// Counts `pod` on its cordoned node, for topology spread. This pod is evicted last. So it still runs there while
+    /// the other pods are scheduled.
     mutating func countLastEviction(_ pod: Int, on node: Int) {
         add(
             ruleSet(of: pod).incrementedCounters.filter {
@@ -70,8 +70,9 @@ struct InterPodRuleCounts {
         add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].satisfiedAffinityCounters, node, change)
     }
 
-    /// Records that a topology domain always has a running pod that satisfies an affinity rule. `index` is the domain's
-    /// position in `counts`.
+    /// Counts one more pod for an affinity rule. The topology domain is sure to have such a pod running at all times.
+    ///
+    /// - Parameter index: the domain's position in `counts`.
     mutating func addAlwaysRunningPod(to counter: Int, at index: Int) {
         totals[counter] += 1
         counts[index] += 1

@@ -54,7 +54,8 @@ struct InterPodRules: Sendable {
     let counters: [TopologyDomainCounter]
     /// For each topology key and node: the index of the node's domain. -1 if the node lacks that label.
     private let domainOf: [Int32]
-    /// Whether a node belongs to a set of nodes that topology spread includes. Indexed by set and node.
+    /// A topology spread constraint may count only a set of nodes. `isEligible[set * nodes + node]` is true if the node
+    /// is in that set.
     private let isEligible: [Bool]
     private let nodes: Int
     /// The length of the flat array that holds the pod counts of all inter-pod rules in all topology domains.
@@ -83,8 +84,8 @@ struct InterPodRules: Sendable {
     /// True if no pod has inter-pod rules.
     var isEmpty: Bool { ruleSets.count == 1 }
 
-    /// The position of the count for the node's topology domain, in the array of pod counts. -1 if the counter ignores
-    /// the node.
+    /// Each counter has one pod count per topology domain. Returns the array index of the count for this node's domain.
+    /// -1 if the counter ignores the node.
     func countIndex(_ counter: Int, _ node: Int) -> Int {
         let entry = counters[counter]
         let domain = Int(domainOf[entry.domains * nodes + node])

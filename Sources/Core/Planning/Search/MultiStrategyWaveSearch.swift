@@ -10,8 +10,7 @@ struct MultiStrategyWaveSearch {
     /// Checks a candidate plan. A candidate that fails does not replace the best candidate so far.
     var isValid: (PlanDraft) -> Bool
 
-    /// Finds the best candidate plan. A pod stays Pending until its own node is back only if the node cannot be drained
-    /// in any other way.
+    /// Finds the best candidate plan. Leaving a pod Pending until its node is back is the last resort.
     ///
     /// - Parameter start: The initial placement of the pods. `start.task` names the nodes to drain.
     func best(from start: WaveSearchState) -> (draft: PlanDraft, end: WaveSearchState) {
@@ -30,8 +29,8 @@ struct MultiStrategyWaveSearch {
         found.flatMap { isValid($0.draft) ? $0 : nil }
     }
 
-    /// Moves heavily loaded nodes to earlier waves. The real scheduler deviates from the plan more with each wave, so
-    /// their pods might fit nowhere later.
+    /// Moves heavily loaded nodes to earlier waves. With each wave, the real pod placement differs more from the plan.
+    /// In a late wave, the pods of such a node might fit nowhere.
     private func withFullNodesFirst(
         _ found: (draft: PlanDraft, end: WaveSearchState),
         from ready: WaveSearchState
@@ -82,8 +81,9 @@ struct MultiStrategyWaveSearch {
         return wider.draft.unplanned.count < found.draft.unplanned.count ? wider : found
     }
 
-    /// How often a failed search is retried, each time with more pods allowed to stay Pending. One retry is not enough,
-    /// because problems of workers appear only after the control plane is planned.
+    /// The maximum number of retries for a failed search. Each retry lets more pods stay Pending.
+    ///
+    /// One retry is not enough: problems with workers appear only after the control plane is planned.
     private static let maxWaitingRetries = 4
 
     /// Runs the strategies. Returns the best plan, and the simulated cluster after its last wave.

@@ -32,7 +32,8 @@ struct NodeDrainRanking {
         return late.isEmpty ? order : order.filter { !late.contains($0) } + order.filter(late.contains)
     }
 
-    /// How urgent the node's drain is: the highest `remainingRounds` among the disruption limits of its pods.
+    /// How urgent the node's drain is. Each PDB or other limit of its pods still needs some batches of evictions. The
+    /// highest number is the urgency.
     func urgency(of node: Int, in state: WaveSearchState) -> Double {
         state.limitUsage[node].reduce(0) { max($0, remainingRounds[$1.limit]) }
     }

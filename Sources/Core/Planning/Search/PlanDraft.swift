@@ -39,7 +39,7 @@ struct PlanDraft {
 
     var extraRounds: Int { waves.reduce(0) { $0 + $1.extraRounds } }
 
-    /// How many nodes with a database primary are drained before some other worker. Such nodes should go last.
+    /// The number of database primary nodes that are drained too early. They should come after all other workers.
     var earlyPrimaries: Int { waves.earlyPrimaries }
 
     /// The number of canary waves after the first one. Each adds its observation time to the run.

@@ -3,7 +3,7 @@
 /// The bounds assume that only the pods in `podsWaitingForNode` may stay Pending until their own node is back.
 struct PlanLowerBoundsCalculator {
     let bounds: PlanLowerBounds
-    /// The minimum number of evictions in a plan that has the fewest waves.
+    /// A plan with the fewest possible waves needs at least this many evictions.
     private let evictionsInFewestWaves: Int
     /// The number of pods that may stay Pending until their own node is back.
     private let maxWaitingPods: Int
@@ -109,9 +109,10 @@ struct PlanLowerBoundsCalculator {
         return counts.reduce(0) { max($0, ledger.limits[$1.key].rounds(for: $1.value) ?? 0) }
     }
 
-    /// The minimum number of eviction batches: the sum over all nodes, divided by the maximum wave size.
+    /// A lower bound for the plan's number of eviction batches.
     ///
-    /// This is a lower bound, because a wave needs at least the average of its nodes.
+    /// A wave needs at least as many batches as its average node. So add up the batches of all nodes, and divide by the
+    /// maximum wave size.
     private static func minRoundsForNodes(
         _ indexed: IndexedCluster,
         _ ledger: DisruptionLimitTable,

@@ -15,7 +15,7 @@ struct SearchStrategy {
     var prefersSingleMoves: Bool
     /// If true, a node whose pods would move twice is left for a later wave, if the later waves have room.
     var defersDoubleMoves: Bool
-    /// If true, pods may move to a node even if that slows down its later drain. This can save a wave.
+    /// If true, the search may put pods on a node although its own drain then takes longer. This can save a wave.
     var allowsExtraRounds = false
     /// The amount of randomness in the order of nodes.
     var noise: Double

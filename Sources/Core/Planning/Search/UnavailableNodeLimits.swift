@@ -48,8 +48,8 @@ struct WaveSearchInput: Sendable {
     /// The nodes that run the current leader of the controller manager or the scheduler. They are drained after the
     /// other API server nodes.
     var leaders: Set<Int> = []
-    /// The workers that run a database primary. They are drained last, if that needs no extra wave. The primary then
-    /// fails over to a pod that has already moved.
+    /// The workers that run a database primary. The primary should fail over to a replica that has already moved. So
+    /// these workers are drained last, unless that adds a wave.
     var primaryNodes: Set<Int> = []
     /// The number of canary nodes: workers that are maintained first, and are then observed before a larger wave
     /// begins. Nil if the policy asks for none.
@@ -61,9 +61,9 @@ struct WaveSearchInput: Sendable {
     var controlPlane: [Int] { apiServerNodes + etcdNodes }
     var nodes: [Int] { controlPlane + workers }
 
-    /// The maximum size of the next worker wave, and whether it is a canary (a small test wave).
+    /// Returns the maximum size of the next worker wave, and whether it is a canary (a small test wave).
     ///
-    /// If a canary wave was smaller than the policy asks, another one follows with the missing nodes.
+    /// Canary waves repeat until they cover as many nodes as the policy asks.
     func nextWave(after waves: [DraftWave]) -> (most: Int, isCanary: Bool) {
         guard let canary else { return (limits.maxOut, false) }
         let watched = waves.reduce(0) { $0 + ($1.isCanary ? $1.nodes.count : 0) }

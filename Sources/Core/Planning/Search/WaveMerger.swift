@@ -1,5 +1,5 @@
-/// Merges waves that only a PDB keeps apart. Their pods are still evicted in turn, but their nodes are maintained in
-/// parallel. Each merge saves the time of one node maintenance.
+/// Merges waves that are separate only because of a PDB. The pods are still evicted in batches, but the nodes are
+/// maintained in parallel. Each merge saves the time of one node maintenance.
 struct WaveMerger {
     let draft: PlanDraft
     /// The simulated cluster after the control-plane waves, and before the first worker wave.
@@ -21,8 +21,10 @@ struct WaveMerger {
             && parts.reduce(0) { $0 + $1.rounds } <= maxRounds && !parts.contains(where: \.isCanary)
     }
 
-    /// The same plan in fewer waves, or nil if merging costs too much. Eviction batches may grow by 5%. Evictions may
-    /// grow by 1%, or by one per saved wave.
+    /// Returns the same plan in fewer waves, or nil if merging costs too much.
+    ///
+    /// Merging may add 5% more eviction batches. It may add 1% more evictions, or one eviction per saved wave if that
+    /// is more.
     func merged() -> (draft: PlanDraft, end: WaveSearchState)? {
         let found = [true, false].compactMap { merged(keepsOriginalMoves: $0) }
         return found.min { $0.draft.cost < $1.draft.cost }
@@ -53,9 +55,10 @@ struct WaveMerger {
         return (result, state)
     }
 
-    /// Takes the first wave in `parts` whose pods fit, and merges later waves into it. Nil if no wave fits.
+    /// Builds the next wave from `parts`. Takes the first wave that fits in the cluster, and merges later waves into
+    /// it. Nil if no wave fits.
     ///
-    /// - Parameter hasOriginalMoves: True if all pods have moved as in the original plan so far.
+    /// - Parameter hasOriginalMoves: True if the waves so far match the original plan.
     private func nextWave(
         _ parts: inout [DraftWave],
         _ state: inout WaveSearchState,
@@ -86,7 +89,8 @@ struct WaveMerger {
         return best.wave
     }
 
-    /// Whether more pods move twice if `part` is merged with `others`, instead of drained after them.
+    /// True if merging `part` with `others` makes more pods move twice. The comparison is with draining `part` after
+    /// `others`.
     private func causesMoreDoubleMoves(
         _ wave: DraftWave,
         _ end: WaveSearchState,

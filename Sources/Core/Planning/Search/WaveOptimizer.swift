@@ -69,7 +69,7 @@ struct WaveOptimizer {
         return best.draft.waves.count < before
     }
 
-    /// Tries to reduce the eviction rounds and the number of evictions, without adding a wave.
+    /// Looks for a plan with fewer evictions and fewer eviction batches, without adding a wave.
     private mutating func tryFewerEvictions(_ maxIdle: Int) {
         var assignment = currentAssignment
         var current = simulate(assignment, from: 0, of: nil)
@@ -168,8 +168,8 @@ struct WaveOptimizer {
         for wave in first..<assignment.waves.count {
             outcome.starts.append(state)
             let nodes = sortedSlowestFirst(carried + assignment.waves[wave], in: state)
-            // The wave's index does not tell whether it is the canary (the small first wave), because an earlier wave
-            // may be empty.
+            // Ask `nextWave` whether this is the canary (the small first wave). The index cannot tell, because earlier
+            // waves may be empty.
             let (maxNodes, isCanary) = start.task.nextWave(after: outcome.waves)
             carried = fillWave(with: nodes, upTo: maxNodes, assignment.seeds[wave], &state)
             outcome.waves.append(state.completeWave(isControlPlane: false, isCanary: isCanary))

@@ -186,9 +186,10 @@ struct WaveSearch {
         }
     }
 
-    /// Fills the wave with nodes whose pods need to move only once.
+    /// Fills the wave with nodes whose pods move only once.
     ///
-    /// Also adds urgent nodes: those with a PDB that needs a batch of evictions in every remaining wave.
+    /// Urgent nodes are added even if their pods move twice. A node is urgent if its PDB needs evictions in every
+    /// remaining wave.
     private mutating func fillWithSingleMoves(from candidates: [Int], upTo maxNodes: Int) {
         let wavesLeft = (pending.count + task.limits.maxOut - 1) / task.limits.maxOut
         var failures = 0

@@ -49,10 +49,11 @@ extension PlanVerifier.WaveReplay {
         PlanViolation.TopologyDomain(key: term.topologyKey, value: domains.values[domain])
     }
 
-    /// Checks that the pods can move in some order that satisfies each pod's required affinity. As in the scheduler,
-    /// only pods that match all terms count.
+    /// Checks that some order of the moves satisfies the required affinity of all pods. As in the scheduler, another
+    /// pod satisfies an affinity only if it matches all terms.
     ///
-    /// - Parameter mayBeFirst: True if all pods leave at once. A pod that matches its own terms may then start first.
+    /// - Parameter mayBeFirst: True if all pods leave at once. A pod that matches its own affinity may then start
+    ///   alone.
     func affinityViolations(
         _ moves: WaveEvictions,
         mayBeFirst: Bool
@@ -77,8 +78,9 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Finds the topology domains that always keep a pod that satisfies an affinity term. The pods move only within the
-    /// domain, and their PDB keeps one of them running.
+    /// Finds the topology domains where an affinity term stays satisfied during the whole wave.
+    ///
+    /// Example: the matching pods move only within one zone, and their PDB keeps one of them running.
     private func keptDomains(
         by matchingPods: Set<Int>,
         _ matches: PodAffinityMatchCounts,
@@ -95,10 +97,10 @@ extension PlanVerifier.WaveReplay {
         return moving.flatMap { limit, termDomains in termDomains.filter { $0.value > allowedEvictions[limit] }.keys }
     }
 
-    /// Counts the pods that satisfy a required affinity before the wave's pods move.
+    /// Counts the pods that satisfy a required affinity, before the wave's pods move.
     ///
-    /// Leaving pods are recorded separately. They matter, because the scheduler ignores an unmet affinity only while no
-    /// matching pod exists at all.
+    /// Pods that will leave are counted separately, because they still matter. The scheduler ignores an unmet affinity
+    /// only if no matching pod exists anywhere.
     private func countExisting(
         _ matchingPods: Set<Int>,
         in matches: inout PodAffinityMatchCounts,

@@ -28,13 +28,13 @@ extension PlanVerifier.WaveReplay {
             ?? majorityViolation(leaving, of: plane.eventMembers, voters: plane.eventMembers.count)
     }
 
-    /// Checks that etcd keeps its quorum while the `leaving` nodes are down. Draining a node that is already down makes
-    /// nothing worse, and is allowed.
+    /// Checks that etcd keeps its quorum while the `leaving` nodes are down. A node that is already down may always be
+    /// drained.
     ///
-    /// An etcd with one or two members always loses its quorum when one member is down. Its members may still be
-    /// drained, one at a time.
+    /// An etcd with one or two members cannot keep its quorum during maintenance. Its members may still be drained, one
+    /// at a time.
     ///
-    /// - Parameter outside: The number of further voters, on machines that are no Nodes.
+    /// - Parameter outside: The number of voting members on machines without a Node object.
     private func majorityViolation(
         _ leaving: [Int],
         of members: [String: ControlPlane.ComponentHealth],
@@ -50,8 +50,8 @@ extension PlanVerifier.WaveReplay {
         return present < majority ? .quorum(ready: present, needed: majority, members: count) : nil
     }
 
-    /// Checks that etcd keeps its quorum while a machine that is no Node is down. A member on a cordoned node still
-    /// votes, and a run asks all members again before it starts on the machine.
+    /// Checks that etcd keeps its quorum while this external machine is down. Members on cordoned nodes count, because
+    /// they still vote. The run queries all members again before it maintains the machine.
     func majorityViolation(without machine: ExternalMachine) -> PlanViolation.ControlPlaneViolation? {
         let (members, external) = (verifier.controlPlane.members, verifier.externalControlPlane)
         let count = members.count + external.members
@@ -75,8 +75,8 @@ extension PlanVerifier.WaveReplay {
         return inServiceCount(in: servers, without: leaving) == 0 ? .noServer(besides: node(last).name) : nil
     }
 
-    /// Counts the healthy control-plane members that stay up while the `leaving` nodes are down. If a member's node is
-    /// unknown, its pod's health decides.
+    /// Counts the healthy control-plane members that remain without the `leaving` nodes. A member on an unknown node
+    /// counts if its pod is healthy.
     private func inServiceCount(in nodes: [String: ControlPlane.ComponentHealth], without leaving: [Int]) -> Int {
         nodes.count { name, health in
             guard health == .healthy else { return false }

@@ -97,8 +97,8 @@ extension PlanVerifier {
             limitsOfPod = Array(repeating: .free, count: pods)
         }
 
-        /// Counts the pods of each workload without a PDB, sorted by workload. Workloads that share a limit have one
-        /// entry, under the first of them.
+        /// Counts the pods of each workload without a PDB, sorted by workload. Several workloads may share one limit.
+        /// They are then counted together, under the first workload.
         private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
@@ -170,8 +170,7 @@ private struct PodCountsPerDisruptionLimit {
     /// The sum of the workloads' desired replicas. For a workload without a replica count, its pods are counted
     /// instead.
     var expected = 0
-    /// True if the expected number of pods cannot be computed, because the controller of some pod may have no replica
-    /// count.
+    /// True if `expected` cannot be computed: some pod's controller may have no replica count.
     var isUncountable = false
     /// True if a pod has a volume that only one node can mount. Such a volume prevents the live migration of a virtual
     /// machine that runs in the pod.
@@ -269,11 +268,11 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         waiverSubject = "\(PodID(namespace: workload.namespace, name: workload.name))"
         let maxUnavailable = budget.roundedUp(of: expected)
         let isShared = groups == nil && cluster.serviceGroups[workload] != nil
-        // The user did not ask for Evenkeel's default limit, so it must not block a drain forever. For example, if all
-        // pods run on one node, they may all be down together.
+        // The workload has no PDB, so this limit is only Evenkeel's default. It must not block a drain forever. For
+        // example, if all pods run on one node, they may all be down together.
         toleratesNodeOutage = isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
-        // Allow one eviction despite unhealthy pods, if all replicas exist and at least half are healthy. Two must be
-        // healthy, so that one keeps serving.
+        // Unhealthy pods need not block every eviction. One is allowed if all replicas exist and at least half are
+        // healthy. At least two must be healthy, so that one keeps serving.
         let hasEnough = healthy >= max(2, (expected + 1) / 2) && limitCounts.nonTerminating >= expected
         let keepsOne = !isShared && workload.hasInterchangeablePods && hasEnough
         allowedOnNode = max(keepsOne ? min(1, maxUnavailable) : 0, maxUnavailable - max(0, expected - healthy))

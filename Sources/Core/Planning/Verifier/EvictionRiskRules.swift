@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Reports the risks that could keep the pod's replacement from running after the eviction, such as a scheduling
-    /// gate. Leaves out risks that the user has accepted.
+    /// Reports why the pod's replacement might not start after the eviction, for example because of a scheduling gate.
+    /// Skips risks that the user has accepted.
     func riskViolations(of index: Int) -> [PlanViolation.PodMoveViolation] {
         let pod = pod(index)
         let risks = verifier.riskFinder.risks(of: pod)

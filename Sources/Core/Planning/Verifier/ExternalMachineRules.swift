@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Verifies the work on the machines that are no Nodes. They get each version before the first wave of that version.
+/// Verifies the maintenance of control-plane machines without a Node object. These machines get each version before any
+/// node does.
 extension PlanVerifier {
     func machineViolations(of plan: Plan, at moment: Instant) -> [PlanViolation] {
         if plan.request.machines.isEmpty { return [] }

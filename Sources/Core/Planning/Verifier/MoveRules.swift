@@ -101,8 +101,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Checks that incoming pods leave room for Pending pods with this `nominatedNodeName`. Only a pod with a higher
-    /// priority may take that room.
+    /// Checks that the moved pods leave room for Pending pods nominated to this node (`nominatedNodeName`). Only a
+    /// higher-priority pod may take that room.
     private func nominationShortage(
         on node: Int,
         _ free: ResourceAmounts,

@@ -43,8 +43,8 @@ extension PlanVerifier {
         return count > canary.nodes ? [.canaryTooBig(count, limit: canary.nodes)] : []
     }
 
-    /// Checks that the node with the leading controller manager or scheduler is the last control-plane node to get each
-    /// version.
+    /// Checks that the leader gets each version last among the control-plane nodes. The leader is the node with the
+    /// active controller manager or scheduler.
     private func leaderViolations(_ waves: [Wave], at index: Int) -> [PlanViolation] {
         guard let leader = leader(of: waves[index]) else { return [] }
         let later = waves[(index + 1)...].lazy.filter { $0.version == waves[index].version }

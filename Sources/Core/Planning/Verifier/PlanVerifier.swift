@@ -112,8 +112,8 @@ package struct PlanVerifier: Sendable {
         var replay = WaveReplay(of: self, at: moment ?? plan.createdAt)
         let order = orderViolations(plan.waves)
         let ofWaves: [PlanViolation] = zip(plan.waves, order).flatMap { wave, orderProblems in
-            // Copy the simulated cluster only if the wave leaves pods Pending. Only their check needs the copy, and it
-            // is expensive.
+            // `needlessWaits` needs the simulated cluster from before the wave. The copy is expensive, so make it only
+            // if the wave leaves pods Pending.
             let before = wave.moves.contains { $0.to == $0.from } ? replay : nil
             let found = replay.perform(wave) + orderProblems
             return found.isEmpty ? before?.needlessWaits(in: wave) ?? [] : found

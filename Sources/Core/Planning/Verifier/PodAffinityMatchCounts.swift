@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Counts, by topology domain, the pods that satisfy the required pod affinity of a wave's moved pods.
+/// A moved pod may have a required affinity to other pods. This type counts those other pods in each topology domain.
 struct PodAffinityMatchCounts {
     private let interPodAffinity: InterPodAffinity
     private let affinityTerms: Set<Int>
@@ -52,8 +52,8 @@ struct PodAffinityMatchCounts {
         var domain: Int
     }
 
-    /// Returns the topology domains that `matchingPod` does not leave when it moves from `origin` to `node`. For
-    /// example, a move within one zone keeps the pod in that zone.
+    /// Returns the topology domains that contain both `origin` and `node`, such as a common zone. `matchingPod` stays
+    /// in these domains when it moves.
     func keptDomains(keptBy matchingPod: Int, from origin: Int, to node: Int) -> [AffinityTermDomain] {
         interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms).flatMap {
             number in
@@ -91,9 +91,9 @@ struct PodAffinityMatchCounts {
 
     /// Picks the pod in `arrivals` that starts next.
     ///
-    /// The scheduler lets a pod that matches its own affinity start while no other pod matches. So prefer a pod whose
-    /// start does not take that chance from another. If there is none, the verifier may reject a wave that would work
-    /// in another order.
+    /// A pod with affinity to itself may start anywhere, but only while no matching pod exists. Starting a matching pod
+    /// first could block it, so other pods are preferred. If every choice blocks a pod, the verifier may reject a wave
+    /// that works in another order.
     func nextPodToStart(of arrivals: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Int? {
         if !mayBeFirst || termSetsWithMatch == affinityTerms { return arrivals.firstIndex(where: satisfiesAffinity) }
         let ready = arrivals.indices.filter { satisfiesAffinity(arrivals[$0]) }

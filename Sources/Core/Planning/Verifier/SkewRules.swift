@@ -30,8 +30,8 @@ extension PlanVerifier.WaveReplay {
         return .skew(node(index).name, .downgrade(from: version, to: target), wave: wave)
     }
 
-    /// Checks that the target version has the node's distribution suffix, such as `+k3s1`. Uses the node's original
-    /// version, because intermediate versions may lack the suffix.
+    /// Checks that the node and the target version have the same distribution suffix, such as `+k3s1`. Intermediate
+    /// versions may lack the suffix, so the node's original version is used.
     private func distributionViolation(of index: Int, target: Version, wave: Int) -> PlanViolation? {
         guard let version = node(index).kubeletVersion, version.conflictsWithDistribution(of: target) else {
             return nil
@@ -79,7 +79,7 @@ extension PlanVerifier.WaveReplay {
 
     /// Checks that no kubelet becomes newer than the API server's `--emulated-version`.
     private func emulationViolations(_ members: [Int], _ target: Version, wave: Int) -> [PlanViolation] {
-        // A plan that makes a reversible upgrade final needs no check. It removes `--emulated-version` before it
+        // Skip the check in the last phase of a reversible upgrade. That phase removes `--emulated-version` before it
         // upgrades any worker.
         if verifier.request.trialPhase?.kind == .confirm { return [] }
         guard let emulated = verifier.cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return [] }
@@ -102,8 +102,8 @@ extension PlanVerifier.WaveReplay {
 
     private var controlPlane: [Int] { verifier.cluster.nodes.indices.filter(servesAPI) }
 
-    /// The versions of all API servers. Includes the version that the API reported in the snapshot, until a wave
-    /// upgrades the control plane. Controllers that are no Nodes are upgraded before the first wave.
+    /// The versions of all API servers. The snapshot's server version counts only until a wave upgrades the control
+    /// plane. It never counts if the plan upgrades external API servers, because those go before the first wave.
     private var apiServers: [Version] {
         let stated =
             hasUpgradedControlPlane || verifier.request.upgradesControllers ? nil : verifier.cluster.serverVersion

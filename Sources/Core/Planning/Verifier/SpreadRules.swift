@@ -2,9 +2,10 @@ import ClusterModel
 
 /// Verifies the scheduler plugin PodTopologySpread, for constraints with `DoNotSchedule`.
 extension PlanVerifier.WaveReplay {
-    /// Checks that every moved pod's topology domain stays within `maxSkew` of the emptiest domain.
+    /// Checks that no moved pod violates `maxSkew` in its new topology domain.
     ///
-    /// A pod that will stay Pending counts only if it is evicted last. It then still runs while the others are placed.
+    /// Pods that will stay Pending are normally not counted. The exception is a pod that is evicted last: it still runs
+    /// while the others are placed.
     mutating func spreadViolations(
         _ moves: WaveEvictions
     ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
@@ -55,8 +56,8 @@ extension PlanVerifier.WaveReplay {
         return eligible
     }
 
-    /// Returns the pods that are evicted last and then stay Pending until their own node is back. These pods still run
-    /// on their nodes while the scheduler places all other pods.
+    /// Returns the pods in `moves.waiting` that are evicted last. They are still running while the scheduler places the
+    /// other evicted pods.
     private func podsEvictedLast(_ moves: WaveEvictions) -> Set<Int> {
         if moves.waiting.isEmpty { return [] }
         let leaving = moves.arrivals.map(\.pod) + moves.waiting

@@ -1,9 +1,9 @@
 import ClusterModel
 
-/// Verifies the pods that the plan leaves Pending until their own node is back.
+/// Verifies the pods that stay Pending until their node is back.
 ///
-/// Such a pod must be recreated, and must fit only on its own node. Its downtime must not violate its PDBs. The user
-/// can override some of these rules.
+/// Each of these pods must be recreated after its eviction. It must fit on no other node. Its downtime must not violate
+/// a PDB. The user can override some of these rules.
 extension PlanVerifier.WaveReplay {
     func mayWaitForNode(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
@@ -87,8 +87,9 @@ extension PlanVerifier.WaveReplay {
             }
     }
 
-    /// Why the node would reject the pod after the node's maintenance. The `node.kubernetes.io/` taints are gone by
-    /// then, but a cordon of another user or tool remains.
+    /// Returns why the pod could not return to its node after the maintenance.
+    ///
+    /// Assumes that the `node.kubernetes.io/` taints are gone. Another user's or tool's cordon stays.
     private func returnViolation(of pod: Int, to node: Node) -> PlanViolation.DestinationNodeViolation? {
         if node.unschedulable, !isOwnCordon(node) { return .unschedulable }
         var back = node
@@ -109,8 +110,8 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// Finds a pod on the same node that cannot be evicted while `pod` is Pending, because `pod` uses up their PDB or
-    /// default limit.
+    /// While `pod` is Pending, it counts against its disruption limit, such as a PDB. Finds a pod on the same node that
+    /// then cannot be evicted.
     private func podBlocked(by pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         for limit in limitIndices(pod) where !toleratesNodeOutage(limit) {
             let matchingPods = leaving.filter { nodeOfPod[$0] == nodeOfPod[pod] && limitIndices($0).contains(limit) }
@@ -122,8 +123,10 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// Finds a pod that must not be evicted while `pod` is Pending. On other nodes, that is any pod of the same
-    /// workload or disruption limit. On the same node, it is a pod whose eviction would exceed the limit.
+    /// Finds a pod that must not be evicted while `pod` is Pending.
+    ///
+    /// A pod on another node conflicts if it shares the workload or a disruption limit. A pod on the same node
+    /// conflicts only if its eviction exceeds that limit.
     private func conflictingEviction(with pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         if let workload = verifier.cluster.pods[pod].workload,
             let away = leaving.first(where: {
@@ -146,7 +149,8 @@ extension PlanVerifier.WaveReplay {
         max(allowedEvictions[limit], verifier.disruptionsAllowed.limits[limit].allowedOnNode)
     }
 
-    /// Whether this disruption limit lets all its pods on one node be down during that node's maintenance.
+    /// True if this limit, such as a PDB, allows losing one whole node. All its pods on that node may be down during
+    /// the maintenance.
     private func toleratesNodeOutage(_ limit: Int) -> Bool {
         verifier.disruptionsAllowed.limits[limit].isPerNode
             || verifier.disruptionsAllowed.limits[limit].toleratesNodeOutage
@@ -222,9 +226,10 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the violation is an unmet affinity of a pod that waits for its own node.
+    /// True if a pod waits for its own node, and the violation is about that pod's affinity.
     ///
-    /// `needlessWaits` ignores these, because the scheduler moves other pods without regard to the waiting pod.
+    /// `needlessWaits` ignores such violations. The scheduler does not consider a waiting pod when it places other
+    /// pods.
     private func isUnmetReturnAffinity(_ claim: PlanViolation, in wave: Wave) -> Bool {
         guard case .target(let pod, _, .affinity, _) = claim else { return false }
         return wave.moves.contains { $0.pod == pod && $0.to == $0.from }

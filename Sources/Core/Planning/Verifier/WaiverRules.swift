@@ -18,8 +18,10 @@ struct VerifierWaivers: Sendable {
         waivers.contains { rules.contains($0.rule) && subjects.contains($0.subject) }
     }
 
-    /// The number of evictions that a disruption limit allows at once. If the user has overridden the limit with a
-    /// waiver, it allows at least one. In a cluster of one node, a waived PDB allows all.
+    /// Returns how many evictions `limit` allows at once.
+    ///
+    /// A waiver (a user's override) raises the number to at least one. In a single-node cluster, a waiver for a PDB
+    /// allows all evictions.
     func allowed(by limit: PlanVerifier.DisruptionsAllowed.BudgetAllowance, in cluster: Cluster) -> Int {
         if !limit.isDefault, let node = cluster.onlyNode,
             covers(Self.budgetRules.union([.oneNodeBudget]), [limit.waiverSubject, node])
@@ -46,8 +48,8 @@ extension PlanVerifier.WaveReplay {
         return waivers.covers([.barePod], ["\(self.pod(pod).id)"] + nodeNames)
     }
 
-    /// Whether the user allows evicting this pod although an annotation or another rule forbids it. A permission for a
-    /// node covers the pods that it had before the first wave.
+    /// True if the user allows this pod's eviction, although an annotation or another rule forbids it. The user may
+    /// also name a node. That covers the pods on that node before the first wave.
     func acceptsForbiddenEviction(_ pod: Int) -> Bool {
         let home = verifier.currentPods[pod].node.map { [$0] } ?? []
         return waivers.covers([.evictionForbidden], self.pod(pod).waiverSubjects + home)

@@ -20,16 +20,17 @@ package protocol RunJournal: Sendable {
     /// Returns all events of the run, including those from other computers that executed it earlier. The earliest
     /// computer comes first.
     func fullHistory(of run: String) async throws -> [RecordedEvent]
-    /// The ID of this computer's turn at executing the run. Nil if it has had no turn.
+    /// Identifies this computer's ownership of the run. Nil if this computer never executed the run.
     ///
-    /// A new turn starts when another computer takes the run over, for example after a crash.
+    /// Each takeover by another computer, for example after a crash, creates a new ID.
     func ownershipID(of run: String) async throws -> String?
     func samples(of run: String) async throws -> [RunHealthSample]
     /// The run's eviction and deletion requests, oldest first. Each is recorded before it is sent. Empty if this
     /// journal does not record them.
     func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
-    /// True if the disk has room only for the results of the current steps and the end of the run.
+    /// True if the disk is almost full. The journal can still record the current steps and the end of the run, but no
+    /// more.
     var isLowOnSpace: Bool { get async }
 }
 

@@ -2,14 +2,14 @@ package import ClusterModel
 
 /// A journal that lets Evenkeel on one computer take over a run that another computer has started.
 package protocol TransferableRunJournal: RunJournal {
-    /// Saves the `events` of another computer's run, and records that this computer continues the run.
+    /// Records that this computer takes over a run from another computer, and saves the run's `events`.
     ///
     /// - Parameters:
-    ///   - term: the ID of the other computer's turn at executing the run, if known.
-    ///   - instant: the time until which `events` is complete.
+    ///   - term: the other computer's ownership ID for this run, if known.
+    ///   - instant: `events` is complete up to this time.
     func takeOver(_ run: RunMetadata, events: [RecordedEvent], from term: String?, until instant: Instant) async throws
 
-    /// Records that another computer has taken over a run from this one, and has ended it.
+    /// Records that a run has ended on another computer, after a takeover.
     func recordRemoteEnd(
         _ run: RunMetadata,
         events: [RecordedEvent],

@@ -21,10 +21,10 @@ extension RunStateMachine {
         }
     }
 
-    /// True if it is certain that no playbook step is half done on the node.
+    /// True if the node certainly has no half-done playbook step.
     ///
-    /// The journal may miss a step that started just before a crash. So this is certain only after an abort or a quick
-    /// stop, when the run starts no steps.
+    /// After a crash, the journal may lack a started step. So this is true only during an abort, or after a halt
+    /// between steps. In both states, the run starts no steps.
     package func isBetweenSteps(_ node: String) -> Bool {
         let hasHalted = if case .halted = conclusion { stopsAfterCurrentStep } else { false }
         guard hasHalted || isAborting, let progress = nodes[node] else { return false }
@@ -45,8 +45,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Marks the step as half done while its undo script runs. After a crash, a resume then repeats the step, and an
-    /// abort repeats the undo.
+    /// Marks the step as half done while its undo script runs. This makes a crash safe: `resume` runs the step again,
+    /// and `abort` runs the undo script again.
     mutating func beginUndo(of step: Int, on node: String) {
         nodes[node]?.changedSteps.removeAll { $0 == step }
         nodes[node]?.stepsDone = step
@@ -87,8 +87,8 @@ extension RunStateMachine {
     }
 
     private func isMaintained(_ node: String, _ progress: NodeProgress) -> Bool {
-        // Decide by the node's phase, not by its finished steps. With an empty playbook, even an undrained node would
-        // look complete.
+        // Counting finished steps is not enough, so check the phase too. With an empty playbook, even an undrained node
+        // has finished all steps.
         let phase = progress.failure?.phase ?? progress.phase
         if [.pending, .admitted, .draining].contains(phase) { return false }
         return !progress.stepBegan && progress.stepsDone >= spec.steps[node, default: []].count

@@ -103,8 +103,8 @@ extension RunStateMachine {
             undo(step, on: node, report)
             endStep(on: node, hasChangedNode: true, at: instant)
         case .leftCordoned(let node, let reason):
-            // The node stays cordoned, usually because it was cordoned before the run. Treat it as done, except during
-            // an abort or if it failed halfway.
+            // The node stays cordoned, usually because it was cordoned before the run. It still counts as done. The
+            // exceptions are an aborted run, and a node that failed halfway.
             let isHalfMaintained =
                 nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podStartCheck == .probeIsDue) } ?? false
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
@@ -172,7 +172,7 @@ extension RunStateMachine {
                 )
             }
         resetNodesForNextVersion(except: begun)
-        // If the replaced wave has used up the time for becoming safe to start, restart that timeout for the new wave.
+        // The old wave waited to become safe. If that wait has timed out, give the new wave a fresh timeout.
         if let since = waitingSince, now > watchGaps.deadline(for: spec.timeouts.recover, since: since) {
             waitingSince = nil
         }
@@ -305,8 +305,8 @@ extension RunStateMachine {
                 continue
             }
             if failure.phase == .returning, progress.isCordoned, isUnmaintained(name, progress) {
-                // The run failed to uncordon this unmaintained node, and the cordon may have changed since. So start
-                // again by cordoning it.
+                // The run did not maintain this node, and then failed to uncordon it. The cordon may have changed
+                // since. So restart the node's progress, beginning with the cordon.
                 nodes[name] = NodeProgress()
                 nodes[name]?.enter(.admitted, at: instant)
                 continue

@@ -4,12 +4,12 @@ import Planning
 /// Tracks whether the run's nodes still have the cordon that the run has set. A user or another tool may uncordon or
 /// cordon a node at any time.
 extension RunStateMachine {
-    /// After a resume, skips the half-maintained nodes that have lost this run's cordon in the meantime.
+    /// A node can lose this run's cordon while the run is stopped. Skips such a node if its maintenance is half done.
     ///
-    /// Runs once, on the first snapshot. Ignores nodes that are not Ready.
+    /// Called once, on the first snapshot after a resume. Ignores NotReady nodes.
     mutating func checkCordonOwners() {
-        // The journal shows these cordons, so do not wait for the watch to confirm them. A node that is schedulable now
-        // was uncordoned later, perhaps by the previous Evenkeel process.
+        // The journal proves that the run cordoned these nodes, so the watch need not confirm it. If a node is
+        // schedulable now, it was uncordoned later. The previous Evenkeel process may have done that.
         confirmedCordons.formUnion(uncheckedCordons)
         defer { uncheckedCordons = [] }
         for node in uncheckedCordons {
@@ -61,8 +61,9 @@ extension RunStateMachine {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
-    /// Records which of the run's cordons the watch has shown. The watch can lag, so only after that does a schedulable
-    /// node mean a real uncordon.
+    /// Records the run's cordons once the watch shows them.
+    ///
+    /// The watch can lag, so a cordoned node may still look schedulable. That must not be mistaken for an uncordon.
     mutating func trackConfirmedCordons() {
         for node in nodes.keys { watchCordon(node) }
     }
@@ -90,8 +91,8 @@ extension RunStateMachine {
         ]
     }
 
-    /// Uncordons the nodes whose interrupted drain cannot continue now. A node stays cordoned while the run is checking
-    /// whether its drain is still safe.
+    /// Uncordons nodes after an interrupted drain. Exception: nodes of the current wave stay cordoned during the wave's
+    /// safety check.
     ///
     /// - Parameter start: the actions that are about to start the wave.
     func uncordonInterruptedDrains(while start: [RunEffect]) -> [RunEffect] {

@@ -6,8 +6,8 @@ extension RunStateMachine {
     /// How long the run waits for an unschedulable pod before it uncordons a node. Capacity may become free in the
     /// meantime.
     static let deadlockTimeout: Duration = .seconds(60)
-    /// How often the run uncordons a node to make room for an unschedulable pod. If that has not helped by then,
-    /// capacity is probably not the problem.
+    /// The maximum number of uncordons to make room for an unschedulable pod. If they do not help, capacity is probably
+    /// not the problem.
     private static let maxDeadlockUncordons = 5
 
     /// Breaks a deadlock: PDBs block all drains until a Pending pod starts, but no schedulable node has room for that

@@ -76,8 +76,8 @@ extension RunStateMachine {
         inFlight.effects(on: node).contains { if case .runStep = $0 { true } else { false } }
     }
 
-    /// The later waves whose nodes may start during the current wave. Only the next wave if the user has defined checks
-    /// before each wave.
+    /// The later waves whose nodes may start early, during `wave`. If the user has defined checks between waves, only
+    /// the next wave qualifies.
     private func wavesToJoin(_ wave: Wave) -> ArraySlice<Wave> {
         let last = spec.lastWave ?? .max
         let coming = spec.waves.dropFirst(waveIndex + 1).prefix {
@@ -118,11 +118,10 @@ extension RunStateMachine {
         spec.waves.dropFirst(waveIndex).prefix { !$0.isCanary && $0.version == wave.version }
     }
 
-    /// The nodes of later waves that might start now. Nodes that were slow in earlier runs come first, so that they do
-    /// not delay the end.
+    /// Picks nodes of later waves that might start now. Slow nodes come first, so that they do not delay the run's end.
     ///
-    /// - Returns: the candidates in `nodes`. The rejected nodes are in `holds`, each with the disruption limit that
-    ///   blocks it.
+    /// - Returns: `nodes` lists the picked nodes. `holds` maps each blocked node to its disruption limit, such as a
+    ///   PDB.
     private func earlyStartCandidates(
         _ waves: ArraySlice<Wave>,
         _ cluster: WatchedClusterCache
@@ -150,8 +149,8 @@ extension RunStateMachine {
         return (selected, holds)
     }
 
-    /// Removes the entries of the cache `blockingLimits` that this cluster change may have made outdated. A change of
-    /// only a PDB's status removes none.
+    /// Removes possibly outdated entries from the cache `blockingLimits` after a cluster change. Changes to a PDB's
+    /// status are ignored.
     mutating func invalidateBlockingLimits(after change: ClusterChange) {
         if blockingLimits.isEmpty { return }
         switch change {
@@ -202,14 +201,16 @@ extension RunStateMachine {
         earlyStartDelay = min(earlyStartDelay * 2, Self.maxEarlyStartDelay)
     }
 
-    /// Lets the run try at once to start nodes ahead of their wave, for example after an uncordon.
+    /// The run regularly checks whether a node can start before its planned wave. This makes the next check due now,
+    /// for example after an uncordon.
     mutating func resetEarlyStartDelay() {
         nextEarlyStartCheckAt = Instant(milliseconds: 0)
         earlyStartDelay = Self.minEarlyStartDelay
     }
 
-    /// Lets the run try soon to start nodes ahead of their wave. Called when a pod becomes healthy, because its PDB may
-    /// then allow more evictions.
+    /// Brings the next check for early starts forward. An early start means that a node starts before its wave.
+    ///
+    /// Called when a pod becomes healthy, because its PDB may then allow more evictions.
     mutating func shortenEarlyStartDelay() {
         nextEarlyStartCheckAt = min(nextEarlyStartCheckAt, now + Self.minEarlyStartDelay)
     }

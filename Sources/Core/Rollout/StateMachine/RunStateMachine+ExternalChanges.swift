@@ -36,7 +36,7 @@ extension RunStateMachine {
         if let wantedVersion, cluster.isExactly(at: wantedVersion, liveNode), liveNode.ready, !liveNode.unschedulable {
             return NodeSkipReason.alreadyAt(version: wantedVersion)
         }
-        // Skip a node that another tool blocks only when no other nodes are left. The block may be gone by then.
+        // Another tool may block this node only for a while. So skip the node only after all other nodes are done.
         guard isBlockedExternally(node, cluster), !hasOtherNodesToMaintain(cluster) else { return nil }
         return activeHold(liveNode, cluster).map { NodeSkipReason.held(until: $0.until) }
             ?? NodeSkipReason.cordoned(by: nil)
@@ -67,14 +67,16 @@ extension RunStateMachine {
         }
     }
 
-    /// Uncordons a failed node if it is unchanged, or once its steps are undone. Otherwise the node stays cordoned for
-    /// inspection. Undoing needs `undoesFailures` and an undo script for each step.
+    /// Decides what happens to a failed node. An unchanged node is uncordoned.
+    ///
+    /// A changed node is rolled back first. That needs `undoesFailures`, and an undo script for each step. Otherwise
+    /// the node stays cordoned for inspection.
     func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
         if progress.hasFailedInService { return isolate(node, progress, cluster) }
         guard progress.isCordoned else { return [] }
-        // The node is unchanged, so uncordon it. But if a step failed and was undone, the settings must allow the
-        // uncordon.
+        // Uncordon an unchanged node. A node with a rolled-back step also counts as unchanged, but needs
+        // `undoesFailures`.
         if progress.isUntouched {
             if progress.isStepUndone, !spec.undoesFailures { return [] }
             guard needsProbe(progress) else { return [.uncordon(node: node)] }
@@ -82,8 +84,8 @@ extension RunStateMachine {
         }
         let steps = stepsToUndo(progress)
         guard spec.undoesFailures, let step = steps.last else { return [] }
-        // Undo only if each of the steps has an undo script. Otherwise a step without one would be recorded as undone,
-        // and a broken node would be uncordoned.
+        // Every step needs an undo script. Otherwise the node would stay broken, but be recorded as restored and get
+        // uncordoned.
         guard steps.allSatisfy(spec.undoableSteps[node, default: []].contains) else { return [] }
         return reasonToStayCordoned(node, progress, cluster) == nil ? [.undoStep(node: node, step: step)] : []
     }

@@ -136,7 +136,8 @@ extension RunStateMachine {
         shortfall(in: cluster, nodesAreOut: !spec.returnsNodes) ?? missingAgentOfOnlyNode(in: cluster)
     }
 
-    /// The only node of a cluster is uncordoned without waiting for its DaemonSet pods, so its wave waits for them.
+    /// Returns a DaemonSet whose pod is still missing in a one-node cluster. There the uncordon does not wait for
+    /// DaemonSet pods, so the wave must wait instead.
     private func missingAgentOfOnlyNode(in cluster: WatchedClusterCache) -> MissingReplicas? {
         guard let node = cluster.snapshot.onlyNode.flatMap(cluster.node),
             [.returned, .recovered].contains(nodes[node.name]?.phase)
@@ -244,8 +245,8 @@ extension RunStateMachine {
             case .mayAskOperator, .mustWaitForOtherPod, .mustStay: false
             }
         }
-        // Keep the reserved disruptions only if every pod got one. Otherwise this node must wait anyway, and other
-        // nodes can use them.
+        // Reserve evictions for all pods of the node, or for none. A partial reservation would not help this node, and
+        // would block other nodes.
         context.budgetTracker = mayAll ? trial : tracker
         return mayAll
     }
@@ -337,8 +338,8 @@ extension RunStateMachine {
             || hasOthers && now < max(progress.phaseStartedAt, podStartTracker.lastEviction) + Self.schedulingTimeout
     }
 
-    /// Handles a pod when PDBs block all pods left on the node. First requests the eviction anyway, because a
-    /// Kubernetes operator may react to it. Later deletes the pod, if the user allows bypassing its PDB.
+    /// Decides what to do with a pod when PDBs block the rest of the drain. The eviction is requested anyway, because a
+    /// Kubernetes operator may react to it. If the user allows bypassing the PDB, the pod is deleted later.
     private func effectForBlockedPod(
         for pod: Pod,
         _ permission: AllowedEvictionTracker.EvictionDecision,

@@ -26,8 +26,8 @@ extension RunStateMachine {
         return progress.phase == .verifying || progress.phase == .failed && progress.isUntouched
     }
 
-    /// Records the maintained nodes on which a regular pod has started. Needed only where Evenkeel could not create its
-    /// test pod.
+    /// Records that a regular pod has started on a node after its maintenance. This is the fallback if Evenkeel could
+    /// not create its test pod.
     func firstPodStartEffects(_ cluster: WatchedClusterCache) -> [RunEffect] {
         podStartTracker.nodesAwaitingFirstPod.sorted().compactMap { node in
             guard let progress = nodes[node], let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
@@ -38,8 +38,8 @@ extension RunStateMachine {
 
     private func proves(_ pod: Pod, _ progress: NodeProgress) -> Bool {
         if pod.isInHostNetwork { return false }
-        // A pod that became Ready after the reboot command shows that the node can start pods. The two times come from
-        // different clocks, which must differ by less than the reboot takes.
+        // The pod became Ready after the reboot command, so the node can start pods. This compares the node's clock
+        // with Evenkeel's. The clock skew must be shorter than the reboot.
         if let orderedAt = progress.lastReboot?.requestedAt, pod.isHealthy, let readySince = pod.readySince,
             readySince + spec.windows.clockOffset > orderedAt
         {
@@ -60,8 +60,8 @@ extension RunStateMachine {
                 let since = podStartTracker.firstPods[node]?.since ?? now
                 podStartTracker.firstPods[node] = PodStartTracker.PendingFirstPodOnNode(pod: pod.id, since: since)
             } else if podStartTracker.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
-                // Stop the timeout only if no workload lacks a pod. A vanished Pending pod alone means nothing: Docker
-                // Swarm and ECS remove tasks that cannot start.
+                // The Pending pod is gone, but the node may still be broken. Docker Swarm and ECS remove tasks that
+                // cannot start. So stop the timeout only when all workloads have their pods.
                 podStartTracker.firstPods[node] = nil
             }
         }
@@ -88,8 +88,9 @@ extension RunStateMachine {
         }
     }
 
-    /// Records that a node failed the checks after its maintenance. An uncordoned node moves to the current wave,
-    /// because only there can the run cordon it again.
+    /// Records that a node failed the checks after its maintenance.
+    ///
+    /// If the node is already uncordoned, it moves to the current wave. The run can cordon only nodes of that wave.
     mutating func failVerification(of node: String) {
         guard let progress = nodes[node] else { return }
         nodes[node]?.hasFailedVerification = true
@@ -114,8 +115,8 @@ extension RunStateMachine {
             .map { .evict(node: node, pod: $0.id, uid: $0.uid) }
     }
 
-    /// True if a pod is expected to start soon on a maintained node that has not started any pod since its uncordon. If
-    /// that pod fails to start, the run learns that the node is broken.
+    /// True if an uncordoned node should soon get its first pod after maintenance. That pod will show whether the node
+    /// works.
     func isFirstPodExpected(_ cluster: WatchedClusterCache) -> Bool {
         guard hasUnprovenNodesInService else { return false }
         if !podStartTracker.firstPods.isEmpty { return true }
@@ -142,9 +143,11 @@ extension RunStateMachine {
         podStartTracker.nodesAwaitingFirstPod.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// True if an unscheduled replacement pod may still go to a maintained node that has not started a pod yet.
+    /// True if a workload still waits for a replacement pod to be scheduled. That pod could be the first to test a
+    /// maintained node.
     ///
-    /// Includes pods that were expected to stay Pending, because that node may have been cordoned at the time.
+    /// Pods that were expected to stay Pending count too. The maintained node may have been cordoned when that was
+    /// predicted.
     private func hasUnscheduledReplacements(_ cluster: WatchedClusterCache) -> Bool {
         let unscheduled = Dictionary(grouping: cluster.pods(on: "").compactMap(\.workload), by: \.self)
         let waitingPods = Dictionary(grouping: podStartTracker.waitingPods.values.joined(), by: \.workload)
@@ -155,8 +158,8 @@ extension RunStateMachine {
         }
     }
 
-    /// True if this pod's replacement could be the first pod to start on a maintained node. The pod must use the pod
-    /// network.
+    /// True if evicting this pod could test a maintained node, by starting the first pod there. A pod on the host
+    /// network is no such test.
     private func mayTestMaintainedNode(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
         if pod.isInHostNetwork || pod.drainBehavior == .leavesWithNode { return false }
         let requirements = SchedulingRequirements(
@@ -188,8 +191,9 @@ extension RunStateMachine {
     }
 }
 
-/// Protects the last healthy pod of each workload from eviction. Used while an uncordoned node has not started any pod
-/// since its maintenance, and so may be broken.
+/// Prevents the eviction of a workload's last healthy pod.
+///
+/// A node may be broken after its maintenance. So this guard applies until each uncordoned node has started a pod.
 struct LastReplicaGuard {
     private var healthy: [WorkloadID: Int]
 

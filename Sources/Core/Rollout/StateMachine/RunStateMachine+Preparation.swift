@@ -7,7 +7,7 @@ extension RunStateMachine {
     /// pull the same images.
     private static let maxConcurrentPreparations = 16
 
-    /// Returns the effects that prepare the next nodes. Nil if all remaining nodes are prepared.
+    /// Returns the actions that prepare the next nodes before their drain. Nil if all remaining nodes are prepared.
     func preparationEffects(_ cluster: WatchedClusterCache) -> [RunEffect]? {
         if spec.nodesToPrepare.isEmpty { return nil }
         // List each node only once. In an upgrade through several versions, a node appears in more than one wave.

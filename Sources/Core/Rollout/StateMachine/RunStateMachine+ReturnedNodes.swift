@@ -58,7 +58,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Returns the effects to perform while a maintained node may be broken. Nil if the run may continue as planned.
+    /// Holds the run back while a node may be broken after its maintenance. Returns the actions to perform meanwhile.
+    /// Nil if the run may continue as planned.
     mutating func awaitReturnedNodes(_ cluster: WatchedClusterCache) -> [RunEffect]? {
         let started = firstPodStartEffects(cluster)
         if !started.isEmpty { return started }

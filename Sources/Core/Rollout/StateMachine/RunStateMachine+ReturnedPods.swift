@@ -55,8 +55,8 @@ extension RunStateMachine {
         guard let cluster else { return }
         let pods = cluster.pods(on: node).filter(\.isEvictable)
         guard returnedPods[node] != nil else {
-            // Before the resume, evicted pods that tolerate the cordon may have come back to this node. Find them
-            // through the evictions in the journal.
+            // A pod that tolerates the cordon may have returned here before the run was resumed. Recognize such pods by
+            // the evictions in the journal.
             let staying = pods.filter { hasComeBack($0, to: node) }
             returnedPods[node] = ReturnedPods(seen: Set(pods.map(\.uid)), staying: Set(staying.map(\.uid)))
             return

@@ -1,7 +1,8 @@
 import ClusterModel
 package import Planning
 
-/// Runs the tasks between the waves: one at a time, and only while no node is in maintenance.
+/// Runs the tasks between waves: run-once playbook steps, and the maintenance of external machines. Tasks run one at a
+/// time, and never while a node is in maintenance.
 extension RunStateMachine {
     /// The task that is running now.
     package var runningTask: RunTask? {
@@ -32,7 +33,8 @@ extension RunStateMachine {
         return dueTask(before: spec.waves.dropFirst(waveIndex))
     }
 
-    /// Returns the effects that run the task which is due. Nil if the next wave may start, or the run may end.
+    /// Returns the actions for work that is due between waves, such as a `once` step. Nil if the next wave may start,
+    /// or the run may end.
     mutating func taskEffects() -> [RunEffect]? {
         if runningTask != nil { return [] }
         guard let task = nextTask else { return nil }
@@ -78,8 +80,8 @@ extension RunStateMachine {
         if case .taskFailed(_, let reason) = event { stopReason = stopReason ?? "\(task.title): \(reason)" }
     }
 
-    /// Skips the next step of this name that runs once. A machine is skipped for all remaining versions, because it
-    /// must not leave out only one of them.
+    /// Skips the task called `name`. A one-time step is skipped only the next time. A machine is skipped for all
+    /// remaining versions, because it must not jump over a version.
     mutating func requestSkip(ofTask name: String, by user: String) {
         let tasks = remainingTasks.filter { $0.name == name }
         for task in tasks where task.machine != nil || task == tasks.first {

@@ -84,8 +84,8 @@ extension RunStateMachine {
         return "not drained in \(DurationFormatter.text(spec.timeouts.drain))"
     }
 
-    /// Halts the run if a workload has not recovered in time after the wave. The timeout starts at the last phase
-    /// change of any node, even a recovered one, because its workloads may lose pods again.
+    /// Halts the run if a workload has not recovered in time after the wave. The timeout starts at the latest phase
+    /// change of any node in the wave. Recovered nodes count too, because their workloads may lose pods again.
     ///
     /// - Parameter remainingWave: the current wave, possibly without its recovered nodes.
     private func recoveryTimeout(of remainingWave: Wave) -> RunEffect? {

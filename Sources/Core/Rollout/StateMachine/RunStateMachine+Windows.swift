@@ -9,7 +9,8 @@ extension RunStateMachine {
         return awaitWindow(for: "wave \(wave.number)", nodes: wave.nodes, duration: duration)
     }
 
-    /// - Parameter title: the wave or task that has to fit into the window, as messages call it.
+    /// - Parameter title: names the work in messages, for example "wave 3". That work must fit into a maintenance
+    ///   window.
     mutating func awaitWindow(for title: String, nodes: [String], duration: Duration) -> [RunEffect]? {
         awaitedWindowStart = nil
         if spec.onlyFinishesStartedNodes { return haltUntilWindow(nodes, "\(title) does not start now") }
@@ -64,8 +65,8 @@ extension RunStateMachine {
         let pods = wave.nodes.flatMap { cluster.pods(on: $0) }
         let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
         var time = (maintenanceTimes.max() ?? spec.expected.maintenance) + spec.expected.round * max(1, wave.rounds)
-        // Add the pods' longest termination grace period, minus the 30 seconds that are already counted above. Cap it
-        // at the drain timeout, because no drain waits longer.
+        // Add time for the slowest pod to terminate. The estimate above already includes 30 seconds for this. No drain
+        // waits longer than the drain timeout.
         let grace = min(.seconds(pods.lazy.map(\.gracePeriod).max() ?? 0), spec.timeouts.drain)
         time += max(.zero, grace - .seconds(30))
         if case .wait(let limit) = spec.jobs, pods.contains(where: \.isBatch) { time += limit }

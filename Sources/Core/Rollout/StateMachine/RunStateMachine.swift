@@ -107,8 +107,7 @@ package struct RunStateMachine: Sendable {
     var notReadySince: [String: Instant] = [:]
     /// Tracks the maintained nodes that have not started a pod yet. Partly restored from the journal.
     var podStartTracker = PodStartTracker()
-    /// The nodes whose cordon by this run has already appeared in the watch on the cluster. Not restored from the
-    /// journal.
+    /// The run has cordoned these nodes, and the cluster watch has confirmed it. Not restored from the journal.
     var confirmedCordons: Set<String> = []
     /// The nodes that the run cordoned before it was resumed or aborted. They are checked in the next snapshot, because
     /// a user may have changed their cordons.
@@ -251,7 +250,7 @@ package struct RunStateMachine: Sendable {
         earlyStartSearchPausedUntil = now
     }
 
-    /// The current wave, with only the nodes that must still be validated as safe to drain.
+    /// The current wave, without its already validated nodes. Validation checks that a drain is safe.
     package var waveToValidate: Wave? {
         guard var currentWave else { return nil }
         currentWave.nodes = currentWave.nodes.filter {

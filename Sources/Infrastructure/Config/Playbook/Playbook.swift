@@ -141,7 +141,7 @@ extension Playbook {
 
     private var stageSteps: [PlaybookStep] { stages.flatMap { $0.preflight + $0.prepare + $0.steps } }
 
-    /// The roles of all Nodes, and the roles of other machines for which the playbook has steps.
+    /// All roles of cluster nodes. A role of external machines is included only if the playbook has steps for it.
     package var roles: [PlaybookNodeRole] {
         PlaybookNodeRole.allCases.filter { PlaybookNodeRole.ofNodes.contains($0) || !steps(for: $0).isEmpty }
     }
@@ -149,8 +149,8 @@ extension Playbook {
     /// The checks and steps that run on the operator's computer.
     package var operatorSteps: [PlaybookStep] { distinctSteps.filter { $0.location == .operator } }
 
-    /// Where the `needed` script runs, and where the programs of `requires` must be. This is the operator's computer if
-    /// no check or step runs on the nodes.
+    /// The `needed` script runs here, and the programs in `requires` must be installed here. Normally this is the node.
+    /// It is the local computer if all checks and steps run locally.
     package var mainLocation: PlaybookStep.Location {
         operatorSteps.isEmpty || stageSteps.contains { $0.location == .node } ? .node : .operator
     }

@@ -81,8 +81,8 @@ extension Playbook {
         return values
     }
 
-    /// Returns the input values with relative file paths made absolute. An input counts as a path if an upload's source
-    /// starts with it, like `DIR` in `${DIR}/kubelet`.
+    /// Makes the relative file paths among the inputs absolute. For example, `DIR` is a file path if the playbook
+    /// uploads `${DIR}/kubelet`.
     package func resolvingUploadPaths(_ provided: [String: String], _ absolute: (String) -> String) -> [String: String]
     {
         let uploads = stages.flatMap { $0.prepare + $0.steps }.flatMap(\.uploads)

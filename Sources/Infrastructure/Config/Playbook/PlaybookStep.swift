@@ -25,7 +25,7 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
     /// Where the scripts of a step run.
     package enum Location: String, CaseIterable, Codable, Hashable, Sendable {
         case node
-        /// The computer on which Evenkeel runs. The scripts have the account and the keys of its user.
+        /// The computer that runs Evenkeel. Scripts run there as the current user, with that user's keys.
         case `operator`
     }
 

@@ -102,9 +102,9 @@ final class PlaybookStepReader {
         }
     }
 
-    /// Parses the steps that run once.
+    /// Parses the steps under `once`.
     ///
-    /// - Parameter included: the steps of included playbooks. Their names are taken.
+    /// - Parameter included: the steps of included playbooks. A new step must not reuse one of their names.
     func onceSteps(_ node: YAMLValueWithLocation, after included: [PlaybookOnceStep]) -> [PlaybookOnceStep]? {
         guard let items = node.items(of: "steps") else { return nil }
         guard !items.isEmpty else { return node.reportProblem("has no step") }

@@ -37,7 +37,7 @@ package struct PlaybookSummary: Encodable, Sendable {
 
     struct OnceStep: Encodable, Sendable {
         var when: PointInRun
-        /// The minor versions for which the step runs, or only the word `each`.
+        /// The step runs for these minor versions. `["each"]` means all of them.
         var minors: [String]?
         var step: Step
     }

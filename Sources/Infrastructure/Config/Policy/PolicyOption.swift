@@ -47,8 +47,8 @@ package struct PolicyOption: Sendable {
 
     /// Creates an option that stores the value of the YAML key `key` in `property`.
     ///
-    /// - Parameter only: The orchestrators that support the option; nil for all. Its `unless` value turns the option
-    ///   off, and is accepted everywhere.
+    /// - Parameter only: Limits the option to the orchestrators in `systems`; nil allows all. `unless` is the option's
+    ///   "off" value. Every orchestrator accepts that value.
     init<Value: Equatable & Sendable>(
         _ key: String,
         _ property: any WritableKeyPath<PolicySettings, Value> & Sendable,

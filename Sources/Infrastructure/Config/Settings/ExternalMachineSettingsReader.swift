@@ -47,7 +47,7 @@ enum ExternalMachineSettingsReader {
 }
 
 extension Settings {
-    /// The machines of these settings, and those of a plan that the settings lack.
+    /// Returns the machines from the settings, plus the `planned` machines that are not in the settings.
     package func machines(including planned: [ExternalMachine]) -> [ExternalMachine] {
         machines + planned.filter { machine in !machines.contains { $0.name == machine.name } }
     }

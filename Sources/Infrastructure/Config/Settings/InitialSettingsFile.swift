@@ -18,7 +18,8 @@ package struct InitialSettingsFile: Sendable {
     /// The SSH settings that differ from the general ones, by the name of the node or machine.
     package var nodes: [String: NodeSSHSettings] = [:]
     package var machines: [ExternalMachine] = []
-    /// Machines that may be Nodes under another address. They are written as a comment.
+    /// Hosts that may be external machines, or just second addresses of cluster nodes. The settings file lists them
+    /// commented out.
     package var unconfirmedMachines: [ExternalMachine] = []
 
     /// Creates the initial settings for a cluster.

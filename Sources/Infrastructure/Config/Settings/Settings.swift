@@ -40,7 +40,8 @@ package struct Settings: Hashable, Sendable {
     /// Controls when Evenkeel automatically removes the pods from a powered-off node, so that they start elsewhere. Nil
     /// if a user must do that manually.
     package var deadMachines: DeadMachineSettings?
-    /// Whether a playbook from the cluster or from an order may run steps on this computer.
+    /// True if remote playbooks may run steps on this computer. A remote playbook comes from the cluster, or from a
+    /// signed instruction for the agent.
     package var allowOperatorSteps = false
 
     /// The settings that apply if there is no file.

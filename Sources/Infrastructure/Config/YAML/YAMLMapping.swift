@@ -32,8 +32,8 @@ struct YAMLMapping {
 }
 
 extension YAMLValueWithLocation {
-    /// With more unknown keys than this, the user has probably passed the wrong file, and gets only one error.
-    /// Misspelled known keys do not count.
+    /// More unknown keys than this suggest that the user passed the wrong file. Only one error is then reported.
+    /// Misspellings of known keys do not count.
     private static let maxUnknownKeys = 3
 
     /// Reads a mapping that allows only these keys. Other keys are reported and dropped.

@@ -69,11 +69,10 @@ final class RemoteCommandOperation: SSHChannelOperation {
         }
         switch channel.execute(line) {
         case .wouldBlock:
-            // With no input, send EOF without waiting for the reply to `exec`, so that the server can handle both at
+            // If there is no input, send EOF before the reply to `exec` arrives. The server can then handle both at
             // once.
             //
-            // The EOF cannot overtake `exec`: a key exchange that delays `exec` is still in progress here, and delays
-            // the EOF too.
+            // The EOF cannot arrive before `exec`. If a key exchange delays `exec`, it delays the EOF too.
             if input.readableBytes == 0 { endInput(of: channel) }
             return .wouldBlock
         case .done:
@@ -143,9 +142,9 @@ final class RemoteCommandOperation: SSHChannelOperation {
 
     func freeChannel() -> Bool { stage.freeChannel() }
 
-    /// Hands the closed channel to the SSH session, which needs one to answer keepalive requests.
+    /// Hands the closed channel to the SSH session. The session needs a channel to answer keepalive requests.
     ///
-    /// Nil if the channel has received much data, because libssh2 might then send a flow-control message on the closed
+    /// Returns nil after 256 KiB of received data. libssh2 might then send a flow-control message on the closed
     /// channel.
     func takeClosedChannel() -> (any SSHSessionChannel)? {
         guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,

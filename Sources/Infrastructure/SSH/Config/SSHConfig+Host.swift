@@ -64,7 +64,8 @@ extension SSHConfig {
         try lookup.read(sources)
         let known = host ?? (lookup.first(.hostName) == nil ? address : nil)
         if let known, known != name {
-            // Apply the configuration files again with the server's address, because other `Host` blocks may match it.
+            // Read the configuration files again, now with the address as the host name. Other `Host` blocks may match
+            // the address.
             (lookup.name, lookup.fixedHost) = (known, known)
             try lookup.read(sources)
         }

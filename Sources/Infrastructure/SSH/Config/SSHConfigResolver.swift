@@ -11,8 +11,8 @@ struct SSHConfigResolver {
     let environment: SSHConfigSystemAccess
     /// The server's name as the user wrote it.
     let originalName: String
-    /// The name to compare with `Host` patterns. It is the name that the user wrote, or the resolved host in a second
-    /// pass.
+    /// The name to compare with `Host` patterns. The first pass uses the name as the user wrote it. A second pass uses
+    /// the resolved host name.
     var name: String
     /// The server's final address, which `HostName` cannot change. Nil until it is known.
     var fixedHost: String?

@@ -18,8 +18,8 @@ final class LibSSH2Session: SSHChannelProvider {
     /// Creates a libssh2 session for one server.
     ///
     /// - Parameters:
-    ///   - knownKeys: the server's key types in `known_hosts`, which are preferred.
-    ///   - hasNoFallback: true if Evenkeel cannot use the `ssh` program for key types that libssh2 lacks.
+    ///   - knownKeys: the server's key types in `known_hosts`. The session prefers these types.
+    ///   - hasNoFallback: false if the `ssh` program can take over when libssh2 lacks a key type.
     init(_ knownKeys: KnownHostKeyTypes, hasNoFallback: Bool = true) throws(SSHError) {
         guard LibSSH2.initResult == 0 else {
             throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initResult)")

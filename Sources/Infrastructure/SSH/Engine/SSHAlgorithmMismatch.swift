@@ -6,8 +6,8 @@ package struct SSHAlgorithmMismatch: Sendable, Equatable {
     let kind: String
     /// The keyword of sshd_config(5) that configures this kind of algorithm.
     let keyword: String
-    /// The server's algorithms of this kind. Host key types are limited to those in `known_hosts`, if it lists any of
-    /// them.
+    /// The algorithms that the server offers. For host keys, only the types that are also in `known_hosts` are listed.
+    /// If none is in `known_hosts`, all are listed.
     let offered: [String]
     /// The algorithms that libssh2 supports.
     let supported: [String]
@@ -43,10 +43,9 @@ extension LibSSH2 {
         OfferedAlgorithms.algorithms(kind, listedTypes: listedTypes).filter(supported[kind, default: []].contains)
     }
 
-    /// Returns the first kind of algorithm, such as ciphers, for which libssh2 and the server have none in common.
+    /// Finds a kind of algorithm, such as ciphers, that libssh2 and the server cannot agree on.
     ///
-    /// It is also a mismatch if libssh2 supports none of the `known` key types, because the server's key could not be
-    /// verified.
+    /// libssh2 must also support one of the key types in `known`. Otherwise it could not verify the server's key.
     static func mismatch(to server: SSHServerAlgorithms, _ known: KnownHostKeyTypes) -> SSHAlgorithmMismatch? {
         for kind in SSHAlgorithmKind.allCases {
             let ours = offer(kind)

@@ -11,7 +11,7 @@ final class SSHChannelScheduler {
     private var maxCommandChannels = 10
     private var waiting: Deque<any SSHChannelOperation> = []
     private var open: [any SSHChannelOperation] = []
-    /// A closed channel that is kept because libssh2 answers keepalive requests only while it reads from a channel.
+    /// A closed channel, kept for reading. libssh2 answers keepalive requests only while it reads from a channel.
     private var keepaliveChannel: (any SSHSessionChannel)?
     private var isPaused = false
 

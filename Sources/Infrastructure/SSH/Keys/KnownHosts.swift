@@ -60,10 +60,10 @@ package struct KnownHosts: Sendable {
     /// The name under which a server is listed: `host` for port 22, otherwise `[host]:port`.
     package static func name(host: String, port: Int) -> String { port == 22 ? host : "[\(host)]:\(port)" }
 
-    /// Checks the key that a server has sent.
+    /// Checks a server's host key.
     ///
-    /// As in OpenSSH, an entry without a port is trusted for all ports. A different key on another port is unknown, not
-    /// a mismatch, because another SSH server may run there.
+    /// As in OpenSSH, an entry without a port is trusted for all ports. But on a port other than 22, that entry never
+    /// causes a mismatch. Another SSH server may run there.
     package func verify(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
         let listed = entries(for: Self.name(host: host, port: port))
         let bareHostEntries = port == 22 ? [] : entries(for: host)

@@ -54,9 +54,10 @@ final class LibSSH2AuthWorkaround {
         return numbers.lexicographicallyPrecedes([7, isCertificate ? 8 : 2]) ? "ssh-rsa" : "rsa-sha2-512"
     }
 
-    /// The public key for libssh2's login function. Its length is 0 from the second call of that function on.
+    /// The public key to pass to libssh2's login function. Only the first call gets the real length. Later calls get
+    /// length 0.
     ///
-    /// The length 0 makes libssh2 reallocate the login packet, and so `didReallocate` learns the packet's address.
+    /// This makes libssh2 reallocate the login packet, so `didReallocate` learns the packet's address.
     var keyForLibSSH2: UnsafeBufferPointer<UInt8> {
         UnsafeBufferPointer(start: keyBuffer.baseAddress, count: hasName ? 0 : keyBlob.count)
     }
@@ -69,8 +70,8 @@ final class LibSSH2AuthWorkaround {
 
     // MARK: Memory
 
-    /// Called before each allocation by libssh2. Writes the real key into `keyBuffer` after libssh2 has copied the
-    /// algorithm name.
+    /// Called before each libssh2 allocation. At first, `keyBuffer` holds only the algorithm name. Once libssh2 has
+    /// copied that name, this method writes the real key there.
     func willAllocate(_ count: Int) {
         guard !hasName, count > keyBlob.count else { return }
         hasName = true

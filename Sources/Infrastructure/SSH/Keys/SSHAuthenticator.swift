@@ -16,8 +16,8 @@ final class SSHAuthenticator {
             self = .key(key, PrivateKeySigner(publicKey, secret))
         }
 
-        /// Combines a certificate and its private key for one login attempt. Nil if they do not match, or if only
-        /// libssh2 can sign with the key.
+        /// Pairs a certificate with its private key for one login attempt. Nil if they do not match. Also nil if
+        /// Evenkeel cannot sign with this key itself.
         init?(_ certificate: SSHUserCertificate, for key: SSHPrivateKey) {
             guard key.publicKey == certificate.subject, let secret = key.signingKey else { return nil }
             self = .key(key, PrivateKeySigner(certificate.certificate, secret))

@@ -69,8 +69,8 @@ extension RunExecutor {
         case .released:
             if stateMachine.isIdle(at: time.now, for: .zero) { return true }
             if stateMachine.stopReason != nil {
-                // Stop saving the run's state in the cluster. That state is needed only to finish interrupted work, and
-                // this stopping run has none.
+                // Stop saving the run's state in the cluster. The state is needed only to finish interrupted work. This
+                // run is stopping with no such work left.
                 stateWriter = nil
                 return true
             }

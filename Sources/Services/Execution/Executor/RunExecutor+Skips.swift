@@ -23,7 +23,8 @@ extension RunExecutor {
 
     /// Runs a playbook step, and terminates its script if a user skips the node.
     ///
-    /// - Throws: ``PlaybookStepSkippedError`` if a skip finds no script to wait for, for example during a reboot.
+    /// - Throws: ``PlaybookStepSkippedError`` if the user skips the node while no script runs, for example during a
+    ///   reboot.
     func runSkippableStep(
         _ step: PlaybookStep,
         on node: String,
@@ -47,8 +48,8 @@ extension RunExecutor {
         }
     }
 
-    /// Terminates the node's current playbook script each time a user asks to skip the node. Returns when a request
-    /// finds no running script.
+    /// Kills the node's running playbook script whenever a user asks to skip the node. Returns if there is no script to
+    /// kill.
     private func endScripts(
         on node: String,
         _ step: PlaybookStep,

@@ -6,7 +6,7 @@ import Rollout
 import Support
 import Synchronization
 
-/// Runs the work between two waves: a step that runs once, or the maintenance of a machine that is no Node.
+/// Runs tasks between waves. A task is a one-time playbook step, or the maintenance of a machine outside the cluster.
 extension RunExecutor {
     /// Runs the remaining steps of the task.
     ///
@@ -105,7 +105,8 @@ extension RunExecutor {
         }
     }
 
-    /// Creates the checks before each script of a task. For a machine they include the quorum of etcd.
+    /// Creates the safety checks that run before each script of a task (work between waves). If the task maintains a
+    /// machine, the etcd quorum is checked too.
     private func makeStepGuard(for task: RunTask, step: Int) -> StepGuard {
         var stepGuard = makeStepGuard(
             for: "task/\(task.scriptID)/\(step)",
@@ -140,7 +141,7 @@ extension RunExecutor {
         return try await quorum?.reasonNotRejoined(of: machine, in: cluster.snapshot)
     }
 
-    /// Returns the event for a failure of the node, or of the running task that has this name.
+    /// Returns a failure event: `.taskFailed` if `name` is a running task, otherwise `.nodeFailed`.
     func failure(on name: String, _ reason: String) -> RunEvent {
         stateMachine.runningTask(named: name).map { .taskFailed(task: $0, reason: reason) }
             ?? .nodeFailed(node: name, phase: .inMaintenance, reason: reason)
@@ -165,7 +166,7 @@ extension RunExecutor {
 }
 
 extension RunTask {
-    /// Identifies the task in the record that a machine keeps of its last script.
+    /// The ID of this task's scripts. A machine stores the ID of the last script it ran.
     fileprivate var scriptID: String {
         // That record drops spaces, so they are encoded.
         "\(version?.description ?? "")/\(name.replacing(" ", with: "%20"))"

@@ -85,7 +85,7 @@ struct MaintenanceConditions {
             let obstacle = refusals[node].map { "waits for \($0.text)" } ?? "its pods leave"
             return [condition(.inMaintenance, "the node is being drained"), condition(.draining, obstacle)]
         case .inMaintenance, .verifying, .returning: return [condition(.inMaintenance, "the node is in work"), drained]
-        // A finished node that is still cordoned was removed from service for good, so it stays "drained".
+        // The node is finished, but still cordoned. So it was removed from service permanently, and stays "drained".
         case .returned, .recovered: return [drained]
         case .failed, .skipped: return []
         }

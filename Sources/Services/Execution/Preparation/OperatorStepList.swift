@@ -18,9 +18,9 @@ package struct OperatorStepList: Sendable {
     /// The names in quotes, separated by commas.
     package var text: String { names.map { "\u{201C}\($0)\u{201D}" }.joined(separator: ", ") }
 
-    /// Throws unless the settings of this computer allow such steps.
+    /// Throws unless the settings allow playbook steps on the local computer (`allowOperatorSteps`).
     ///
-    /// - Parameter source: where the playbook comes from, such as `the order`.
+    /// - Parameter source: the playbook's origin, for the error message. For example, `the order`.
     package func requirePermission(_ isAllowed: Bool, from source: String) throws {
         if isAllowed { return }
         throw UserError(

@@ -4,12 +4,13 @@ package import Planning
 import Support
 
 extension Plan {
-    /// Adds the work between the waves: the playbook's steps that run once, and the machines that are no Nodes.
+    /// Adds the work between the waves: run-once playbook steps, and the maintenance of external machines.
     ///
-    /// - Throws: ``UserError`` if a step has to run on a control-plane node, and the cluster has none.
+    /// - Throws: ``UserError`` if a step needs a control-plane node, and the cluster has none.
     package mutating func addTasks(of playbook: Playbook, in cluster: Cluster) throws {
         if waves.isEmpty, request.machines.isEmpty { return }
-        // A rollback cannot undo a task. So the tasks of a trial upgrade wait until the upgrade is finished.
+        // A rollback cannot undo `once` steps or work on external machines. So a reversible upgrade runs them only in
+        // its final phase.
         if let phase = request.trialPhase, phase.kind != .confirm { return }
         let controlPlane = cluster.controlPlane
         let hops: [Version?] = versions.isEmpty ? [nil] : versions

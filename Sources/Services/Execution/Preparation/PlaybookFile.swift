@@ -30,8 +30,10 @@ package struct PlaybookFile: Sendable {
         }
     }
 
-    /// Loads a playbook that the settings file names. Even a built-in name arrives with the settings folder in front,
-    /// so the last path component is tried as a built-in name.
+    /// Loads a playbook that is named in the settings file.
+    ///
+    /// `path` always starts with the settings folder, even for a built-in playbook. So its last component is also
+    /// looked up among the built-in playbooks.
     package init(inSettings path: String) throws {
         let name = URL(fileURLWithPath: path).lastPathComponent
         guard let builtIn = Self.builtInText(path, named: name) else {

@@ -5,9 +5,9 @@ import Support
 
 /// The playbook steps for each node of a plan.
 package struct PlaybookStepsByNode: Sendable {
-    /// The steps of each node, and of each machine that is no Node.
+    /// The steps by node name. Also includes machines outside Kubernetes, such as external etcd members.
     package private(set) var byNode: [String: NodePlaybookSteps] = [:]
-    /// The steps that run once. There is one entry for each place where they run.
+    /// The playbook's `once` steps, grouped by location: this computer, or a control-plane node.
     package private(set) var once: [NodePlaybookSteps] = []
     /// The node that runs the playbook's cluster-wide upgrade steps, such as `kubeadm upgrade apply`. Nil if the
     /// playbook has no such steps.
@@ -94,7 +94,7 @@ package struct PlaybookStepsByNode: Sendable {
         byNode.values.filter(\.hasWork).sorted { $0.target.node < $1.target.node }
     }
 
-    /// The steps for which Evenkeel logs in to a machine. A node that also has steps which run once is listed twice.
+    /// The steps that need an SSH login. A node can appear twice: for its own steps, and for `once` steps.
     package var jobsOverSSH: [NodePlaybookSteps] { (jobsWithWork + once).filter(\.usesSSH) }
 
     /// True if any step uploads a file.
@@ -109,6 +109,6 @@ extension NodePlaybookSteps {
 }
 
 extension NodeSSHTarget {
-    /// The target of a step that runs once on the operator's computer. Such a step is about no node.
+    /// A placeholder target for a one-time step on the user's own computer. Such a step has no node.
     fileprivate static let operatorComputer = NodeSSHTarget(node: "", ssh: NodeSSHAddress(host: "", port: 0, user: ""))
 }

@@ -41,11 +41,10 @@ package struct RunExecutionSettings: Hashable, Sendable {
 }
 
 extension RunExecutionSettings {
-    /// Returns the settings for resuming a run. Maintenance windows given to the resume command replace the original
-    /// ones.
+    /// Returns the settings for resuming a run. The resume command can replace the run's maintenance windows.
     ///
-    /// - Parameter takesOver: true when resuming on another computer. If its settings have no windows, the run keeps
-    ///   its own.
+    /// - Parameter takesOver: true if the run moves to another computer. The run keeps its windows if that computer has
+    ///   none configured.
     package func continuing(
         _ earlier: RunStartSettings,
         takesOver: Bool,

@@ -3,8 +3,8 @@ package import Config
 package import Planning
 
 extension WaveDurationEstimates {
-    /// A machine takes as long as the maintenance of a node. A step that runs once takes at most as long, and no longer
-    /// than its timeout.
+    /// Estimates the duration of work between waves. An external machine takes as long as a node's maintenance. A
+    /// `once` step is capped by that time and by its own timeout.
     package func duration(of task: RunTask, in playbook: Playbook) -> EstimatedDurationRange {
         if task.machine != nil { return maintenanceByNode[task.name] ?? maintenance }
         let timeout = playbook.onceSteps.first { $0.step.name == task.name }?.step.timeout

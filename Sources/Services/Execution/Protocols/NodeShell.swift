@@ -32,10 +32,10 @@ package protocol NodeShell: Sendable {
         variables: [String: String]
     ) async throws -> PlaybookStepResult
 
-    /// Returns the playbook script that any Evenkeel process has running on the node, or nil.
+    /// Returns the playbook script now running on the node, or nil. Scripts of other Evenkeel processes count too.
     ///
     /// - Parameters:
-    ///   - step: determines the user as which the check runs.
+    ///   - step: the check runs as the same user as this step.
     ///   - terminate: true to also end the script and its child processes.
     func runningScript(like step: PlaybookStep, on node: NodeSSHTarget, terminate: Bool) async throws -> RunningScript?
 

@@ -4,10 +4,10 @@ package import ClusterModel
 /// check, because a pod can be Ready while its member is unhealthy.
 package protocol QuorumChecker: Sendable {
     /// Returns why `nodes` must not go down, for example because another etcd member is unhealthy. Nil if they may go
-    /// down. A name in `nodes` may also be that of a machine that is no Node.
+    /// down. `nodes` may also name machines without a Node object.
     func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String?
 
-    /// Checks that the member on a machine that is no Node works again after the machine's maintenance.
+    /// Checks that a machine's etcd member works again after maintenance. The machine is not a Kubernetes node.
     ///
     /// - Returns: what is still wrong. Nil if the member is healthy, or if the machine has no member.
     func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String?

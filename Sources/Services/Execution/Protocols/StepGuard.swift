@@ -42,7 +42,7 @@ package enum PlaybookStepProgress: Sendable {
     case notice(step: String, text: String)
     /// An attempt has failed, and the next one follows. Attempts count from 1.
     case retry(step: String, failedAttempt: Int, of: Int, reason: String)
-    /// A script on the operator's computer has printed this line. Secrets are masked.
+    /// A script on the user's own computer has printed this line. Secrets are masked.
     case output(line: String)
 }
 

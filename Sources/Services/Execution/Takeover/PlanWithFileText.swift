@@ -34,8 +34,8 @@ package struct PlanWithFileText: Sendable {
             throw UserError("the names are those of \(names.anonymizedAt), and the plan was made from \(snapshot)")
         }
         var plan = plan
-        // Take the playbook and the tasks out while the real names are restored. They contain no names from the
-        // cluster, and must stay unchanged.
+        // Keep the playbook and `tasks` out of the name replacement. They contain no names from the cluster, and must
+        // not change.
         (plan.playbook, plan.tasks, plan.anonymizedAt) = (nil, [], nil)
         var source = try PlanWithFileText(text: names.restoringNames(in: try plan.text()), named: "the plan")
         (source.plan.playbook, source.plan.tasks) = (self.plan.playbook, self.plan.tasks)

@@ -32,8 +32,8 @@ package enum RunTakeover {
         try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 
-    /// True if another computer has taken over and ended this computer's last run. Also copies that run's stored events
-    /// into the local journal.
+    /// True if this computer's last run has ended on another computer, after a takeover. Also copies the run's events
+    /// from the cluster into the local journal.
     package static func hasEndedElsewhere(
         _ last: LastRun?,
         from store: any RunStateStore,
@@ -68,8 +68,8 @@ package enum RunTakeover {
         return state.run.id == run && !state.isWritten(by: holder) ? state.user : nil
     }
 
-    /// Throws if another computer's unfinished run still has cordoned nodes. A new run would overwrite what may be the
-    /// only record of those nodes.
+    /// Throws if an unfinished run from another computer has left nodes cordoned. A new run would overwrite that run's
+    /// state in the cluster. That state may be the only record of these nodes.
     package static func requireNoAbandonedRun(in cluster: Cluster, _ backend: any ClusterBackend) async throws {
         // No check is needed if the previous run is still active: its Lease already prevents a new run.
         if let lock = try await backend.lock(), !lock.isExpired { return }

@@ -4,16 +4,18 @@ import Config
 package import Planning
 import Rollout
 
-/// A step that may still be running on the computer that executed the run before a takeover. Its script outlives a
-/// killed Evenkeel, and another computer cannot see it.
+/// A local playbook step that may still be running on the run's previous computer.
+///
+/// The step's script continues even if Evenkeel is killed. The computer that takes over cannot see the script.
 package struct UnfinishedOperatorStep: Hashable, Sendable {
     package let name: String
-    /// The node or machine for which the step runs. Nil if it is for none, or that is not known.
+    /// The node or machine that the step works on. Nil if there is none, or it is unknown.
     package let node: String?
     /// The time from which the script cannot be running any more.
     package let endsBy: Instant
 
-    /// Returns the step that may run longest. Nil if the run has no unfinished step on the operator's computer.
+    /// Looks at the run's unfinished steps on the computer that ran Evenkeel. Returns the step with the latest possible
+    /// end, or nil.
     ///
     /// - Parameter lock: the cluster's Lease, if it has a holder.
     package static func last(in state: SharedRunState, of plan: Plan, lock: ClusterRunLock?) throws -> Self? {
@@ -24,8 +26,8 @@ package struct UnfinishedOperatorStep: Hashable, Sendable {
         let work = UnfinishedWork(in: state, of: plan, playbook)
         return (work.stepsOfNodes + work.stepsOfTasks + work.preparations).filter { $0.step.location == .operator }
             .map { node, step in
-                // Without the Lease, it is not known how long the old process lived. It may have started any script of
-                // any attempt.
+                // Without its Lease, Evenkeel cannot tell when the old process died. So allow time for all scripts of
+                // the step, and for all retries.
                 let scripts = renewed == nil ? step.scripts.count * (step.retries + 1) : 1
                 let start = max(renewed ?? state.savedAt, state.savedAt)
                 return Self(name: step.name, node: node, endsBy: start + step.timeout * scripts)
@@ -54,7 +56,7 @@ private struct UnfinishedWork {
         (events, stepNames) = (history.map(\.event), names)
     }
 
-    /// The next step of each node in maintenance, and the steps whose `undo` has begun.
+    /// The steps that may still be running, for each node: its next step, or the step that is being undone.
     var stepsOfNodes: [Step] {
         var indexByNode = stateMachine.nodes.filter { $0.value.phase == .inMaintenance }.mapValues(\.stepsDone)
         var undoing: [String: Int] = [:]
@@ -69,7 +71,8 @@ private struct UnfinishedWork {
         }
     }
 
-    /// The next step of each task that has started. A task that failed in the last session has no running script.
+    /// The steps that may still be running for tasks (work between waves): one for each unfinished task. Skips tasks
+    /// that have not started, or have failed since the last start or resume.
     var stepsOfTasks: [Step] {
         let lastSession = events.suffix(from: events.lastIndex { $0.session != nil } ?? 0)
         return plan.tasks.compactMap { task -> Step? in
@@ -83,7 +86,8 @@ private struct UnfinishedWork {
         }
     }
 
-    /// The cluster's copy does not record preparations. So each may be running until the first cordon.
+    /// The playbook's `prepare` steps that may still be running. The run state in the cluster does not record them. So
+    /// all of them count as running until the first cordon.
     var preparations: [Step] {
         let hasCordoned = events.contains { if case .cordoned = $0 { true } else { false } }
         if hasCordoned || stateMachine.conclusion != nil { return [] }

@@ -182,7 +182,7 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     package var wasRunning: Bool?
     /// For each maintenance name: its windows, in the format of the settings file.
     package var windows: [String: [String]]?
-    /// For each maintenance name: the time up to which all of its windows are recorded.
+    /// By maintenance name: all maintenance windows before this time are already recorded.
     package var accountedUntil: [String: Instant]?
     /// For each maintenance name: the progress in the window that has no outcome yet.
     package var open: [String: CurrentWindowProgress]?
@@ -192,8 +192,7 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     package var lastSuccess: [String: Instant]?
     package var notices: [PendingHookNotification]?
     package var pause: PendingPauseRequest?
-    /// The last run that the scheduler has discarded. Saved so that the run is ignored, although the cluster may still
-    /// show it as unfinished.
+    /// The last discarded run. The cluster may still show it as unfinished, but the scheduler must ignore it.
     package var discardedRun: LastSeenProgress?
     package var lastRun: LastSeenProgress?
     /// True if a run may have nodes cordoned now: it is starting, is active, or has left nodes cordoned.

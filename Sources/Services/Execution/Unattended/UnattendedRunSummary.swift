@@ -6,7 +6,8 @@ package import Rollout
 package struct UnattendedRunSummary: Hashable, Sendable {
     /// The reason why no process is executing an unfinished run. `evenkeel status` prints the raw values.
     package enum StopCause: String, Hashable, Sendable, Codable {
-        /// The run waits for its next maintenance window, or found no safe wave in the current one.
+        /// The run waits for its next maintenance window. This includes a run that could not safely start any wave in
+        /// the current window.
         case window
         /// The long-running Evenkeel process that started the run, such as `evenkeel maintain`, was stopped.
         case service
@@ -83,8 +84,8 @@ extension UnattendedRunSummary {
             if entry.event.session == nil, let fresh = next { (last, next) = (fresh, nil) }
             last.add(entry)
         }
-        // The cluster stores only some events, so a process may have done more than its resume shows. If the run has
-        // not stopped, count that process as the last one.
+        // The last process may have done work after its resume, although no event shows it. The cluster does not store
+        // all events. So do not ignore that process, unless the run has stopped.
         if let next, stateMachine.conclusion == nil, stateMachine.stopReason == nil { last = next }
         let hasBrokenOff = stateMachine.conclusion == nil || last.halt?.code == .clusterUnreachable
         for (name, node) in stateMachine.nodes.sorted(by: { $0.key < $1.key }) {
@@ -154,7 +155,8 @@ extension UnattendedRunSummary {
         if let (name, node) = stateMachine.nodes.filter(\.value.hasFailedAfterDrain).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }
-        // A task can fail while the run already stops on request. The stop reason does not show that failure.
+        // Check for a failed task (work between waves) separately. If it fails after a stop request, `stopReason` does
+        // not show the failure.
         if let taskFailure = process.taskFailure { return taskFailure }
         if let gate = stateMachine.failedGate { return gate }
         if let cause = stateMachine.stopReason, !stateMachine.stopsOnRequest { return cause }

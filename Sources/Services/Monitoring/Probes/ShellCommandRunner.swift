@@ -8,8 +8,8 @@ import SystemPackage
 package enum ShellCommandRunner {
     private static let maxOutputBytes = 1 << 20
 
-    /// Pipes the input to the user's script, which may exit without reading it. The broken pipe then hits this shell,
-    /// not Evenkeel.
+    /// Pipes the input to the user's script. The script may exit without reading it. Then this wrapper shell gets the
+    /// SIGPIPE instead of Evenkeel.
     private static let pipeWrapper = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
 
     /// Starts the command in its own process group, so that a timeout also kills the command's child processes. As a

@@ -45,8 +45,8 @@ enum PrometheusInstantQuery {
         }
     }
 
-    /// Returns why the query's values are not between the limits `above` and `below`, or nil. An empty result or NaN
-    /// also fails, because neither shows that the system is healthy.
+    /// Returns why the query fails, or nil if it passes. Each value must be greater than `above` and less than `below`.
+    /// An empty result or NaN fails, because it does not prove health.
     static func failureReason(for values: [Double], below: Double?, above: Double?) -> String? {
         if values.isEmpty { return "the query has no value" }
         for value in values {

@@ -42,8 +42,8 @@ package struct AvailabilityProbeMonitor: Sendable {
             note: { note("evenkeel: \($0)") }
         )
         var controlPlaneProbe = AvailabilityProbeSettings.controlPlane
-        // Without etcd or dqlite, the cluster has no control plane namespace. Record the probe under the cluster's name
-        // instead.
+        // Only clusters with etcd or dqlite have a control-plane namespace. For other clusters, record the probe under
+        // the cluster's name.
         if ![Cluster.etcd, Cluster.dqlite].contains(cluster.datastore) {
             controlPlaneProbe.workload = "\(backend.clusterName)/control-plane"
         }

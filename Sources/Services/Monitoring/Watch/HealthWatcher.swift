@@ -39,11 +39,11 @@ package actor HealthWatcher {
     private static let maxIgnoredShift = Duration.seconds(60)
 
     private var time: any WallClock
-    /// The part of the system clock's change that the watcher has already applied to its own clock.
+    /// The system clock can be changed while the watcher runs. The watcher has moved its own clock by this much so far.
     private var appliedShift = Duration.zero
     private var state = HealthWatcherState()
     private var hasSnapshot = false
-    /// The watch has delivered all cluster changes up to this time. Nil without `checkLiveness`.
+    /// The watch has delivered all cluster changes up to this time. Nil if `checkLiveness` is not set.
     private var confirmedUntil: Instant?
 
     /// Creates a watcher that records the health of a cluster in `log`.

@@ -38,7 +38,8 @@ struct HealthWatcherState {
         recordAll(now, includesUnchanged: !coveredIntervals.isEmpty)
     }
 
-    /// False while the log already has records for `now`. That happens if the clock was once set ahead.
+    /// False if the log already covers the time `now`. This happens if the clock was ahead earlier, and was then
+    /// corrected.
     mutating func mayWrite(at now: Instant) -> Bool {
         while let next = coveredIntervals.first, next.start <= now {
             periodID = nil
@@ -59,8 +60,8 @@ struct HealthWatcherState {
     /// recorded as not observed.
     mutating func detectTimeJump(to now: Instant, flushInterval: Duration) -> Duration? {
         guard let lastFlush, now.since(lastFlush) > flushInterval * 3, periodID != nil else { return nil }
-        // Drop the unwritten changes that fall into the gap. Nothing is lost, because `recordAll` records the current
-        // state again.
+        // Drop the changes since the last flush, because that time counts as not observed. Nothing is lost: `recordAll`
+        // records the current state again.
         for change in pending where change.at > lastFlush { written[change.subject] = nil }
         pending.removeAll { $0.at > lastFlush }
         periodID = nil
@@ -103,8 +104,8 @@ struct HealthWatcherState {
 
     /// Records the current health of all workloads, PDBs and nodes.
     ///
-    /// - Parameter includesUnchanged: needed if the clock was once set ahead, because the log may have other values for
-    ///   this time.
+    /// - Parameter includesUnchanged: true to write unchanged values too. If the clock was once ahead, the log may
+    ///   already hold other values for this time.
     private mutating func recordAll(_ now: Instant, includesUnchanged: Bool = false) {
         guard var currentHealth else { return }
         _ = currentHealth.changes()
@@ -126,8 +127,8 @@ struct HealthWatcherState {
         includesUnchanged: Bool = false
     ) {
         for seen in readings.flatMap({ HealthObservation.all(of: $0, at: instant) }) {
-            // Record only changed values. Also skip a new object without desired or healthy pods, such as a workload
-            // that is scaled to zero.
+            // Record only changed values. A new object is recorded only once it has desired or healthy pods. So a new
+            // workload with zero replicas is skipped.
             let isChanged =
                 written[seen.subject].map { includesUnchanged || !$0.hasSameValues(as: seen) }
                 ?? (seen.wanted > 0 || seen.healthy > 0)

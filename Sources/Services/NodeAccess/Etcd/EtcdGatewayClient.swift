@@ -33,8 +33,9 @@ package enum EtcdGatewayClient {
         )
     }
 
-    /// Returns the first URL of `member` that answers from the node `target`, or nil. Peer URLs count too, because k0s
-    /// serves clients only on the loopback address (k0s, pkg/component/controller/etcd.go).
+    /// Returns the first URL of `member` that the node `target` can reach, or nil.
+    ///
+    /// Peer URLs are tried too. In k0s, the client URL is only on loopback (k0s, pkg/component/controller/etcd.go).
     ///
     /// - Throws: `UserError` if the check could not run.
     package static func answeringAddress(

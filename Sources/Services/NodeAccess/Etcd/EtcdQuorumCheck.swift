@@ -13,7 +13,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
     private struct Cache: Sendable {
         var answers: [String: (answer: EtcdQueryResult, at: Instant)] = [:]
         var notes: Set<String> = []
-        /// The nodes and machines on which a member has answered at any time.
+        /// The names of the hosts whose etcd member has answered at least once.
         var seenMembers: Set<String> = []
     }
 
@@ -29,9 +29,9 @@ package final class EtcdQuorumCheck: QuorumChecker {
     /// Creates a health check for the etcd members on the given nodes.
     ///
     /// - Parameters:
-    ///   - possibleMembers: the nodes in `members` that count only if etcd is found on them.
-    ///   - machines: the names in `members` that are no Nodes.
-    ///   - isWaived: true for a node whose risk to the quorum the user has accepted.
+    ///   - possibleMembers: these `members` may not run etcd. They count only if etcd is found there.
+    ///   - machines: these `members` are not Kubernetes nodes.
+    ///   - isWaived: returns true if the user has accepted the quorum risk for this node.
     package init(
         _ members: [NodeSSHTarget],
         possibleMembers: Set<String>,
@@ -74,10 +74,12 @@ package final class EtcdQuorumCheck: QuorumChecker {
         case .none:
             if cache.withLock({ $0.seenMembers.contains(machine) }) { return "etcd does not answer on \(machine)" }
             if isWaived(machine) { return nil }
-            // The member may not have started yet. The other members then list one that does not answer.
+            // This machine's etcd member may not have started yet. So look for a member that is in the member list, but
+            // does not answer.
             return try await firstSilent(of: Self.membersWithoutAnswer(in: others), askedFrom: others)
         case .report(let report):
-            // The waiver accepts the problems of the other members, and these may last.
+            // The user has accepted the problems of the other etcd members. They may never recover, so do not wait for
+            // them.
             if isWaived(machine), !report.leader.isEmpty { return nil }
             let reports = others.filter { $0.value.report != nil }
             return Self.reasonToStayUp(leaving: [:], staying: reports.merging([machine: own]) { $1 })
@@ -88,14 +90,17 @@ package final class EtcdQuorumCheck: QuorumChecker {
         targets.filter { !names.contains($0.key) && (cluster.node($0.key) != nil || machines.contains($0.key)) }
     }
 
-    /// A machine has no Node that turns NotReady, so a failed query is the only sign that it is down.
+    /// Reports a failed etcd query to an external machine. Such a machine has no Node status, so only this query shows
+    /// that it is down.
     private func machineFailure(in answers: [String: EtcdQueryResult]) -> String? {
         Self.failures(answers).first { machines.contains($0.node) }
             .map { "the machine \($0.node) could not be asked about its etcd: \($0.why)" }
     }
 
-    /// Looks for a dead member among those that did not answer over SSH, for example on a machine that the settings
-    /// do not list. The members on `leaving` do not count, because their own maintenance may have stopped them.
+    /// Looks for a dead etcd member among the members without an SSH answer. For example, a member's machine may be
+    /// missing from the settings.
+    ///
+    /// Ignores the members on `leaving`, because their own maintenance may have stopped them.
     private func silentMember(
         besides leaving: [String: NodeSSHTarget],
         _ others: [String: EtcdQueryResult],
@@ -119,7 +124,8 @@ package final class EtcdQuorumCheck: QuorumChecker {
         return try await firstSilent(of: unknown(in: all), askedFrom: all)
     }
 
-    /// Connects to each of `members` from a member that has answered, and describes the first that is silent.
+    /// Tries to reach each of the etcd `members`, from the node of a member that has answered. Returns a message about
+    /// the first unreachable one.
     private func firstSilent(
         of members: [EtcdStatusReport.Member],
         askedFrom answers: [String: EtcdQueryResult]
@@ -194,7 +200,7 @@ extension EtcdQuorumCheck {
         }
     }
 
-    /// The members that etcd lists, and that have given none of these answers.
+    /// Returns the etcd members that are in the member list, but have not reported their status.
     private static func membersWithoutAnswer(in answers: [String: EtcdQueryResult]) -> [EtcdStatusReport.Member] {
         EtcdStatusReport.membersWithoutReport(among: answers.sorted { $0.key < $1.key }.compactMap(\.value.report))
     }

@@ -96,7 +96,7 @@ package struct EtcdStatusReport: Hashable, Sendable {
         self.alarms = (alarms.alarms ?? []).map { Alarm(member: Self.hexadecimal($0.memberID), name: $0.alarm ?? "") }
     }
 
-    /// The members that etcd lists, and from which none of these reports has come.
+    /// Returns the etcd members that are in the member list, but have sent no report.
     package static func membersWithoutReport(among reports: [EtcdStatusReport]) -> [Member] {
         let members = reports.first { !$0.members.isEmpty }?.members ?? []
         return members.filter { member in !reports.contains { $0.id == member.id } }

@@ -8,10 +8,10 @@ import Support
 /// The names of the variables are from ansible/ansible, lib/ansible/plugins/connection/ssh.py.
 package struct AnsibleHost: Sendable {
     package let name: String
-    /// The groups of the host, also those that contain it through another group.
+    /// The host's groups, including their parent groups.
     package let groups: Set<String>
     package private(set) var ssh = NodeSSHSettings()
-    /// More addresses and names of the machine, by which the cluster may know it.
+    /// Other names and addresses of the host. Its Node object may use one of them.
     package private(set) var aliases: Set<String> = []
     /// One sentence for each variable that matters for the login, but that Evenkeel cannot use.
     package private(set) var notes: [String] = []
@@ -50,13 +50,14 @@ package struct AnsibleHost: Sendable {
         }
     }
 
-    /// The text of a JSON value. Ansible wraps a text that it must not treat as a template in an object.
+    /// Returns a JSON value as text. Ansible writes non-template text as `{"__ansible_unsafe": "TEXT"}`, so this is
+    /// unwrapped.
     static func text(_ value: Any) -> String? {
         if let wrapped = value as? [String: Any] { return wrapped["__ansible_unsafe"] as? String }
         return value as? String ?? (value as? Int).map { "\($0)" }
     }
 
-    /// Returns the value of the first of these variables that the host has. Adds a note if it cannot be used.
+    /// Parses the first variable in `names` that is set. If the value is unusable, adds a message to `notes`.
     private mutating func value<Value>(
         _ names: [String],
         in variables: [String: Any],
@@ -100,7 +101,8 @@ package struct AnsibleHost: Sendable {
         !text.contains { $0.isWhitespace || characters.contains($0) }
     }
 
-    /// Makes a relative path absolute: Ansible starts it in the working folder, and Evenkeel beside the settings.
+    /// Makes the path of a key file absolute. Ansible resolves relative paths from the working folder, but Evenkeel
+    /// from the settings file's folder.
     private static func keyFile(_ path: String) -> String? {
         let absolute = Settings.resolve(path, folder: FileManager.default.currentDirectoryPath, home: HomeFolder.path)
         guard FileManager.default.fileExists(atPath: absolute) else { return nil }

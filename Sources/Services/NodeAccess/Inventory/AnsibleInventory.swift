@@ -15,7 +15,7 @@ package struct AnsibleInventory: Sendable {
 
     private static let program = "ansible-inventory"
 
-    /// Reads a file or folder of Ansible, or the output of `ansible-inventory --list`.
+    /// Reads an Ansible inventory: a file, a folder, or the output of `ansible-inventory --list`.
     ///
     /// - Parameter path: `-` means standard input.
     package static func read(_ path: String) async throws -> AnsibleInventory {
@@ -49,8 +49,8 @@ package struct AnsibleInventory: Sendable {
         let result = try await Subprocess.run(
             .name(program),
             arguments: ["--inventory", absolutePath, "--list"],
-            // By default, Ansible lists an inventory that it cannot parse as empty. It also refuses to start in a
-            // locale without UTF-8.
+            // Make Ansible fail on an unparsable inventory, instead of returning an empty list. Also set a UTF-8
+            // locale, because Ansible does not start without one.
             environment: .inherit.updating(["ANSIBLE_INVENTORY_UNPARSED_FAILED": "true", "LC_ALL": "C.UTF-8"]),
             input: .none,
             output: .string(limit: 1 << 30),
@@ -98,8 +98,8 @@ package struct AnsibleInventory: Sendable {
         return hosts
     }
 
-    /// True if the inventory has the group of control-plane nodes that Kubespray needs. Both names are from
-    /// kubernetes-sigs/kubespray, roles/dynamic_groups/tasks/main.yml.
+    /// True if the inventory has Kubespray's group for control-plane nodes. The group has two possible names
+    /// (kubernetes-sigs/kubespray, roles/dynamic_groups/tasks/main.yml).
     package var hasKubesprayGroups: Bool {
         hosts.contains { !$0.groups.isDisjoint(with: ["kube_control_plane", "kube-master"]) }
     }

@@ -9,7 +9,7 @@ import Synchronization
 /// Resolves how to reach nodes, in the same way as `ssh HOST`. The command line overrides `evenkeel.yaml`, which
 /// overrides the SSH configuration.
 package struct SSHAccessResolver: Sendable {
-    /// The variables that lead scripts on the operator's computer to the same cluster as Evenkeel.
+    /// Environment variables such as `KUBECONFIG`. They make local playbook scripts use the same cluster as Evenkeel.
     package var clusterVariables: [String: String] = [:]
     private let settings: Settings
     private let flags: SSHAccessFlags
@@ -85,8 +85,8 @@ package struct SSHAccessResolver: Sendable {
         }
     }
 
-    /// Resolves the SSH host, port and user of a machine that is no Node. The machine may come from a plan that was
-    /// made elsewhere, so the address in the settings comes first.
+    /// Resolves the SSH host, port and user of an external machine. The local settings override the plan's address,
+    /// because the plan may come from another computer.
     package mutating func target(of machine: ExternalMachine) -> NodeSSHTarget {
         let local = settings.machines.first { $0.name == machine.name } ?? machine
         return target(local.name, labels: local.labels, address: local.address)

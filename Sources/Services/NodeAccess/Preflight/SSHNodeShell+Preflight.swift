@@ -110,8 +110,8 @@ extension SSHNodeShell {
     }
 
     private func runChecks(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
-        // Skip the upload if no preflight script needs the files and a run follows. The run uploads them next, and
-        // detects missing files itself.
+        // Without preflight scripts, nothing needs the files yet. A run follows, so it will upload them and detect
+        // missing ones.
         if job.checks.isEmpty, job.keepsUploads { return }
         let links: PreflightFilesFolder?
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {

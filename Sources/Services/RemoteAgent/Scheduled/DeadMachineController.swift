@@ -6,7 +6,8 @@ package import Support
 
 /// Removes the pods from powered-off nodes, so that they start on other nodes.
 ///
-/// Handles a limited number of nodes in 24 hours, and never removes the majority of a quorum's pods.
+/// Handles only a limited number of nodes per 24 hours. Never removes a majority of the pods of a quorum workload, such
+/// as etcd.
 package struct DeadMachineController: Sendable {
     /// The controller's state that survives a restart of the process or its pod. Older Evenkeel versions wrote only the
     /// JSON keys `freed` and `told`.
@@ -107,8 +108,8 @@ package struct DeadMachineController: Sendable {
         }
     }
 
-    /// True if the node has been NotReady and without a heartbeat for `settings.after`. The heartbeat alone is too
-    /// inexact, because a kubelet writes it only every five minutes.
+    /// True if the node has been NotReady and silent for `settings.silenceBeforeCheck`. The heartbeat alone is not
+    /// precise: a kubelet writes it only every five minutes.
     private func isUnresponsive(_ node: Node, at now: Instant) -> Bool {
         guard !node.ready, let since = [node.notReadySince, node.heartbeat].compactMap(\.self).max() else {
             return false
@@ -121,8 +122,8 @@ package struct DeadMachineController: Sendable {
         return Dictionary(voting.map { ("\($0)", 1) }, uniquingKeysWith: +)
     }
 
-    /// True if a quorum still lacks the pods that were removed from this dead node. That is so while the node is
-    /// NotReady, or the workload has too few members.
+    /// True if this dead node had quorum members, and they are not back yet. They count as back once the node is no
+    /// longer NotReady and their workload is complete.
     private static func stillAffectsQuorum(_ released: PersistedState.EvacuatedNode, in cluster: Cluster) -> Bool {
         if released.votingMembers.isEmpty { return false }
         if cluster.node(released.node)?.ready == false { return true }
@@ -147,8 +148,8 @@ package struct DeadMachineController: Sendable {
         return lockHolder.map { "\($0) has the cluster's lock" }
     }
 
-    /// Describes the limit that removing this node's pods would exceed: too many nodes in 24 hours, or a lost quorum.
-    /// Nil if there is none.
+    /// Returns why the pods of this node must not be removed, or nil. Either the limit of nodes per 24 hours is
+    /// reached, or a workload would lose its quorum.
     private func exceededLimit(by next: PersistedState.EvacuatedNode, in cluster: Cluster) -> String? {
         let others = record.released.filter { $0.node != next.node }
         if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.maxNodesPerDay {

@@ -81,8 +81,8 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
         return summary
     }
 
-    /// Finds the scheduled maintenance that started a run, which older versions did not record. Compares the saved plan
-    /// files, or the playbooks if a new pod has no plan files.
+    /// Finds the scheduled maintenance that started a run. Older Evenkeel releases did not record it. Compares the
+    /// saved plan files. A new Evenkeel pod has no such files, and compares the playbooks instead.
     private func entry(ofOlderRun run: LastRunWithInputs) async throws -> ScheduledMaintenance? {
         try await entries().first { entry in
             guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
@@ -132,8 +132,8 @@ package struct MaintenanceCommandRunner: MaintenanceSchedulerOperations {
         try await runCommand(arguments)
     }
 
-    /// Aborts a stopped run that has no node out of service. A run that is stored only in the cluster is left alone,
-    /// because it blocks nothing.
+    /// Aborts a stopped run with no node out of service. Does nothing if only the cluster stores the run, because that
+    /// run blocks nothing.
     package func discard(_ summary: UnattendedRunSummary) async throws {
         guard try await context.lastRun()?.isLocal == true else { return }
         try await runCommand(["abort", "--quiet", "--maintenance=\(summary.startSettings?.maintenance ?? "")"])

@@ -112,8 +112,8 @@ extension MaintenanceScheduler {
     mutating func discard(_ run: UnattendedRunSummary, as reason: String) async throws {
         let name = run.startSettings?.maintenance ?? Self.generalNoticeName
         actions.log("\(name): \(run.id) is given up, as \(reason)")
-        // Remove the run from the window's saved state first. Otherwise the abort would look like a user's, and the
-        // window would be skipped.
+        // Remove the run from the window's saved state before the abort. Otherwise the scheduler would think that a
+        // user aborted the run, and would skip the window.
         if !run.isAborting { record.open?[name]?.run = nil }
         try await actions.save(record)
         try await actions.discard(run)
@@ -150,7 +150,7 @@ extension MaintenanceScheduler {
         return .blocksNewRuns
     }
 
-    /// Adds the run's new progress since the scheduler's last poll to the saved state of the run's maintenance window.
+    /// Saves what the run has done since the last poll. Also updates the node lists of its maintenance window.
     mutating func recordProgress(for run: UnattendedRunSummary?) {
         let known = record.lastRun?.id == run?.id ? record.lastRun : nil
         record.lastRun = run.map(UnattendedMaintenanceState.LastSeenProgress.init)

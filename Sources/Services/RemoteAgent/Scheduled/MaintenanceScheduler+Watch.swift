@@ -12,10 +12,10 @@ extension MaintenanceScheduler {
     /// more, the scheduler stops the run.
     private static let maxClockShift: Duration = .seconds(60)
 
-    /// Executes a run through `work`, and stops it if its maintenance is paused, changed or removed.
+    /// Calls `work` to execute a run. Stops the run if the user pauses, changes or removes `entry`.
     ///
-    /// - Parameter entry: nil if the run only finishes the nodes that are out of service.
-    /// - Throws: the reason why the run did not start.
+    /// - Parameter entry: nil if the run only finishes nodes that are already out of service.
+    /// - Throws: the error that prevented the run from starting.
     mutating func superviseRun(
         _ entry: ScheduledMaintenance?,
         _ work: @escaping @Sendable () async throws -> Void
@@ -85,8 +85,8 @@ extension MaintenanceScheduler {
         if max(actions.clockShift - shift, shift - actions.clockShift) > Self.maxClockShift {
             return "the clock was set"
         }
-        // Stop a run that is still active when the next window opens. The `skip` setting may forbid that date, and the
-        // run does not know the setting.
+        // Stop the run when the next maintenance window opens. The `skip` setting may forbid maintenance on that date,
+        // but the run cannot check this setting.
         if let nextOpening, time.now >= nextOpening { return "the next window has opened" }
         let entries: [ScheduledMaintenance]
         do { entries = try await entriesRetryingOnce() } catch { return Task.isCancelled ? nil : "\(error)" }
@@ -95,8 +95,9 @@ extension MaintenanceScheduler {
         return current.isSame(as: entry) ? nil : "its entry has changed"
     }
 
-    /// Reads the scheduled maintenances, and retries once because an editor may be saving the file. A second failure
-    /// stops the run, because the user may have mistyped a pause.
+    /// Reads the scheduled maintenances. Retries once, because an editor may be saving the file.
+    ///
+    /// A second failure stops the run. The user may have tried to pause the run, and made a typo.
     private func entriesRetryingOnce() async throws -> [ScheduledMaintenance] {
         do { return try await actions.entries() } catch  where !(error is WorkOrderRejectedError) {
             DebugLog.dropped(error)

@@ -14,7 +14,8 @@ extension MaintenanceScheduler {
         openEntries.contains(entry.name) && record.open?[entry.name] != nil && !entry.entry.isPaused
     }
 
-    /// Rebuilds the names and windows of the scheduled maintenances. Used if the settings have never been readable.
+    /// Restores the names and windows of the scheduled maintenances from the saved state. This is the fallback until
+    /// the settings can be read.
     func maintenancesFromSavedState() -> [ScheduledMaintenance] {
         (record.windows ?? [:]).sorted { $0.key < $1.key }.compactMap { name, windows in
             var entry = ScheduledMaintenanceSettings(name: name, playbook: "")
@@ -37,8 +38,8 @@ extension MaintenanceScheduler {
         for entry in entries {
             let closing = entry.schedule.closingTime(after: now)
             applyWindowChanges(of: entry, closing: closing, at: now)
-            // End the window if its closing time has passed or moved. For a 24/7 window it moves once a day, which
-            // gives one result per day.
+            // End the window if its closing time has passed or changed. A 24/7 window gets a new closing time every
+            // day. So it has one result per day.
             if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
                 closeWindow(of: entry.name)
             }
@@ -52,8 +53,8 @@ extension MaintenanceScheduler {
         }
     }
 
-    /// Applies changed maintenance windows from the settings. A window that is open before and after the change only
-    /// gets the new closing time.
+    /// Handles a change of the maintenance windows in the settings. If the current window is still open under the new
+    /// settings, only its closing time changes.
     private mutating func applyWindowChanges(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
         let windows = entry.entry.windows.map(\.text)
         guard record.windows?[entry.name] != windows else { return }
@@ -84,8 +85,8 @@ extension MaintenanceScheduler {
     ///
     /// - Returns: when the next window of `entry` opens.
     private mutating func endMissedWindows(of entry: ScheduledMaintenance, at now: Instant) -> Instant? {
-        // Start the search no later than now, because the clock may have been set back. Go back at most `lookback`,
-        // because it may have jumped forward from 1970.
+        // The clock may have been set back, so never start the search in the future. The clock may also have jumped
+        // forward from 1970, so look back at most `lookback`.
         var cursor = max(
             min(record.accountedUntil?[entry.name] ?? now, now),
             now + (.zero - ScheduledMaintenance.lookback)
@@ -135,10 +136,12 @@ extension MaintenanceScheduler {
         endWindow(of: name, .done, done)
     }
 
-    /// Ends the open maintenance window, and records its result. If any node was finished, `skipped` and `failed`
-    /// become `partlyDone`, unless `isFinal` is true.
+    /// Ends the open maintenance window, and records its result. A skipped or failed window with finished nodes is
+    /// recorded as `partlyDone`.
     ///
-    /// - Parameter notifies: true to also send `text` as a `blocked` notification.
+    /// - Parameters:
+    ///   - notifies: true to also send `text` as a `blocked` notification.
+    ///   - isFinal: true to record `result` unchanged.
     mutating func endWindow(
         of name: String,
         _ result: MaintenanceWindowOutcome.Result,

@@ -12,7 +12,7 @@ package struct MaintenanceScheduler: Sendable {
     /// The maximum time between two polls. In each poll, the scheduler checks whether maintenance is due.
     package static let pollInterval: Duration = .seconds(60)
 
-    /// The name that a notification shows if it is not about one specific scheduled maintenance.
+    /// General notifications show this name instead of the name of a scheduled maintenance.
     static let generalNoticeName = "unattended maintenance"
 
     let actions: any MaintenanceSchedulerOperations
@@ -99,7 +99,8 @@ package struct MaintenanceScheduler: Sendable {
             }
             throw error
         }
-        // Record the progress before ending closed windows, because it may belong to one of them.
+        // Record the run's progress first. It may belong to a maintenance window that `updateWindows()` is about to
+        // end.
         recordProgress(for: last)
         updateWindows()
         if let readError { recordFailure(readError) } else { record.sentNotifications[Self.generalNoticeName] = nil }
@@ -109,8 +110,8 @@ package struct MaintenanceScheduler: Sendable {
         return run
     }
 
-    /// Loads the saved state once. No window results are recorded before that, because the state may already contain
-    /// them.
+    /// Loads the saved state once. Results of maintenance windows are recorded only afterwards, because the state may
+    /// already contain them.
     private mutating func loadRecord() async throws {
         if isLoaded { return }
         do {
@@ -189,9 +190,9 @@ package struct MaintenanceScheduler: Sendable {
         record.open?[name]?.problem = text
     }
 
-    /// Sends a `blocked` notification to the hooks, at most once for each maintenance window.
+    /// Sends a `blocked` notification to the hooks. The same text is sent only once per maintenance window.
     ///
-    /// - Parameter key: identifies duplicates whose text varies, for example by a port number.
+    /// - Parameter key: compared instead of the text. Use it if the text varies, for example by a port number.
     mutating func notifyBlocked(_ text: String, of name: String, once key: String? = nil) {
         guard record.sentNotifications[name, default: []].insert(key ?? text.truncatedForRecord).inserted else {
             return

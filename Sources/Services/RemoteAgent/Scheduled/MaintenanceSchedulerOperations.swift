@@ -107,10 +107,10 @@ package protocol MaintenanceSchedulerOperations: HookNotificationSender {
 
     /// Makes a plan for the nodes that need the maintenance, without those that an earlier run has finished.
     func plan(_ entry: ScheduledMaintenance, excluding finishedNodes: [String]) async throws -> MaintenancePlanSummary
-    /// Runs the latest plan in a child process, and waits until the process exits.
+    /// Runs the latest plan in a child process, and waits for its exit.
     ///
-    /// Cancelling the task stops the run safely, and the stop is recorded as the scheduler's. After an error, `lastRun`
-    /// shows whether the run had started.
+    /// Cancellation stops the run safely. The journal then shows that the scheduler stopped it. After an error,
+    /// `lastRun` shows whether the run had started.
     func run(_ entry: ScheduledMaintenance) async throws
     /// Resumes the last run, and otherwise behaves like `run`.
     ///

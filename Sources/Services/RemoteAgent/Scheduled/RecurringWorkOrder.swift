@@ -94,7 +94,7 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
         }
     }
 
-    /// Splits a label into words, because an anonymous snapshot replaces each word separately.
+    /// Splits a label into words: `pool=gpu-a` gives `pool`, `gpu` and `a`. Snapshots are anonymized word by word.
     package static func words(in label: String) -> [String] {
         label.split { !$0.isLetter && !$0.isNumber }.map(String.init)
     }

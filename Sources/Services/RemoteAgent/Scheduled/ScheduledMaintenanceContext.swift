@@ -27,8 +27,8 @@ package protocol ScheduledMaintenanceContext: HookNotificationSender {
     /// Returns the digest that identifies the playbook. See ``Planning/EmbeddedPlaybook/digest``.
     func digest(of playbook: EmbeddedPlaybook) -> String
     func lastRun() async throws -> LastRunWithInputs?
-    /// Reads a file from ``Execution/MaintenanceStateFiles/folder``. In a newly started pod, reads the copy in the
-    /// cluster instead.
+    /// Reads a file from ``Execution/MaintenanceStateFiles/folder``. If Evenkeel's own pod is new, reads the copy
+    /// stored in the cluster instead.
     func readStateFile(named name: String) async throws -> String?
     /// Writes a state file of the scheduler to the state folder. If Evenkeel runs in a pod, also stores a copy in the
     /// cluster.

@@ -5,8 +5,8 @@ extension AvailabilityHistory {
     /// The recent periods for which a report shows burn rates: one hour, one day and three days.
     private static let burnWindows: [Duration] = [.seconds(3600), .seconds(86_400), .seconds(259_200)]
 
-    /// Evaluates an SLO over its rolling period or the report's `period`, whichever is longer. Nil if the report does
-    /// not cover the SLO's workloads.
+    /// Evaluates an SLO. The time range is the SLO's rolling window or `period`, whichever is longer. Nil if the SLO's
+    /// workloads are outside the report's scope.
     func objective(
         _ named: WorkloadSLO,
         about focus: ReportScope,
@@ -107,8 +107,8 @@ extension AvailabilityHistory {
         var (tally, time) = (AvailabilityTotals(), Duration.zero)
         for id in workloads {
             tally = tally + self.tally(of: id, in: window)
-            // Add the time in which the workload existed, which determines the allowed downtime. A workload without a
-            // replica count adds nothing, because it never counts as down.
+            // Add the time in which the workload existed. The allowed downtime is computed from this sum. A workload
+            // without a replica count never counts as down, so it adds nothing.
             time += existenceInterval(of: id, in: window)?.duration ?? .zero
         }
         return (tally, time)

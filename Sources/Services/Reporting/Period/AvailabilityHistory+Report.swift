@@ -113,8 +113,8 @@ extension AvailabilityHistory {
         }.map(\.element)
     }
 
-    /// Returns the nodes whose maintenances count in the report's totals: the `listed` nodes, or all nodes in a report
-    /// on selected workloads.
+    /// Returns the nodes for the report's maintenance totals. A report on selected workloads uses all nodes. Other
+    /// reports use `listed`.
     private func maintainedNodes(
         _ listed: [AvailabilityReport.Node],
         in window: TimeRange,

@@ -154,10 +154,10 @@ package struct AvailabilityHistory: Sendable {
         return ofTasks.isEmpty ? ofNodes : (ofNodes + ofTasks).union
     }
 
-    /// Returns how far back records must be loaded for a report that begins at `start`.
+    /// Returns the earliest time to load records from, for a report that begins at `start`.
     ///
-    /// If a run was affecting workloads at `start`, the result is the beginning of that run. The earlier records show
-    /// whether the run caused an outage.
+    /// A run may have been disrupting workloads at `start`. Loading then begins at that run's start, to see whether the
+    /// run caused an outage.
     package static func earliestRelevantInstant(
         of runs: [JournaledRun],
         reachingTo start: Instant,
@@ -218,8 +218,8 @@ package struct AvailabilityHistory: Sendable {
         workloads[id]?.possibleLifetime(in: window, observed: observedIntervals)
     }
 
-    /// True if the workload's health was recorded before `window` ends. False if it was scaled to zero throughout
-    /// `window`.
+    /// True if the workload has health records from before the end of `window`. A workload with zero replicas during
+    /// all of `window` gives false.
     func hasRecords(_ id: WorkloadID, in window: TimeRange) -> Bool {
         if let own = workloads[id], !own.isWanted(in: window) { return false }
         let timelines =
@@ -280,8 +280,8 @@ struct AnalyzedRun: Sendable {
         observedIntervals = observedIntervals.union
     }
 
-    /// The out-of-service intervals of nodes that ran an API server or an etcd member as a static pod. Other static
-    /// pods do not count. Every task counts, because it works on a machine of the control plane or on the whole cluster.
+    /// The periods of control-plane maintenance. A node counts if it ran an API server or etcd as a static pod. Tasks
+    /// (work between waves) always count: they change a control-plane machine or the whole cluster.
     fileprivate var controlPlaneMaintenance: [TimeRange] {
         let nodes = events.compactMap { entry -> String? in
             guard case .readinessRecorded(let node, let fitness) = entry.event else { return nil }
@@ -291,7 +291,7 @@ struct AnalyzedRun: Sendable {
         return outOfServiceIntervals { nodes.contains($0) } + taskPeriods
     }
 
-    /// The intervals in which the run worked on a task, the earliest first.
+    /// The intervals of work between waves (see `RunTask`), the earliest first.
     var taskPeriods: [TimeRange] { taskTimelines.flatMap(\.workPeriods).union }
 
     /// True for a manual drain of one node, without a plan.

@@ -79,8 +79,7 @@ extension AvailabilityReport {
         package var withPlanned: ErrorBudgetUsage
         package var withoutPlanned: ErrorBudgetUsage
         package var secondsUnobserved: Double
-        /// The fraction of the objective's evaluated time range in which the workloads were observed. Nil if no
-        /// workload existed.
+        /// How much of the SLO's time range has observations, from 0 to 1. Nil if no workload existed.
         package var coverage: Double?
         package var burnRates: [BurnRate]
         /// The consumption of the error budget, outage by outage.

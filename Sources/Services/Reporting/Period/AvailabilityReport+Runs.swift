@@ -8,8 +8,8 @@ extension AvailabilityReport {
     package struct Run: Hashable, Sendable, Codable {
         package var id: String
         package var purpose: String
-        /// The display name of a rollback, or of a control-plane upgrade that can be rolled back. Needed because
-        /// `purpose` is just "service" for both.
+        /// The display name of a rollback or of a reversible control-plane upgrade. `purpose` cannot tell them apart:
+        /// it is "service" for both.
         package var label: String?
         package var startedBy: String
         package var startedAt: String
@@ -41,7 +41,8 @@ extension AvailabilityReport {
         package var movesPerPod: Double?
         package var waves: [Wave]
         package var maintenances: [NodeMaintenance]
-        /// The steps that run once, and the machines that are no Nodes. Nil if the run has none.
+        /// The work between the waves: run-once playbook steps, and the maintenance of external machines. Nil if the
+        /// run has none.
         package var tasks: [TaskSummary]?
 
         private enum CodingKeys: String, CodingKey {

@@ -12,7 +12,8 @@ extension AvailabilityReport {
         /// The workload's readiness over time. Set only if the workload was down, or had fewer healthy pods than a PDB
         /// requires.
         package var readiness: [ReadinessSample]?
-        /// True if `readiness` changed so often that short entries were merged, keeping the worst state. Otherwise nil.
+        /// True if `readiness` had too many entries, so short ones were merged. A merged entry shows the worst state.
+        /// Nil if nothing was merged.
         package var readinessJoined: Bool?
     }
 
@@ -28,14 +29,15 @@ extension AvailabilityReport {
         package var over: Bool
         /// The run that caused the outage by evicting a pod of the workload. Nil if no run caused it.
         package var cause: OutageCause?
-        /// The task during which the outage began. Nil if there was none, or if `cause` is set.
+        /// The work between waves that was in progress when the outage began. Nil if there was none, or if `cause` is
+        /// set.
         package var duringTask: TaskReference?
         /// The nodes that became NotReady when the outage began. Nil if there were none, or if Evenkeel caused the
         /// outage.
         package var nodesNotReady: [String]?
     }
 
-    /// The run or manual drain that evicted a pod, and the pod's node.
+    /// The eviction that caused an outage. `run` is a run or a manual drain, and `node` is the evicted pod's node.
     package struct OutageCause: Hashable, Sendable, Codable {
         package var run: String
         package var node: String
@@ -57,8 +59,7 @@ extension AvailabilityReport {
         package var minHealthy: Int?
         /// True while a PDB of the workload was violated, otherwise nil.
         package var belowBudget: Bool?
-        /// True if the workload had this state only part of the time, because the entry merges several short ones.
-        /// Otherwise nil.
+        /// True if this entry merges several short entries, so its state applied only part of the time. Otherwise nil.
         package var isIntermittent: Bool?
 
         private enum CodingKeys: String, CodingKey {

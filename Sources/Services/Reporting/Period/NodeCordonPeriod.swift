@@ -54,8 +54,8 @@ struct NodeCordonPeriod {
         )
     }
 
-    /// Creates the period from a run's cordon. If the run recorded no uncordon, the end comes from `cordonStates`,
-    /// which `evenkeel watch` recorded.
+    /// Creates the period from a cordon in a run. The run may have recorded no uncordon. The end then comes from
+    /// `cordonStates`, the data of `evenkeel watch`.
     private init(
         _ recordedCordon: NodeTimeline.OutOfServicePeriod,
         in run: AnalyzedRun,
@@ -67,8 +67,8 @@ struct NodeCordonPeriod {
         if recordedCordon.isOver || interval.end <= end { return }
         knownCordonedUntil = end
         guard let cordonStates else { return }
-        // Search for the uncordon only from this time on. An earlier observation may be from before the cordon, and
-        // would look like an uncordon.
+        // Start the search for the uncordon here. Earlier data may show the node before its cordon, and so look like an
+        // uncordon.
         let first = max(end, interval.start + VoluntaryDisruptions.clockTolerance)
         let steps = cordonStates.dataPoints[max(0, cordonStates.indexOfDataPoint(after: first) - 1)...]
         if let open = steps.first(where: { $0.observed && !$0.isDown }) {
@@ -76,8 +76,8 @@ struct NodeCordonPeriod {
         }
     }
 
-    /// Shortens a period whose uncordon was not recorded, because the node was cordoned again later. The period then
-    /// ends when the node was last known to be cordoned.
+    /// Handles a missing uncordon record. A later cordon proves that this period has ended. So end the period at
+    /// `knownCordonedUntil`.
     private func endingBefore(_ nextCordonAt: Instant) -> NodeCordonPeriod {
         guard let knownCordonedUntil, interval.end > nextCordonAt else { return self }
         var ended = self

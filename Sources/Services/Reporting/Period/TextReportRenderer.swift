@@ -187,7 +187,8 @@ package enum TextReportRenderer {
         return TextTable(ReportColumns.maintenances(of: run), moved.filter { !isDone($0) } + moved.filter(isDone))
     }
 
-    /// Returns the table of tasks. For a period, it omits the tasks that have not begun.
+    /// Returns the table of tasks (the work between waves). A report for a period, such as a month, omits tasks that
+    /// have not begun.
     private static func tasks(_ report: AvailabilityReport) -> TextTable {
         var table = TextTable([
             .left("TASK", mayShrink: true), .left("STATE"), .left("BEGAN"), .right("TOOK"),

@@ -2,8 +2,8 @@ package import Availability
 import ClusterModel
 import Rollout
 
-/// The intervals in which runs disrupted each workload by evicting its pods or by running a task. An outage counts as
-/// planned only if it begins in such an interval.
+/// For each workload: when runs disrupted it, by evictions or by work between waves. Only an outage that begins at such
+/// a time counts as planned.
 package struct VoluntaryDisruptions {
     private var times: [WorkloadID: [TimeRange]] = [:]
     private var causes: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
@@ -19,8 +19,8 @@ package struct VoluntaryDisruptions {
 
     /// Computes the intervals from the runs' evictions and the recorded health of each workload.
     init(_ runs: [AnalyzedRun], _ workloads: [WorkloadID: HealthTimeline]) {
-        // Ignore workloads that were always scaled to zero, because pods are matched by name. Example: an empty
-        // Deployment would match the pods of an Argo Rollout with the same name.
+        // Ignore workloads that always had zero replicas. Pods are matched by name, so an empty Deployment could claim
+        // the pods of an Argo Rollout with the same name.
         let workloadsWithReplicas = workloads.filter { $0.value.dataPoints.contains { $0.wanted > 0 } }
         let owners = PodOwnerResolver(workloadsWithReplicas.keys.sorted())
         for evictedPod in runs.flatMap({ $0.recordedEvictions + $0.evictionsWithLateResponses }) {
@@ -38,8 +38,9 @@ package struct VoluntaryDisruptions {
         }
     }
 
-    /// A task can affect any workload, for example when it upgrades the network plugin. Its effect lasts until the
-    /// workload has a healthy pod again. It does not explain the outage of a workload that was already down.
+    /// Records a task as a possible cause of outages. A task is work between waves, such as a network plugin upgrade.
+    /// It can affect any workload, until that workload has a healthy pod again. Workloads that were already down are
+    /// skipped.
     private mutating func add(
         _ task: AvailabilityReport.TaskReference,
         during period: TimeRange,
@@ -55,7 +56,8 @@ package struct VoluntaryDisruptions {
 
     func taskIntervals(_ workload: WorkloadID) -> [TimeRange] { tasks[workload, default: []].map(\.time) }
 
-    /// Returns the task that may have disrupted the workload at `moment`. If there were several, returns the latest.
+    /// Returns the work between waves, such as a run-once step, that may have disrupted the workload at `moment`. The
+    /// latest one wins.
     func task(affecting workload: WorkloadID, at moment: Instant) -> AvailabilityReport.TaskReference? {
         tasks[workload, default: []].last { $0.time.containsInstant(moment) }?.task
     }
@@ -84,8 +86,8 @@ package struct VoluntaryDisruptions {
         let before = seen.maxHealthy(from: start, through: evictedPod.at)
         if before == 0 { return nil }
         let limit = evictedPod.workedUntil + recoveryTimeout
-        // Search for the drop in healthy pods until the evicted pod is gone. The drop can come late if the replacement
-        // is Ready first.
+        // Find when the number of healthy pods dropped. The replacement may be Ready first, which delays the drop. So
+        // search until the evicted pod is gone.
         let dropTime = seen.firstDrop(
             below: before,
             since: start,
@@ -202,7 +204,7 @@ extension HealthTimeline {
         return seen.dropFirst(whole.map { $0 + 1 } ?? 0).first { !$0.hasHealthyPods(count) }?.at
     }
 
-    /// Returns the first time from `start` on when at least `count` pods were healthy, or all desired pods were.
+    /// Returns when the workload first had `count` healthy pods, or all its desired pods. The search begins at `start`.
     fileprivate func firstTime(withHealthy count: Int?, from start: Instant) -> Instant? {
         if let step = dataPoint(at: start), step.hasHealthyPods(count) { return start }
         return dataPoints[indexOfDataPoint(after: start)...].first { $0.hasHealthyPods(count) }?.at

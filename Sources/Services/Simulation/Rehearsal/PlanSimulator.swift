@@ -103,7 +103,8 @@ package struct NodeFailureAnalysis: Sendable {
     package var halted = 0
     /// For each workload, the longest outage that any simulated node failure caused. The longest outage comes first.
     package var causedOutages: [WorkloadOutage] = []
-    /// The number of simulated node failures that caused an outage of a workload which otherwise stays up.
+    /// How many simulated node failures caused a workload outage. Workloads that are also down without the failure do
+    /// not count.
     package var casesWithOutage = 0
 }
 

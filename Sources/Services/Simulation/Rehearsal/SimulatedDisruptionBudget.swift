@@ -30,7 +30,9 @@ struct SimulatedDisruptionBudget: Sendable {
         drainsOneNodeAtATime ? drainingNode.map { $0.node == node } ?? true : unavailable < maxUnavailable
     }
 
-    /// Records that one more of the PDB's pods is unavailable. `pods` is the number of its pods on `node`.
+    /// Counts one more of the PDB's pods as unavailable.
+    ///
+    /// - Parameter pods: how many of the PDB's pods are on `node`.
     mutating func markUnavailable(on node: Int, of pods: Int) {
         unavailable += 1
         if drainsOneNodeAtATime, drainingNode == nil { drainingNode = (node, pods) }

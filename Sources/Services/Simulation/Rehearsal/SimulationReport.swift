@@ -103,8 +103,8 @@ package struct SimulationReport: Sendable, Encodable {
         workloads = Self.workloads(runs)
         (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
         self.nodeFailures = nodeFailures.map(NodeFailureSummary.init)
-        // A suggested change may have been simulated fewer times, such as 50 instead of 200. So it must beat both all
-        // runs of the current plan and the first 50.
+        // A suggested change may have fewer simulated runs, say 50 instead of 200. Compare it twice with the current
+        // plan: with all 200 runs, and with the first 50. It must win both times.
         let present = [runs, Array(runs.prefix(remedies.first?.runs.count ?? 0))].map {
             SuggestedChange("", $0, window)
         }

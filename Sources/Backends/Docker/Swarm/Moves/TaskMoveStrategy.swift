@@ -38,7 +38,7 @@ struct SwarmMount: Hashable, Sendable {
     /// The data of an anonymous volume is lost with the task.
     var isAnonymousVolume: Bool { type == "volume" && source.isEmpty }
 
-    /// Evenkeel cannot tell whether such a folder is local or on a shared file system.
+    /// True for a writable bind mount. Evenkeel cannot tell whether its folder is local or on a shared file system.
     var isWritableBindMount: Bool { type == "bind" && isShared }
 
     /// True if the mount's data may exist only on this host, so that a task on another host would start without the

@@ -29,7 +29,7 @@ struct TaskReplacementProgress {
         Set(tasks.compactMap(\.node)).contains { TaskReplacementProgress(tasks, from: $0).isUnsafeToUpdate }
     }
 
-    /// True if any task is starting on a host other than `host`, even if the task that it replaces is gone.
+    /// True if a task is starting on another host than `host`. The old task may already be gone.
     static func isStarting(_ tasks: [SwarmTask], besides host: String) -> Bool {
         tasks.contains { $0.node != host && isStarting($0) }
     }

@@ -5,10 +5,11 @@ import Foundation
 /// A service label records each change, so Evenkeel can revert it even after a run was killed. Changing a label
 /// restarts no task.
 enum TemporaryServiceChange {
-    /// Followed by a host ID: the service's tasks must leave that host. The label's value names the run or manual
-    /// drain.
+    /// The service label `evenkeel.away-from.HOST-ID` means that the service's tasks must leave that host. Its value
+    /// names the run or manual drain.
     static let excludeLabelPrefix = "evenkeel.away-from."
-    /// Followed by a host ID: the service's task must restart on that host after the maintenance.
+    /// The prefix of the service label `evenkeel.returns-to.HOST_ID`. The service's task must restart on that host
+    /// after the maintenance.
     static let pinLabelPrefix = "evenkeel.returns-to."
     /// The service label in which Evenkeel saves the service's original `UpdateConfig`, to restore it after the tasks
     /// have moved.

@@ -46,8 +46,8 @@ extension SwarmNode {
 
     /// True if the maintenance is over, and the host will soon accept tasks again.
     var isAboutToReopen: Bool { availability != .active && labels[Self.opensAtLabel] != nil }
-    /// True if the host is active again after its maintenance, but running tasks may not move to it yet. Pending tasks
-    /// may start there at once.
+    /// True if the host is active again, but the overlay network may not know it yet. Running tasks must wait before
+    /// they move there. Pending tasks may start there at once.
     var isJustReopened: Bool { availability == .active && labels[Self.opensAtLabel] != nil }
 }
 

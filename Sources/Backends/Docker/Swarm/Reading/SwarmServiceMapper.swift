@@ -78,8 +78,9 @@ struct SwarmServiceMapper {
         )
     }
 
-    /// Returns a task's node affinity, normally that of its service. With the move strategy `stay`, it names the task's
-    /// host, unless a volume already ties the task there.
+    /// Returns the node affinity of a Swarm task. Normally this is the service's affinity.
+    ///
+    /// The move strategy `stay` pins the task to its host. That is not needed if a volume already pins the task.
     private func affinity(on node: String?) -> [NodeSelectorTerm] {
         guard let node, moveStrategy == .stay else { return affinity }
         if service.mode == .job { return service.runsOnEachHost ? [Self.pinned(node)] : affinity }

@@ -1,9 +1,9 @@
 import ClusterModel
 
-/// Reads from `managedFields` whether Evenkeel or another client has cordoned a node.
+/// Finds out from `managedFields` whether Evenkeel or another client has cordoned a node.
 ///
-/// Evenkeel's annotation is not enough, because `kubectl uncordon` leaves it behind. The cordon is Evenkeel's only if
-/// one entry has both the annotation and `spec.unschedulable`.
+/// Evenkeel's annotation alone is no proof, because `kubectl uncordon` does not remove it. So one `managedFields` entry
+/// must own both the annotation and `spec.unschedulable`.
 struct CordonOwnership {
     private var isKnown = false
     private var isOurs = false

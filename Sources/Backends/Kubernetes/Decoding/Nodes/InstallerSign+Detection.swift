@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Finds the default values by which the installers that use kubeadm differ from each other.
+/// Recognizes kubeadm-based installers, such as Kubespray, by their default values.
 extension InstallerSign {
     private static let apiServerFlags: [(flag: String, sign: InstallerSign)] = [
         // This path comes from `kube_cert_dir` in kubernetes-sigs/kubespray,

@@ -44,8 +44,8 @@ extension Node {
         let hold = head.annotations[MaintenanceHoldAnnotation.annotation].map {
             MaintenanceHoldAnnotation.parse($0, marker: MaintenanceHoldAnnotation.annotation)
         }
-        // Keep the strongest sign of other work on the node: certain maintenance, then the annotation
-        // `evenkeel.io/hold`, then an uncertain sign.
+        // A sure sign of another tool's maintenance has priority. Next comes the annotation `evenkeel.io/hold`. Unsure
+        // signs come last.
         externalMaintenance = sign?.isCertain == true ? sign : hold ?? sign ?? clusterAPIMaintenance(head.annotations)
         if head.isTerminating, externalMaintenance?.isCertain != true {
             externalMaintenance = ExternalMaintenance(
@@ -58,8 +58,8 @@ extension Node {
 
     static let machineAnnotation = "cluster.x-k8s.io/machine"
 
-    /// Attributes a cordon of unknown origin to Cluster API, if it manages the node. Cluster API does not record its
-    /// cordons.
+    /// Guesses that Cluster API has cordoned the node. Cluster API does not mark its cordons. So any unmarked cordon on
+    /// one of its nodes may be from it.
     private func clusterAPIMaintenance(_ annotations: Labels) -> ExternalMaintenance? {
         let key = Self.machineAnnotation
         guard unschedulable, cordonOwner == nil, let machine = annotations[key] else { return nil }

@@ -183,7 +183,7 @@ extension PreUpgradeClusterFacts {
     }
 
     static let kindsWithAddresses: Set<String> = ["Ingress", "NetworkPolicy", "Service"]
-    /// Identifies the entry about such IP addresses in Evenkeel's table of Kubernetes release changes.
+    /// The name of the entry for IP addresses with leading zeros, in Evenkeel's table of Kubernetes release changes.
     private static let leadingZerosEntry = "an address with leading zeros"
 
     private static func holdsPaddedAddress(_ bytes: Slice<UnsafeBufferPointer<UInt8>>) -> Bool {

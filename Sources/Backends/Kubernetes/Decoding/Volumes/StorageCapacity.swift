@@ -154,10 +154,10 @@ private struct EphemeralVolumeUsage {
         sum = byNode.values.reduce(into: 0) { $0.addCapped(by: $1) }
     }
 
-    /// Computes the storage capacity of each node that shares a pool with `free` bytes. Ephemeral volumes count as
-    /// free, because an eviction deletes them.
+    /// Computes the storage capacity of each node in one storage pool. The pool has `free` unused bytes. Ephemeral
+    /// volumes also count as free, because an eviction deletes them.
     ///
-    /// If arriving pods could overfill the pool, its free space is divided equally among the nodes.
+    /// If moved pods could overfill the pool, each node gets an equal share of `free`.
     func capacities(of nodes: [String], sharing free: Int64) -> [(key: String, value: Int64)] {
         let own = nodes.reduce(into: Int64(0)) { $0.addCapped(by: byNode[$1] ?? 0) }
         let isAmple = sum - own <= free

@@ -8,8 +8,8 @@ struct WorkloadController: Hashable {
     var template: PodTemplate?
     /// The revisions of a StatefulSet.
     var revisions = StatefulSetRevisions()
-    /// True if a rollout starts the new pod first, no annotation says how to move the pod, and no GitOps tool manages
-    /// the controller.
+    /// True if Evenkeel may move the pod with a rollout restart. The rollout must start the new pod first. False if an
+    /// annotation chooses how to move the pod, or a GitOps tool manages the workload.
     private var mayMoveByRolloutRestart = false
     /// Set if an evicted pod would get no replacement, or the replacement would return to the same node.
     private var ownEvictionRisk: EvictionRisk?

@@ -76,14 +76,14 @@ struct JobFailureRules: Hashable {
         matchingRules(template).contains { $0?.action != .ignore }
     }
 
-    /// The first matching rule for each exit code of an evicted container (143 and 137). Nil means an ordinary pod
-    /// failure.
+    /// An evicted container exits with 143 or 137. Returns the first matching `podFailurePolicy` rule for each code.
+    /// Nil means an ordinary pod failure.
     private func matchingRules(_ template: PodTemplate?) -> [PodFailurePolicyRule?] {
         PodFailurePolicyRule.evictionExitCodes.map { code in podFailurePolicy.first { $0.matches(code, template) } }
     }
 }
 
-/// How many pods of one index may fail in an indexed Job, and the risk of an eviction beyond that number.
+/// An indexed Job allows `failures` failed pods for each index. `risk` applies if an eviction would exceed that limit.
 struct JobPerIndexFailureLimit: Hashable {
     var failures: Int
     var risk: EvictionRisk

@@ -1,9 +1,10 @@
 import ClusterModel
 
-/// Recognizes the PDBs that allow no disruption until their operator has prepared or moved the pods.
+/// Recognizes PDBs that a Kubernetes operator relaxes after it has prepared or moved the pods. Until then, they block
+/// all evictions.
 ///
-/// An operator's ordinary PDBs, such as those for poolers, must not match, because it never relaxes them. Each selector
-/// comes from the operator's source code.
+/// Operators also create ordinary PDBs, for example for connection poolers. Those are never relaxed, so they must not
+/// match. The selectors come from each operator's source code.
 extension DisruptionBudget.ManagingOperator {
     init?(of selector: LabelSelector?) {
         guard let selector else { return nil }
@@ -77,8 +78,7 @@ extension DisruptionBudget.ManagingOperator {
     /// Recognizes the PDBs that Zalando's postgres-operator relaxes to allow an eviction. Source:
     /// `generatePrimaryPodDisruptionBudget` and `generateCriticalOpPodDisruptionBudget` in `pkg/cluster/k8sres.go`.
     ///
-    /// If the operator's option `pdb_master_label_selector` is off, the PDB for the primary selects all instances. The
-    /// operator never relaxes that PDB.
+    /// With `pdb_master_label_selector` off, the primary's PDB selects all instances and is never relaxed.
     private static func zalando(_ selector: LabelSelector) -> Self? {
         let (name, role) = ("Zalando's postgres-operator", "spilo-role")
         if selector.value(of: "critical-operation") == "true" {

@@ -9,7 +9,7 @@ struct SinglePodWorkloadGrouper {
     /// The pods to examine in `cluster.pods`. Of consecutive pods with the same template, only the first is included.
     private let podIndices: [Int]
 
-    /// Returns, for each single-pod workload, the sorted workloads that share its Service, including itself.
+    /// Groups the single-pod workloads that share a Service. Maps each workload to its whole group, sorted.
     static func find(behind selectors: [PodID: Labels], in cluster: Cluster) -> [WorkloadID: [WorkloadID]] {
         let singles = Set(cluster.workloads.values.filter(\.hasSinglePod).map(\.id)).union(
             customSinglePodWorkloads(in: cluster)
@@ -52,8 +52,7 @@ struct SinglePodWorkloadGrouper {
         return partners
     }
 
-    /// The pods behind each Service, as indices. Includes only Services that select several single-pod workloads, and
-    /// no workload with more replicas.
+    /// The pod indices by Service. A Service is listed only if it has several workloads, each with a single pod.
     private var podsByService: [PodID: [Int]] {
         var members: [PodID: [Int]] = [:]
         for pod in podIndices {
@@ -71,16 +70,17 @@ struct SinglePodWorkloadGrouper {
         return members
     }
 
-    /// True if the pods behind a Service are stateful, or have equal requests. Deployments behind one Service often
-    /// have different purposes.
+    /// True if the pods behind one Service look like one application. Deployments often share a Service but have
+    /// different purposes. So their pods must also have equal requests.
     private func formOneApplication(_ behind: [Int]) -> Bool {
         let first = cluster.pods[behind[0]]
         return behind.allSatisfy { cluster.pods[$0].workload?.kind != "Deployment" }
             || behind.allSatisfy { cluster.pods[$0].requests == first.requests }
     }
 
-    /// Returns the pods that count toward Evenkeel's disruption limit for workloads without a PDB. Pods that share a
-    /// single-node volume count once, because they move together.
+    /// Evenkeel has its own disruption limit for workloads without a PDB. Returns the pods that count for this limit.
+    ///
+    /// Pods that share a single-node volume move together, so they count as one.
     private func countedPods(among pods: Set<Int>) -> Set<Int> {
         var held: Set<ClaimID> = []
         var counted: Set<Int> = []

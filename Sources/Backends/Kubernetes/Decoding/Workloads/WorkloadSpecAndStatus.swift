@@ -103,8 +103,8 @@ struct WorkloadSpecAndStatus {
 }
 
 extension CountOrPercent {
-    /// True if this `maxUnavailable` value allows a Deployment with one replica to have no available pod. Percentages
-    /// round down.
+    /// True if this `maxUnavailable` lets the only pod of a Deployment be down. Percentages round down, so 99% means 0
+    /// pods.
     fileprivate var allowsOnlyPodUnavailable: Bool {
         switch self {
         case .count(let count): count > 0

@@ -9,7 +9,8 @@ extension FieldAllowlist {
         return isScaledToZero ? idleController : controller
     }
 
-    /// The fields for a kind that Evenkeel does not parse. They are enough to report an old API version.
+    /// For kinds that Evenkeel does not parse, keep only the name and namespace. That is enough to report an old API
+    /// version.
     static let nameOnly: [String: FieldAllowlist] = ["metadata": .object(["name": .name, "namespace": .name])]
 
     private static let head: [String: FieldAllowlist] = [

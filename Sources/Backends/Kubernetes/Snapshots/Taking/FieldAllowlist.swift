@@ -12,7 +12,7 @@ indirect enum FieldAllowlist: Sendable {
     case name
     /// The key of a label or a taint.
     case key
-    /// The value of a label or a taint, next to its `key` field.
+    /// The `value` field in a label or taint of the form `{key: …, value: …}`.
     case value
     /// Only the presence of the field is kept, not its content.
     case presence
@@ -24,7 +24,7 @@ indirect enum FieldAllowlist: Sendable {
     case etcdServersFlag
     /// A value that the snapshot keeps only for a container with `imagePullPolicy: Never`.
     case ifNeverPulled(FieldAllowlist)
-    /// An `emptyDir` field, kept only if the pod stores data in `emptyDir` volumes.
+    /// An `emptyDir` volume. The snapshot keeps it only if the pod stores data in such volumes.
     case emptyDir(FieldAllowlist)
     case labels
     /// Only the annotations that planning reads.
@@ -36,7 +36,7 @@ indirect enum FieldAllowlist: Sendable {
     case attributes(FieldAllowlist)
     /// An object with only these members.
     case object([String: FieldAllowlist])
-    /// An object whose listed members are kept, and whose `knowing` members are dropped. Unknown members keep only
-    /// their names, because they may affect scheduling.
+    /// Keeps the listed members of an object, and drops those in `knowing`. Any other member may affect scheduling, so
+    /// its name is kept without its value.
     case strict([String: FieldAllowlist], knowing: SkippableJSONFields)
 }

@@ -113,8 +113,7 @@ extension KubernetesSnapshot {
 }
 
 extension SnapshotWarning {
-    /// Parses a note in a snapshot file. The note says that Evenkeel could not list one kind of object when it took the
-    /// snapshot.
+    /// Parses a snapshot's note about a missing kind, for example "listing PDBs was forbidden".
     init?(notListed fields: [String: String]) {
         guard let kind = fields["kind"] else { return nil }
         switch fields["reason"] {

@@ -17,14 +17,14 @@ final class NameAnonymizer {
     /// or `Lt`.
     func keepNumbers(of key: String) { numberedKeys.insert(key) }
 
-    /// Keeps an extended resource name unchanged as a taint key. The taint must still match the toleration that
-    /// admission adds for the resource.
+    /// Excludes an extended resource name, such as `nvidia.com/gpu`, from anonymization in taint keys. Admission adds a
+    /// toleration with this name, and the taint must still match it.
     func keepKey(ofResource name: String) { if name.contains("/") { resources.insert(name) } }
 
     /// Keeps the ordinal in a StatefulSet pod's name. It decides the eviction order and the replacement's revision.
     func keepOrdinal(ofPod name: String) { orderedPods.insert(name) }
 
-    /// Includes the single words of each name, because a message may contain only part of a name.
+    /// The aliases of all names, and of each word in them. A message may contain only part of a name.
     var allAliases: [String: String] { words.merging(aliasCache.filter { $0.key != $0.value }) { $1 } }
 
     /// Assigns an alias to each collected word.

@@ -64,8 +64,8 @@ enum AnonymousNameGenerator {
         return aliases
     }
 
-    /// The words that stay unchanged, each with the alias prefix for the names after it. For example, names between
-    /// `etcd` and `false` get `eu…`, so the sort order stays.
+    /// Each `word` is never anonymized. Other names get an alias with the prefix `next`, which keeps the sort order.
+    /// For example, `etcd` < `example` < `false` becomes `etcd` < `eu…` < `false`.
     private static let aliasPrefixes: [(word: String, next: String)] = [
         ("", "aa"), ("apiserver", "b"), ("csi", "ct"), ("default", "df"), ("etcd", "eu"), ("false", "g"),
         ("kube", "kubec"), ("kubernetes", "l"), ("leader", "m"), ("master", "n"), ("openshift", "p"), ("primary", "q"),

@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Stores the data for upgrade checks in a snapshot. It needs its own copy, because a snapshot omits command lines,
-/// images and ConfigMaps.
+/// Writes the data for upgrade checks into a snapshot. The data comes from command lines, images and ConfigMaps, which
+/// a snapshot omits.
 extension PreUpgradeClusterFacts {
     var json: String {
         let arguments = arguments.map { argument in

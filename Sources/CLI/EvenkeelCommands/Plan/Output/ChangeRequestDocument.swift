@@ -87,7 +87,7 @@ struct ChangeRequestDocument {
         return parts
     }
 
-    /// One row for each wave, and for each piece of work between the waves.
+    /// One row for each wave. Work between waves, such as a one-time step, gets its own row.
     private var orderRows: [[String]] {
         PlanSequence(plan).sections.flatMap { section -> [[String]] in
             let work = section.work.map { ["-", language.text($0.textWithVersion), "-"] }

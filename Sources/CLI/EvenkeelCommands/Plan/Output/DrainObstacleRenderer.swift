@@ -40,8 +40,8 @@ struct DrainObstacleRenderer {
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
 
-    /// Maps each node to the indices of the finding groups that block it. A worker that waits for a blocked
-    /// control-plane node also gets that node's groups.
+    /// For each node: the indices of the `groups` that block it. A worker may wait for a blocked control-plane node. It
+    /// then inherits that node's groups.
     private static func blockingGroupsByNode(in groups: [FindingsWithSameCause]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (index, group) in groups.enumerated() {
@@ -182,8 +182,8 @@ struct DrainObstacleRenderer {
 
     /// Renders an example of `--waive`, the option that accepts a blocking finding.
     ///
-    /// All findings that block control-plane nodes are listed, or the user would upgrade only part of the control
-    /// plane.
+    /// The example covers every finding on a blocked control-plane node. Otherwise the user would upgrade only part of
+    /// the control plane.
     private func waiverHint(_ style: TextLayoutOptions) -> [String] {
         let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
         guard let first = waivable.first else { return [] }

@@ -8,7 +8,7 @@ extension EmbeddedPlaybook {
     /// Nil if this Evenkeel cannot read the playbook. The plan can then be shown, but not run.
     var parsed: Playbook? { tryOrLog { try Playbook.load(file: file, text: text) } }
 
-    /// The warning about steps on the operator's computer. Nil if the playbook has none.
+    /// Warns that the playbook runs steps on the user's own computer. Nil if it has no such step.
     var operatorStepWarning: LocalizableMessage? { tryOrLog { try OperatorStepList(of: self)?.warning } }
 }
 

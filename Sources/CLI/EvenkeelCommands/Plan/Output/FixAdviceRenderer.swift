@@ -13,7 +13,8 @@ struct FixAdviceRenderer {
         command = fix.command.flatMap { text.hasSuffix($0) ? $0 : nil }
     }
 
-    /// Returns the advice on one line, after the first of `prefixes` that fits. Longer advice is wrapped.
+    /// Returns the advice on one line if possible, and otherwise wraps it. Tries the `prefixes` in order until the line
+    /// fits.
     ///
     /// - Parameter mayOmitExplanation: true if it is safe to show only the advice's shell command.
     func summary(_ prefixes: [String], _ style: TextLayoutOptions, mayOmitExplanation: Bool) -> [String] {

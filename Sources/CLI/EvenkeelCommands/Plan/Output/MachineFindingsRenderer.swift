@@ -23,7 +23,7 @@ struct MachineFindingsRenderer {
 }
 
 extension FindingsWithSameCause {
-    /// True if these findings come from the checks of whether the playbook can run on a machine.
+    /// True for findings of the machine checks. These checks test whether the playbook can run on a machine.
     var isAboutMachines: Bool { Finding.Rule.machineRules.contains(first.rule) }
 
     /// The label of the findings, such as `machine-check dpkg-interrupted`. The user needs both words for `--waive`.

@@ -5,8 +5,8 @@ import Planning
 enum NextCommandHint {
     /// Suggests running the plan, which was saved to this file.
     case run(file: String, options: [String])
-    /// Suggests planning again with the same `arguments`, and saving the plan this time. They are nil if the command
-    /// read standard input, which cannot be repeated.
+    /// Suggests repeating the command, and saving the plan this time. `arguments` is nil if the command read standard
+    /// input, and so cannot be repeated.
     case save(arguments: [String]?)
 
     func lines(_ plan: Plan, _ notes: PlanNotes, _ style: TextLayoutOptions) -> [String] {

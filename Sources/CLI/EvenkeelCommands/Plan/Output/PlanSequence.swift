@@ -5,7 +5,7 @@ import Planning
 
 /// The waves of a plan and the work between them, in the order of the run.
 struct PlanSequence {
-    /// Work between two waves: a task of the run, or an add-on that the user must upgrade.
+    /// Work between two waves: a one-time playbook step, a machine without a Node object, or a manual add-on upgrade.
     struct Work {
         var version: Version?
         var text: LocalizableMessage
@@ -15,7 +15,7 @@ struct PlanSequence {
         var textWithVersion: LocalizableMessage { version.map { "\(text), for \($0)" } ?? text }
     }
 
-    /// Waves that follow each other without other work, and the work that comes before them.
+    /// One part of the plan: first some other work, then waves with nothing between them.
     struct Section {
         var work: [Work]
         var waves: [Wave] = []
@@ -51,7 +51,8 @@ struct PlanSequence {
         Set(sections.flatMap { $0.waves.map(\.version) + $0.work.map(\.version) }).count > 1
     }
 
-    /// An add-on is listed before the tasks of its own point, because one of them may upgrade it.
+    /// An add-on and a task can be due at the same point of the run. The add-on is then listed first, because the task
+    /// may upgrade it.
     private static func isListed(_ addOn: RunTask, before task: RunTask) -> Bool {
         if let own = addOn.version, let other = task.version, own != other { return own < other }
         return addOn.point == .beforeFirstNode || task.point != .beforeFirstNode
@@ -64,7 +65,8 @@ struct PlanSequence {
             : "once: \(task.name) (on the first control-plane node)"
     }
 
-    /// Returns the due add-ons. Each has the place that a step under `once` would have, if that step upgraded it.
+    /// Returns the add-on upgrades that the plan needs. `place` says where to show each one, as if it were a `once`
+    /// step.
     private static func addOnUpgrades(in plan: Plan) -> [(place: RunTask, text: LocalizableMessage)] {
         var seen: Set<AddOnUpgrade> = []
         return plan.findings.flatMap(\.addOnUpgrades).filter { seen.insert($0).inserted }.compactMap { upgrade in

@@ -51,7 +51,8 @@ struct PlanWarningsRenderer {
             let rule = finding.isWaitingForNode ? .pinnedPod : finding.rule
             let subject: LocalizableMessage =
                 finding.outage != nil ? "outage" : finding.isAboutHostPathData ? "data" : finding.ungroupedMessage
-            // Group findings about Kubernetes versions by their advice, because each has its own.
+            // Each finding about a Kubernetes version has its own advice. So group these findings only if their advice
+            // is equal.
             let fix = rule == .versionNote ? finding.advice : ""
             return FindingsWithSameCause.GroupingKey(rule: rule, severity: finding.severity, fix: fix, subject: subject)
         }
@@ -171,7 +172,8 @@ struct PlanWarningsRenderer {
 }
 
 extension Finding {
-    /// The message, if this finding may only be grouped with findings that have the same message. Otherwise empty.
+    /// An extra grouping key. Some findings are grouped only if their messages are equal, so their key is the message.
+    /// Empty for all others.
     fileprivate var ungroupedMessage: LocalizableMessage {
         let hasOwnAdvice = Rule.machineRules.contains(rule) || !addOnUpgrades.isEmpty
         return [.inconsistentObject, .notChecked].contains(rule) || hasOwnAdvice ? problem : ""

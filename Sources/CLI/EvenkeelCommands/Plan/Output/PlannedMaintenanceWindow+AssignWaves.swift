@@ -36,6 +36,7 @@ extension PlannedMaintenanceWindow {
         }
     }
 
-    /// Tasks take time in a window, but are not listed there. No wave has this number.
+    /// A dummy wave number for the work between waves. This work uses time in a window, but is left out of the window's
+    /// list of waves.
     private static let numberOfTask = 0
 }

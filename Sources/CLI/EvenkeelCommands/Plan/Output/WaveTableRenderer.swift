@@ -11,9 +11,10 @@ struct WaveTableRenderer {
     /// A table with more rows than this is shortened to its first and last rows.
     private static let maxRows = 16
     private static let shownRows = (first: 7, last: 4)
-    /// Work between the waves is never hidden. It splits the table into sections, and each is shortened by itself.
+    /// Other work between waves splits the table into sections. A long section shows only this many waves. The other
+    /// work is always shown.
     private static let shownRowsOfSection = (first: 3, last: 1)
-    /// Holds the place of the work between waves while the columns are aligned.
+    /// A placeholder in the rows for work between waves. The real text replaces it after the columns are aligned.
     private static let workMark = "*"
 
     /// Creates the table for a plan's waves.
@@ -54,7 +55,8 @@ struct WaveTableRenderer {
             }
         }
         let lines = table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
-        // The text of work between waves spans the remaining columns, so that a long name does not widen the table.
+        // Some rows describe work between two waves. Their text spans the remaining columns, so that a long name does
+        // not widen the table.
         return lines.enumerated().flatMap { index, line -> [String] in
             guard let text = workByRow[index - 1] else { return [line] }
             return wrapped(text, after: String(line.dropLast(Self.workMark.count)))

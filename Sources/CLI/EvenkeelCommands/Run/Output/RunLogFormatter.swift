@@ -28,7 +28,7 @@ struct RunLogFormatter {
         case node
         /// For a run on many nodes: the log has no lines about single pods.
         case nodes
-        /// For a run on many nodes, if a live table below the log lines shows the current state of the nodes.
+        /// For a run on many nodes with a live status table below the log.
         case nodesInTable
     }
 

@@ -8,7 +8,7 @@ extension WaveSearchState {
         var countIndex: Int
     }
 
-    /// The topology domains, such as zones, in which one of the `pods` runs at every moment of the wave.
+    /// The topology domains, such as zones, that keep at least one of `pods` running throughout the wave.
     func keptDomains(by pods: [Int]) -> [(tally: Int, place: Int)] {
         if ignoredRules.contains(.rounds) { return [] }
         var relays: [TopologyDomainKey: Int] = [:]
@@ -27,8 +27,8 @@ extension WaveSearchState {
         return kept.keys.map { ($0.counter, $0.countIndex) }
     }
 
-    /// Whether pods that satisfy this pod's affinity still run on its node when it is evicted. That happens if a PDB
-    /// forbids evicting them all at once.
+    /// True if the pod has affinity to similar pods on its node, and a PDB forbids evicting them together. Some of them
+    /// are then still on the node when this pod leaves.
     func leavesBeforeMatchingPods(_ pod: Int) -> Bool {
         if ignoredRules.contains(.rounds) || !relations.ruleSet(of: pod).matchesOwnAffinity { return false }
         let kinds = indexed.relations.ruleSetOfPod

@@ -67,8 +67,8 @@ extension WaveSearchState {
         return freeCapacity(for: pod, options, log: &log)
     }
 
-    /// Places a pod in the topology domain of its old node. The pods that satisfy its affinity still run there, because
-    /// they are evicted later.
+    /// Places a pod in the same topology domain as its old node. Its affinity is still met there, because the matching
+    /// pods are evicted later.
     private mutating func placeNearMatchingPods(
         _ pod: Int,
         _ options: PlacementOptions,
@@ -143,9 +143,9 @@ extension WaveSearchState {
         return drainedLast(candidates(for: pod, in: pendingCapacity, .pending, check), for: pod, options)
     }
 
-    /// Reuses the target node of the previous equal pod. Nil if `pod` does not fit there.
+    /// Returns the node that was last chosen for an identical pod. Nil if `pod` does not fit there.
     ///
-    /// That node is still the best choice, because the search prefers the fullest node.
+    /// The search prefers the fullest node, so that node is still the best choice.
     private func cachedTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         if lastTarget.isEmpty || options.noise > 0 || !ignoredRules.isEmpty { return nil }
         let node = Int(lastTarget[Int(indexed.equivalenceClass[pod])])
@@ -172,8 +172,7 @@ extension WaveSearchState {
             }
             return found
         }
-        // Start the scan at the node that was last chosen for a pod with the same requirements. The nodes with lower
-        // indices are mostly full.
+        // Start the scan where the last pod with the same requirements was placed. Earlier nodes are mostly full.
         let isKnown = wanted == .settled && !lastTarget.isEmpty
         let last = isKnown ? max(0, Int(lastTarget[Int(indexed.equivalenceClass[pod])])) : 0
         let query = index.query(indexed.requests, pod)
@@ -192,8 +191,8 @@ extension WaveSearchState {
         return found
     }
 
-    /// The candidate nodes for a pod. A pod that is pinned to its node gets all schedulable nodes, to test whether the
-    /// pinning blocks the drain.
+    /// The candidate nodes for a pod. If the pod is pinned to its node, returns all schedulable nodes. This tests
+    /// whether the pinning blocks the drain.
     private func relaxedTargets(for pod: Int) -> [Int] {
         let allowed = indexed.nodeFilters.nodes(for: pod)
         let isPinned = allowed.allSatisfy { $0 == nodeOfPod[pod] }

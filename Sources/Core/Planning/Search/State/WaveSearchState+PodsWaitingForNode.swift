@@ -35,10 +35,11 @@ extension WaveSearchState {
         return indexed.fitsWhenEmpty(node, waiting + pending)
     }
 
-    /// Whether the PDBs and other disruption limits allow pods to stay Pending until their node is back.
+    /// True if the PDBs and other disruption limits let pods stay Pending until their node is back.
     ///
-    /// Meanwhile, no pod of the same workload or limit may be evicted from another node. Evictions on the same node
-    /// must stay within the limit, unless the Pending pod goes last or the limit tolerates a node outage.
+    /// While a pod waits, other nodes must keep all pods of its workload and its limit. Evictions on its own node must
+    /// stay within the limit. There are two exceptions: the waiting pod is evicted last, or `toleratesNodeOutage` is
+    /// set.
     func budgetsAllowWaiting(among pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] && podsWaitingForNode.contains($0) }
         if waiting.isEmpty { return true }
@@ -73,7 +74,8 @@ extension WaveSearchState {
         }
     }
 
-    /// Finds a disruption limit of `pod` that is exceeded if all its pods on this node are down.
+    /// Assumes that all `pods` on the node of `pod` are down together. Returns a disruption limit of `pod` that this
+    /// would exceed, or nil.
     func exceededLimit(by pod: Int, among pods: [Int]) -> Int? {
         limits(of: pod).first { limit in
             !ledger.perNodeLimits.contains(limit) && !ledger.limits[limit].toleratesNodeOutage
@@ -180,8 +182,8 @@ extension WaveSearchState {
         return podsLackingOnlyCapacity(among: unschedulable, of: node).isEmpty ? Set(unschedulable) : []
     }
 
-    /// The pods of single-replica workloads that cannot move only because the other nodes are full. The planner does
-    /// not leave them Pending, because the user can add capacity.
+    /// Returns the single-replica pods that could move if the other nodes had free capacity. The planner does not leave
+    /// them Pending, because the user can add capacity.
     mutating func podsLackingOnlyCapacity(among unschedulable: [Int], of node: Int) -> Set<Int> {
         // Leave out pods with a negative priority. They are placeholders that exist to be preempted, so their downtime
         // does not matter.
@@ -193,8 +195,10 @@ extension WaveSearchState {
 }
 
 extension IndexedCluster {
-    /// Whether the pod may stay Pending until its own node is back. The pod must be recreated, and the node must accept
-    /// it again. No other node may take the pod and then fail to start it.
+    /// True if the pod may stay Pending until its own node is back. This needs three things:
+    /// - The pod is recreated.
+    /// - Its node accepts it again.
+    /// - The scheduler cannot put it on another node where it would fail to start.
     ///
     /// - Parameter isUncordoned: If true, a cordon of another user or tool is ignored.
     func mayWaitForNode(_ pod: Int, for node: Int, isUncordoned: Bool = false) -> Bool {
@@ -226,7 +230,7 @@ extension IndexedCluster {
         }
     }
 
-    /// True even if none of the resource is free, as in a full storage pool.
+    /// True if the node has this resource at all. A full storage pool counts too.
     private func offersResource(_ resource: Int, on node: Int) -> Bool {
         capacity[node, resource] > 0 || cluster.storageCapacity[cluster.nodes[node].name]?[resources[resource]] != nil
     }

@@ -4,7 +4,7 @@
 struct UndrainableNodeCache {
     /// For each node: a pod of that node that fits nowhere else, or -1.
     fileprivate var blockingPod: [Int]
-    /// For each node: the length of `returnedNodes` at its last check. The next check looks only at newer entries.
+    /// For each node: how many entries of `returnedNodes` were already checked. The next check starts after them.
     fileprivate var returnedCountAtLastCheck: [Int]
     /// The nodes that are back from maintenance, in order. They come back empty, so only these nodes can have gained
     /// free capacity.
@@ -17,8 +17,8 @@ struct UndrainableNodeCache {
 }
 
 extension WaveSearchState {
-    /// Whether the pod that blocked the node's drain still fits nowhere else. Checks only the nodes that have come back
-    /// from maintenance, because no other node has gained room.
+    /// True if the node's blocking pod still fits on no other node. Only nodes that are back from maintenance can have
+    /// new room. So only those are checked.
     mutating func isStillUndrainable(_ node: Int) -> Bool {
         let pod = stuck.blockingPod[node]
         if pod < 0 || !ignoredRules.isEmpty || mayWaitForNode(pod) { return false }
@@ -30,7 +30,8 @@ extension WaveSearchState {
         return true
     }
 
-    /// Caches that `pod` blocks the node, if the cause was a lack of capacity.
+    /// Remembers that `node` cannot be drained, because no other node has room for `pod`. Does nothing for other
+    /// causes.
     mutating func recordUndrainable(_ node: Int, blockedBy pod: Int) {
         guard ignoredRules.isEmpty, !mayWaitForNode(pod) else { return }
         for other in indexed.nodeFilters.nodes(for: pod) where other != node && mayFit(other, pod) { return }
@@ -38,7 +39,7 @@ extension WaveSearchState {
         stuck.returnedCountAtLastCheck[node] = stuck.returnedNodes.count
     }
 
-    /// Whether the pod would fit on the node without the pods that this wave has moved there.
+    /// True if the pod fits on the node. Pods that this wave moves to the node are not counted.
     private func mayFit(_ node: Int, _ pod: Int) -> Bool {
         guard phase[node] == .settled || phase[node] == .pending, indexed.nodeFilters.admits(pod, on: node) else {
             return false

@@ -29,7 +29,8 @@ extension WaveSearchState {
         violatedRules(for: node, ignoring: rules).keys.sorted()
     }
 
-    /// For each pod of `node` that fits nowhere else: the scheduling rules that it violates on the closest match.
+    /// Finds the pods of `node` that fit nowhere else. For each, returns the scheduling rules that keep it off the best
+    /// candidate node.
     mutating func violatedRules(for node: Int, ignoring rules: PlacementRuleKinds = []) -> [Int: PlacementRuleKinds] {
         let before = (phase: phase[node], podsWaitingForNode: podsWaitingForNode)
         podsWaitingForNode = []

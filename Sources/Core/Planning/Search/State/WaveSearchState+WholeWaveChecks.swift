@@ -38,7 +38,8 @@ extension WaveSearchState {
         }
     }
 
-    /// The pod counts for inter-pod rules while the pods that are evicted last still run on their old nodes.
+    /// Returns the pod counts for inter-pod rules, just before the last evictions. The pods to be evicted last still
+    /// count on their old nodes.
     private func countsBeforeLastEvictions(of pods: [Int]) -> InterPodRuleCounts {
         var counts = relations
         if podsWaitingForNode.isEmpty { return counts }
@@ -70,8 +71,8 @@ extension WaveSearchState {
         return trial.canStartInSomeOrder(open.map { ($0, target[$0]) }, mayBeFirst: wave.rounds == 1)
     }
 
-    /// Checks the pods that stay Pending until their own node is back. True if their pod affinity and topology spread
-    /// are satisfied on their own nodes, once all drained nodes have returned.
+    /// Some pods stay Pending until their own node is back. True if their affinity and topology spread let them start
+    /// there, after all drained nodes return.
     private func satisfiesRules(onReturnOf pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] }
         if !waiting.contains(where: relations.needsWholeWaveCheck) { return true }
@@ -88,8 +89,8 @@ extension WaveSearchState {
             && (ignoredRules.contains(.affinity) || !blocksReturn(of: waiting, countsAfterReturn))
     }
 
-    /// Whether one Pending pod could break the affinity of another. For example, B must return to its own node and
-    /// needs A there, but the scheduler places A elsewhere.
+    /// True if a Pending pod could start elsewhere, and so break another Pending pod's affinity. The second pod could
+    /// then not return to its own node.
     private func blocksReturn(of waiting: [Int], _ countsAfterReturn: InterPodRuleCounts) -> Bool {
         let seeking = waiting.filter { !relations.ruleSet(of: $0).affinityCounters.isEmpty }
         if seeking.isEmpty { return false }
@@ -109,10 +110,10 @@ extension WaveSearchState {
 }
 
 extension InterPodRuleCounts {
-    /// Whether the pods can start on these nodes in some order in which each pod's affinity is satisfied.
+    /// True if some start order satisfies the affinity of all these pods.
     ///
-    /// - Parameter mayBeFirst: Whether a pod with affinity to itself may start while no other pod matches, as the
-    ///   scheduler allows.
+    /// - Parameter mayBeFirst: If true, a pod that matches its own affinity may start alone. The scheduler allows this
+    ///   while no other pod matches.
     func canStartInSomeOrder(_ pods: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Bool {
         var (counts, open) = (self, pods)
         while !open.isEmpty {
@@ -132,8 +133,10 @@ extension InterPodRuleCounts {
         return true
     }
 
-    /// The scheduling rules that would keep these pods from restarting on their own nodes, after all were down
-    /// together. The pod counts must already include them.
+    /// Assumes that these pods are all down, and must restart on their own nodes. Returns the scheduling rules that
+    /// would prevent this.
+    ///
+    /// Before the call, the pod counts must already include these pods.
     func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRuleKinds {
         var rules: PlacementRuleKinds = []
         if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }

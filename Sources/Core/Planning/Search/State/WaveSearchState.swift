@@ -33,7 +33,8 @@ struct WaveSearchState {
     /// For each node that still has to be drained: its evictions under each disruption limit, such as a PDB. Sorted by
     /// the index of the limit.
     var limitUsage: [[DisruptionLimitUsage]]
-    /// For each node that awaits its drain: how many batches of evictions its original pods need under their PDBs.
+    /// For each undrained node: the number of eviction batches that the PDBs require. Counts only the node's original
+    /// pods.
     private(set) var initialRounds: [Int]
     /// For each node that still has to be drained: its expected position in the drain order. Higher means later.
     var drainPosition: [Int]
@@ -45,7 +46,8 @@ struct WaveSearchState {
     /// The scheduling rules, such as anti-affinity, that the search ignores to find out whether they block a drain.
     var ignoredRules: PlacementRuleKinds = []
     var stuck: UndrainableNodeCache
-    /// For each class of equal pods: their last target node that needs no further drain, or -1.
+    /// Caches the last chosen target node for each class of equal pods, or -1. Nodes that still await a drain are not
+    /// cached.
     var lastTarget: [Int32]
     /// How often the search has tried to add nodes to a wave. Used to limit the search time.
     var tries = 0
@@ -57,7 +59,7 @@ struct WaveSearchState {
     var incomingPods: [[Int]]
     /// For each disruption limit, such as a PDB: the number of evictions in the current wave.
     var evictionsByLimit: [Int]
-    /// A group is a set of nodes, such as a zone or pool. The policy limits how many may be out of service.
+    /// For each node group, such as a zone or pool: how many nodes are out of service. The policy limits this number.
     var unavailableNodesByGroup: [Int]
 
     init(indexed: IndexedCluster, ledger: DisruptionLimitTable, task: WaveSearchInput) {

@@ -7,9 +7,9 @@ package struct NodeScriptLock: Hashable, Sendable {
     /// The folders that may hold the lock file, as shell words. The first writable one is used.
     private let folderWords: [String]
 
-    /// Creates the lock for the node with this name.
+    /// Creates the lock for a node.
     ///
-    /// - Parameter folders: absolute paths in place of the usual folders on a node.
+    /// - Parameter folders: absolute paths of folders for the lock file. Empty means the default folders.
     package init(node: String, folders: [String] = []) {
         let usualFolders = [#""${HOME:-/run}/.evenkeel-locks""#, "/run/evenkeel-locks"]
         folderWords = folders.isEmpty ? usualFolders : folders.map(RemoteScriptRenderer.quoted)
@@ -48,10 +48,11 @@ package struct NodeScriptLock: Hashable, Sendable {
             "else",
         ] + acquireByLinkLines + ["fi"]
 
-    /// Shell lines that take the lock with numbered hard links, on a node without `flock`.
+    /// Shell lines that take the lock on a node without `flock`. They use numbered hard links.
     ///
-    /// The highest link names the holder. When the holder has ended, the next script creates the next link; `ln` lets
-    /// only one succeed. Recent links are kept, because a slow script could otherwise create an old number again.
+    /// The link with the highest number names the lock holder. After the holder ends, the next script creates the next
+    /// number. If several scripts try, `ln` succeeds for only one. Recent links are kept, so that a slow script cannot
+    /// reuse an old number.
     private static let acquireByLinkLines = [
         #"_evenkeel_start() { sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }"#,
         "_evenkeel_boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)",

@@ -75,8 +75,8 @@ package enum RemoteScriptRenderer {
     /// when it refuses a command.
     package static let answerNoExitCode = 81
 
-    /// Shell code that changes exit code 1 to ``answerNoExitCode``. A script's own ``answerNoExitCode`` becomes 2, so
-    /// that it counts as a failure.
+    /// Shell code that turns exit code 1 ("no") into ``answerNoExitCode``. The script itself might exit with
+    /// ``answerNoExitCode``. That becomes 2, a failure.
     private static let mapAnswerExitCode =
         #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNoExitCode) ;; \#(answerNoExitCode)) exit 2 ;; esac; exit $code' sh "$@""#
 
@@ -142,8 +142,8 @@ package enum RemoteScriptRenderer {
         return [#"if [ -z "$_evenkeel_refusal" ] && [ -n "$_evenkeel_lock" ]; then"#] + fencingToken.checkLines + ["fi"]
     }
 
-    /// Shell lines that print why the node rejects the script. They end by opening an `if` block for an accepted
-    /// script, which the caller must close.
+    /// Shell lines that print why the node rejects the script. The last line opens an `if` block for the accepted case.
+    /// The caller must add the `fi`.
     private static let rejectionLines =
         [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
         + ScriptFencingToken.RejectionReason.allCases.map { rejection in

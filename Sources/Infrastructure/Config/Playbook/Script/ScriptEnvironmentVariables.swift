@@ -39,7 +39,7 @@ package struct ScriptEnvironmentVariables: Hashable, Sendable {
     /// The names of the environment variables that Evenkeel sets, in the same order as in the documentation.
     package static let names = ["NODE", "ROLE", fromVersionName, targetVersionName, "RUN_ID", "UPGRADE_STEP"]
 
-    /// The names of further variables that Evenkeel sets. An input of the same name replaces such a variable.
+    /// More environment variables that Evenkeel sets. A playbook input with the same name overrides them.
     package static let replaceableNames = [
         addressName, machinesName, "KUBECONFIG", "KUBE_CONTEXT", "HELM_KUBECONTEXT",
     ]

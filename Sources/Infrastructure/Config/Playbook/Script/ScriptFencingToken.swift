@@ -52,8 +52,10 @@ package struct ScriptFencingToken: Hashable, Sendable {
         package var marker: String { "\u{1}evenkeel: \(rawValue)" }
     }
 
-    /// Shell lines that check the token, and set `_evenkeel_refusal` if the script must not run. Otherwise they record
-    /// the script's start. They need the node's script lock.
+    /// Shell lines that check the token. If the script must not run, they set `_evenkeel_refusal`. Otherwise they
+    /// record the script's start.
+    ///
+    /// Run them only while holding the node's script lock.
     var checkLines: [String] {
         let own = stepID.map { RemoteScriptRenderer.quoted($0.filter { !$0.isWhitespace }) } ?? ""
         return [

@@ -44,8 +44,8 @@ extension FakeKubernetes {
         ])
     }
 
-    /// Returns the revision to list: that of the continue token, or else the requested exact resourceVersion, or else
-    /// the latest.
+    /// Returns the revision to list. A continue token has priority, then an exact `resourceVersion`. The default is the
+    /// latest revision.
     private func listRevision(_ request: FakeAPIRequest, _ token: ContinueToken?) throws(FakeAPIStatusError) -> Int {
         if let token { return token.revision < 0 ? store.revision : token.revision }
         guard let text = request.parameter("resourceVersion"), !text.isEmpty, text != "0" else { return store.revision }

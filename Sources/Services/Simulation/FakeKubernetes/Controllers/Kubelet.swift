@@ -109,7 +109,9 @@ extension FakeAPIJSONValue {
         setCondition("ContainersReady", status, at: time, ready ? [:] : ["reason": "ContainersNotReady"])
     }
 
-    /// Writes the pod's container statuses. `running` is their start time, and nil keeps their previous `state`.
+    /// Writes the pod's container statuses.
+    ///
+    /// - Parameter running: the start time of the containers. If nil, each container keeps its `state`.
     mutating func setContainers(running: Instant?, ready: Bool, restarted: Bool = false) {
         let old = self["status", "containerStatuses"]?.array ?? []
         let containers = self["spec", "containers"]?.array ?? []

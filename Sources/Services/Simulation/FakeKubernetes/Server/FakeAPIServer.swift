@@ -69,8 +69,9 @@ package actor FakeAPIServer {
         return { start.duration(to: clock.now) }
     }
 
-    /// Returns a kubeconfig for the server. For kubectl, use a server without a token, because kubectl sends none over
-    /// plain HTTP.
+    /// Returns a kubeconfig for the server.
+    ///
+    /// kubectl sends no token over plain HTTP. So it works only if `bearerToken` is nil.
     package func kubeconfig() async throws -> String {
         let token = cluster.options.bearerToken.map { "{token: \($0)}" } ?? "{}"
         return """

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Warns about Jobs that would fail or block the drain if they run longer than `--jobs wait` allows.
+/// Warns about Jobs that are unsafe to evict when the timeout of `--jobs wait` ends. The eviction would fail the Job,
+/// or be refused.
 struct JobTimeoutCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -13,7 +13,7 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         var end = search.end
         let healthy = context.countHealthyPods()
         let members = context.replicatedMembers(among: singlePods(waitingIn: waves))
-        // Collect the pods that already have a warning that they fit on no other node, to avoid a second one.
+        // These pods already have a "fits on no other node" warning. Do not warn about them twice.
         var reportedPods = Set(
             earlierFindings.filter { $0.severity == .warning && ActiveWaivers.placementRules.contains($0.rule) }
                 .compactMap(\.pod)
@@ -76,8 +76,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         return pods
     }
 
-    /// Returns the workloads under each disruption limit, such as a database's PDB, whose healthy pods are all in
-    /// `pods`.
+    /// Returns the workloads that are completely down without `pods`. Workloads under one disruption limit, such as a
+    /// database's PDB, are judged together.
     private func replicatedWorkloadsDown(without pods: [Int]) -> Set<WorkloadID> {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods where context.indexed.pod(pod).isHealthy {
@@ -87,8 +87,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         return Set(emptied.values.joined().compactMap { context.indexed.pod($0).workload })
     }
 
-    /// Reports the Pending pods that the user has accepted. For `reportedPods`, adds the outage to their existing
-    /// finding.
+    /// Reports the pods that stay Pending with the user's permission. The `reportedPods` already have a finding, so the
+    /// outage is added to that finding.
     private func reportWaived(
         _ pods: [Pod],
         on node: Int,
@@ -129,8 +129,8 @@ struct PendingUntilNodeReturnsCheck: PreflightCheck {
         let unschedulable = Set(end.unschedulablePods(of: node))
         let reasons = UnschedulableDiagnosis(context, node, pods.filter(unschedulable.contains), in: &end)
         return pods.map { pod in
-            // Assume that topology spread keeps the pod Pending, if the pod has such constraints and would fit when
-            // placed alone.
+            // The pod would fit if it moved alone. So assume that its topology spread constraints, if any, keep it
+            // Pending.
             let waitsForSpread = !unschedulable.contains(pod) && !end.relations.ruleSet(of: pod).spreads.isEmpty
             let reason =
                 (waitsForSpread ? reasons.reasons(of: pod, .topologySpread).first : nil)

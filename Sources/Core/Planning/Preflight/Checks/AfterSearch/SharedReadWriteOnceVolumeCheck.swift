@@ -33,8 +33,8 @@ struct SharedReadWriteOnceVolumeCheck: PreflightCheck {
 
     private func mayBeSeparated(_ pods: [Int], from node: Int) -> Bool {
         let targets = Set(pods.flatMap { context.indexed.nodeFilters.nodes(for: $0) }).subtracting([node])
-        // The pods can be split across nodes only if at least two lack pod affinity to the others. A single such pod is
-        // harmless, because the others follow it.
+        // A pod with affinity to the others follows them to their node. So a split needs at least two pods without that
+        // affinity.
         return targets.count > 1 && pods.count { !hasAffinity(toOneOf: pods, pod: $0) } > 1
     }
 

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Explains why a node could not be planned. For a node that is already blocked, finds further reasons.
+/// Explains why the search could not plan a node. Also finds more problems on nodes that an earlier check has blocked.
 struct UndrainableNodeCheck: PreflightCheck {
     let context: PreflightContext
     let search: WaveSearchOutcome
@@ -10,8 +10,8 @@ struct UndrainableNodeCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // Copy the simulated cluster from before the first wave and after the last. The drains below change these
-        // copies, and build on each other.
+        // Copies of the simulated cluster: `start` is before the first wave, `end` after the last. Each simulated drain
+        // below changes a copy, so later drains see its result.
         var (start, end) = (search.start, search.end)
         let failedNodes = search.draft.unplanned.sorted()
         for node in failedNodes { result.obstacles += explainFailure(of: node, in: &end) }
@@ -25,7 +25,8 @@ struct UndrainableNodeCheck: PreflightCheck {
             result.obstacles += obstacles
         }
 
-        // Work on a copy of the report, to find the blocking findings that the user has not accepted.
+        // Merge the result into a copy of the report. The merge applies the user's accepted findings, so the copy shows
+        // what still blocks.
         var report = earlier
         report.merge(result, in: context)
         let rules = obstacleRulesByNode(in: report.findings)
@@ -42,8 +43,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         }
     }
 
-    /// Finds further scheduling rules that block the node, so that the user sees all problems at once. Empty if the
-    /// node is also blocked for another kind of reason.
+    /// Finds more scheduling rules that block the node, so the user sees all problems at once. Empty if a reported
+    /// problem is not a scheduling rule.
     private func unreportedRules(
         on node: Int,
         reported rules: [Finding.Rule],
@@ -79,8 +80,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles(forPods: atStart.filter(atEnd.contains), on: node, in: &end)
     }
 
-    /// Returns the unschedulable pods that block the drain, because they cannot stay Pending until their own node is
-    /// back. Pods that can stay Pending are recorded in `state`.
+    /// Returns the unschedulable pods that block the drain. A pod does not block if it may stay Pending until its node
+    /// is back. Such pods are recorded in `state`.
     private func blockingPods(among unschedulable: [Int], of node: Int, in state: inout WaveSearchState) -> [Int] {
         let mayFitLater = state.podsLackingOnlyCapacity(among: unschedulable, of: node)
         let cannotReturn = podsThatCannotReturn(among: unschedulable, to: node, in: state)
@@ -93,8 +94,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         let blocking = unschedulable.filter {
             !waiting.contains($0) || reasonNotToWait($0, for: node, in: state) != nil
         }
-        // Simulate the drain first, because the last pod evicted under a PDB may stay Pending without blocking other
-        // evictions.
+        // These pods may not block after all, so simulate the drain. A Pending pod blocks nothing if it is the last
+        // eviction under its PDB.
         let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canDrain(node, ignoring: [])
         return canDrain ? [] : blocking
     }
@@ -113,7 +114,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles(forPods: blocking.isEmpty ? unschedulable : blocking, on: node, in: &end)
     }
 
-    /// Creates a blocking finding for each pod that can neither move nor wait for its own node.
+    /// Creates a blocking finding for each stuck pod. Such a pod fits on no other node, and cannot stay Pending until
+    /// its node is back.
     private func obstacles(forPods pods: [Int], on node: Int, in state: inout WaveSearchState) -> [DrainObstacle] {
         let cannotReturn = podsThatCannotReturn(among: pods, to: node, in: state)
         return UnschedulableDiagnosis(context, node, pods, in: &state).found.map { pod, reason in
@@ -151,8 +153,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         )
     }
 
-    /// Detects that a pod which the user allows to stay Pending would use up its PDB or other disruption limit. The
-    /// node's other pods could then not be evicted.
+    /// Detects a deadlock on the node. The user lets one pod stay Pending, but that pod uses up a disruption limit,
+    /// such as a PDB. The node's other pods then cannot be evicted.
     private func waiverDeadlock(on node: Int, _ end: WaveSearchState) -> DrainObstacle? {
         let pods = end.podsOnNode[node]
         let waiting = pods.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }
@@ -177,16 +179,16 @@ struct UndrainableNodeCheck: PreflightCheck {
         )
     }
 
-    /// Explains why the pod cannot stay Pending until its own node is back. In the message, `why` follows the node's
-    /// name.
+    /// Explains why the pod cannot stay Pending until its own node is back. `why` is appended to the node's name:
+    /// `node-1, which stays cordoned`.
     private func reasonNotToWait(_ pod: Int, for node: Int, in end: WaveSearchState) -> ReasonNotToWait? {
         guard context.mayWaitForNode(pod, for: node) else { return context.reasonNotToReturn(pod, to: node) }
         var reason: ReasonNotToWait?
         context.ledger.forEachLimit(of: pod) { limit in
             let podsDown = end.countLimitUsage(end.podsOnNode[node]).first { $0.limit == limit }?.evictions ?? 0
             let (budget, allowed) = (context.ledger.limits[limit], context.ledger.allowedOnNode(limit))
-            // Compute how many pods may be down at once. If that is zero now, assume that the user fixes it, because
-            // another check reports it.
+            // Compute how many pods may be down at once. If the limit allows none now, another check reports that.
+            // Assume here that the user will fix it.
             let maxDown = allowed > 0 ? allowed : max(1, budget.expected - budget.desired)
             if podsDown <= maxDown || budget.toleratesNodeOutage { return }
             if case .component(let program)? = budget.operatorBlocker {
@@ -203,8 +205,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return reason
     }
 
-    /// Returns blocking findings for the scheduling rules that the node's pods would break together. Each pod alone
-    /// would satisfy these rules.
+    /// Returns a blocking finding for each scheduling rule in `rules`. Each pod could move alone, but moving all the
+    /// node's pods breaks these rules.
     private func obstacles(
         for rules: PlacementRuleKinds,
         on node: Int,

@@ -26,7 +26,8 @@ struct UnusedWaiverCheck: PreflightCheck {
         return result
     }
 
-    /// Whether the run may still need this waiver (accepted finding), because it checks the hosts and etcd again.
+    /// True if the run may still need this waiver (the user's acceptance of a finding). The run repeats the machine
+    /// checks and the etcd check.
     private func mayApplyDuringRun(_ waiver: Waiver) -> Bool {
         guard context.waivers.moment < waiver.expires else { return false }
         return [.machineCheck, .machineUnknown].contains(waiver.rule)

@@ -40,10 +40,10 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         return result
     }
 
-    /// Returns a blocking finding if etcd would lose its quorum while the node is down. Always nil for an etcd with one
-    /// or two members, because such an etcd loses its quorum in any maintenance.
+    /// Blocks the node if etcd would lose its quorum without it. An etcd with one or two members is never reported,
+    /// because any maintenance breaks its quorum.
     ///
-    /// - Parameter outside: The number of further voters, on machines that are no Nodes.
+    /// - Parameter outside: The number of voters on machines without a Node object.
     private func quorumObstacle(
         _ node: Int,
         store: String,

@@ -37,8 +37,8 @@ struct CordonTolerationCheck: PreflightCheck {
         return result
     }
 
-    /// Warns if the node has more cordon-tolerating pods than their PDB or other limit lets be down. All of them may
-    /// return to the cordoned node, and the drain then fails.
+    /// Warns if too many pods on the node tolerate the cordon. After their eviction, all of them may return to the
+    /// cordoned node. The drain then fails if their PDB or other limit allows fewer unavailable pods.
     private func checkBudgets(of tolerant: [Int], on node: Int, into result: inout PreflightCheckResult) {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in tolerant {

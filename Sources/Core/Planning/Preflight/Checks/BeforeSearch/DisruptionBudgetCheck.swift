@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Blocks a node with a pod whose disruption limit allows no eviction. The limit is a PDB, or the limit that Evenkeel
-/// applies to workloads without a PDB.
+/// Blocks a node if a PDB allows no eviction of one of its pods. Workloads without a PDB are checked against Evenkeel's
+/// default limit.
 struct DisruptionBudgetCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

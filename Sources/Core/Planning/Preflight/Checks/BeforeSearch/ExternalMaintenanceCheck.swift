@@ -11,8 +11,8 @@ struct ExternalMaintenanceCheck: PreflightCheck {
             let node = context.indexed.node(index)
             let maintenance = context.externalMaintenance[node.name]
             let owner = context.waivers.ownCordon(of: node.name)?.cordonOwner
-            // The cordon of the plan's author is a blocking finding too. The plan accepts it automatically, so the user
-            // sees only a warning.
+            // The plan's author has cordoned this node. Add the usual blocking finding. The plan accepts it
+            // automatically, so the user sees only a warning.
             if let owner {
                 result.add(
                     DrainObstacle(

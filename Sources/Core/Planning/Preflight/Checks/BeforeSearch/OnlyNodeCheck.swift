@@ -11,8 +11,8 @@ struct OnlyNodeCheck: PreflightCheck {
         var result = PreflightCheckResult()
         guard cluster.onlyNode != nil, let node = nodes.first else { return result }
         result.obstacles = context.ledger.limits.compactMap { obstacle(for: $0, on: node) }
-        // One pod often serves many webhooks, and gets one finding. `UnschedulablePodCheck` reports the single pod of a
-        // webhook for nodes.
+        // Report each pod only once, even if it serves many webhooks. Skip `soleNodeWebhookPods`, because
+        // `UnschedulablePodCheck` reports them.
         var reported = context.indexed.soleNodeWebhookPods
         for webhook in cluster.webhooks {
             guard let obstacle = obstacle(for: webhook, on: node), let pod = obstacle.pod else { continue }
@@ -52,7 +52,8 @@ struct OnlyNodeCheck: PreflightCheck {
         )
     }
 
-    /// Says what would never work again without the webhook. Nil if the node and its pods can come back.
+    /// Describes the deadlock that stopping this webhook would cause, such as "the node cannot be uncordoned". Nil if
+    /// there is no deadlock.
     private func effect(ofStopping webhook: AdmissionWebhook, servedBy pod: Pod) -> LocalizableMessage? {
         let namespace = cluster.namespaces[pod.id.namespace]
         if namespace != nil || webhook.namespaceSelector.isEmpty,

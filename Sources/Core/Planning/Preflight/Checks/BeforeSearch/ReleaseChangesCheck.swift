@@ -37,7 +37,8 @@ struct ReleaseChangesCheck: PreflightCheck {
             to: target.minor
         )
         let selectedServers = nodes.filter(context.indexed.servesAPI)
-        // Controllers that are no Nodes are not upgraded if all nodes are blocked.
+        // API servers without a Node object cannot be blocked directly. Block all nodes instead, which also prevents
+        // their upgrade.
         let affected = selectedServers.isEmpty && context.request.upgradesControllers ? nodes : selectedServers
         for concern in concerns {
             report(concern, on: affected, isShared: affected.count > 1, into: &result)
@@ -142,8 +143,8 @@ struct ReleaseChangesCheck: PreflightCheck {
             stored: concern.message,
             naming: fact.affectsAllEtcdMembers ? [] : affected.map(nodeName)
         )
-        // Check whether the user has accepted the problem. In a reversible upgrade, an acceptance from the test phase
-        // stays valid.
+        // Check whether the user has accepted the problem. If accepted in the test phase of a reversible upgrade, it
+        // stays accepted in the final phase.
         let isWaived = affected.allSatisfy {
             context.waivers.matchingWaiver(for: rule, [fact.dashedName, nodeName($0)]) != nil
         }
@@ -221,7 +222,7 @@ struct ReleaseChangesCheck: PreflightCheck {
 }
 
 extension PlanRequest {
-    /// The Kubernetes version that the upgraded components will run, also in the test phase of a reversible upgrade.
+    /// The Kubernetes version after the upgrade. Also set while a reversible upgrade is in its test phase.
     fileprivate var targetRelease: Version? { targetVersion ?? (trialPhase?.kind == .trial ? trialPhase?.to : nil) }
 }
 

@@ -83,10 +83,10 @@ struct SlowShutdownCheck: PreflightCheck {
         )
     }
 
-    /// Blocks the node if its pods' grace periods add up to more than the drain timeout.
+    /// Blocks the node if its pods stop one after another, and together exceed the drain timeout.
     ///
-    /// They add up for pods that keep their name, as in a StatefulSet. Such a pod is recreated only after it has
-    /// terminated, and until then its disruption limit blocks the next eviction.
+    /// This affects pods with fixed names, as in a StatefulSet. The replacement starts only after the old pod has
+    /// terminated. The next eviction must wait for that, so the grace periods add up.
     private func obstacles(forSequentialPods pods: [Int], on node: Int) -> [DrainObstacle] {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods { context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) } }
