@@ -83,7 +83,8 @@ import Testing
         var site = try site()
         site.environment.targetVersion = to
         #expect(try site.problems() == [])
-        #expect(work(try site.runStep()).first == "worker-1 \(written) cp-1")
+        let expected = ["\(written) cp-1", "apps", "download", "network"].map { "worker-1 \($0)" }
+        #expect(work(try site.runStep()) == expected.sorted())
     }
 
     @Test func `the first node of the plan upgrades the cluster, and the add-ons follow in steps of their own`() throws
