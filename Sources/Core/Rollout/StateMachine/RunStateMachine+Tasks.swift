@@ -38,6 +38,7 @@ extension RunStateMachine {
     mutating func taskEffects() -> [RunEffect]? {
         if runningTask != nil { return [] }
         guard let task = nextTask else { return nil }
+        if cluster == nil { return [] }
         let progress = progress(of: task)
         if let user = progress.skippedBy {
             return [.record(.taskSkipped(task: task, reason: NodeSkipReason.requested(by: user).text))]
