@@ -92,6 +92,16 @@ struct RunTaskTests {
         #expect(effects.earlyStartCandidates.isEmpty == hasTask)
     }
 
+    @Test func `a controller is upgraded only after all nodes of the version before, and cannot be skipped`() {
+        let machine = ExternalMachine(name: "k0s-1", address: "10.0.0.5", role: .controller)
+        let task = RunTask(name: "k0s-1", point: .beforeFirstNode, version: Version("1.34"), machine: machine)
+        var run = StateMachineHarness([["a"], ["a"]]) { spec in
+            (spec.waves[0].version, spec.waves[1].version, spec.tasks) = (Version("1.33"), Version("1.34"), [task])
+        }.begun([.skipRequested(node: "k0s-1", by: "ops")])
+        let effects = run.record(.skipped(node: "a", because: .unreachable("no route")), .waveFinished(wave: 1))
+        #expect(effects == [.halt("k0s-1 cannot start, because a is not done")])
+    }
+
     @Test func `a skipped machine is skipped for all versions`() {
         let machine = ExternalMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
         let tasks = ["1.33", "1.34"].map {

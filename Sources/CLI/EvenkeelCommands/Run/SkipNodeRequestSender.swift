@@ -47,6 +47,9 @@ struct SkipNodeRequestSender {
         guard let task = history.stateMachine.remainingTasks.first(where: { $0.name == name }) else {
             throw CommandError("\(name): is done or skipped already: see `evenkeel status`")
         }
+        if task.upgradesAPIServer {
+            throw CommandError("\(name): an upgrade cannot skip a controller: repair it and resume, or abort the run")
+        }
         let hasStarted = history.stateMachine.progress(of: task).startedAt != nil
         let warning = hasStarted ? "; it has started, so check what it has changed" : ""
         if history.processID != nil {

@@ -80,7 +80,7 @@ package struct WaveDurationEstimates: Hashable, Sendable {
         return plan.waves.map { steps.estimate(of: $0, policy: policy, in: cluster, slow: slow) }
     }
 
-    /// These estimates, with zero maintenance time if the plan removes a node without a playbook.
+    /// Returns the estimates for this plan. A plan that removes a node and has no playbook needs no maintenance time.
     func adjusted(for plan: Plan) -> WaveDurationEstimates {
         var steps = self
         if plan.playbook == nil, !plan.request.returnsNodes {

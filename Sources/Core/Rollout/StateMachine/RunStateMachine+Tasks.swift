@@ -56,10 +56,11 @@ extension RunStateMachine {
     /// A step that runs once starts only if its maintenance window stays open for this time.
     private static let expectedOnceStepDuration: Duration = .seconds(60)
 
-    /// Returns the failed or skipped nodes that keep the task from starting. These are the nodes that are still
-    /// cordoned. After the control plane, they also include each control-plane node.
+    /// Returns the failed or skipped nodes that keep the task from starting. A cordoned node always does.
     private func unfinishedNodes(before task: RunTask) -> [String] {
-        let required = task.point == .afterControlPlane ? spec.controlPlaneNodes : []
+        var required = task.point == .afterControlPlane ? spec.controlPlaneNodes : []
+        // A kubelet that has missed a version could be too old for the new API server.
+        if task.upgradesAPIServer { required.formUnion(spec.waves.prefix(waveIndex).flatMap(\.nodes)) }
         return required.union(cordonedNodes).filter(needsRetry).sorted()
     }
 
@@ -84,7 +85,7 @@ extension RunStateMachine {
     /// Skips the task called `name`. A one-time step is skipped only the next time. A machine is skipped for all
     /// remaining versions, because it must not jump over a version.
     mutating func requestSkip(ofTask name: String, by user: String) {
-        let tasks = remainingTasks.filter { $0.name == name }
+        let tasks = remainingTasks.filter { $0.name == name && !$0.upgradesAPIServer }
         for task in tasks where task.machine != nil || task == tasks.first {
             taskProgress[task, default: RunTaskProgress()].skippedBy = user
         }
@@ -92,6 +93,9 @@ extension RunStateMachine {
 }
 
 extension RunTask {
+    /// A user cannot skip such a task, because no kubelet may be newer than an API server.
+    package var upgradesAPIServer: Bool { machine?.role == .controller && version != nil }
+
     /// The task's name for messages: the name of the machine, or the name of the step in quotes.
     package var title: String { machine == nil ? "\u{201C}\(name)\u{201D}" : name }
 }
