@@ -52,8 +52,13 @@ package final class EtcdQuorumCheck: QuorumChecker {
         let others = try await answers(of: targets(besides: nodes, in: cluster))
         var own: [String: EtcdQueryResult] = [:]
         if Self.isHealthUnknown(others) { own = try await answers(of: leaving) }
-        var obstacle = machineFailure(in: others) ?? Self.reasonToStayUp(leaving: own, staying: others)
-        if obstacle == nil { obstacle = try await silentMember(besides: leaving, others, in: cluster) }
+        // A member that cannot be asked does not matter if the answering members are a majority by themselves.
+        let needsEveryAnswer = !Self.isMajority(others)
+        var obstacle = needsEveryAnswer ? machineFailure(in: others) : nil
+        obstacle = obstacle ?? Self.reasonToStayUp(leaving: own, staying: others)
+        if obstacle == nil, needsEveryAnswer {
+            obstacle = try await silentMember(besides: leaving, others, in: cluster)
+        }
         guard let obstacle else {
             for (node, reason) in Self.failures(others) { noteOnce("etcd on \(node) could not be asked: \(reason)") }
             return nil
@@ -69,7 +74,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
         let own = try await answer(of: target)
         let others = try await answers(of: targets(besides: [machine], in: cluster))
         switch own {
-        case .failed(let reason): return "etcd on \(machine) could not be asked: \(reason)"
+        case .failed(let reason): return isWaived(machine) ? nil : "etcd on \(machine) could not be asked: \(reason)"
         case .down(let reason): return "etcd does not answer on \(machine): \(reason)"
         case .none:
             if cache.withLock({ $0.seenMembers.contains(machine) }) { return "etcd does not answer on \(machine)" }
@@ -84,6 +89,13 @@ package final class EtcdQuorumCheck: QuorumChecker {
             let reports = others.filter { $0.value.report != nil }
             return Self.reasonToStayUp(leaving: [:], staying: reports.merging([machine: own]) { $1 })
         }
+    }
+
+    /// True if the members that have answered are more than half of all voting members.
+    static func isMajority(_ answers: [String: EtcdQueryResult]) -> Bool {
+        let reports = answers.values.compactMap(\.report)
+        guard let voters = reports.map({ $0.members.count { !$0.isLearner } }).max(), voters > 0 else { return false }
+        return Set(reports.map(\.id)).count > voters / 2
     }
 
     private func targets(besides names: [String], in cluster: Cluster) -> [String: NodeSSHTarget] {

@@ -48,6 +48,13 @@ struct EtcdQuorumCheckTests {
         }
     }
 
+    @Test func `only answers of different members make a majority`() {
+        #expect(EtcdQuorumCheck.isMajority(["cp-b": answer("b"), "cp-c": answer("c")]))
+        #expect(!EtcdQuorumCheck.isMajority(["cp-b": answer("b"), "cp-c": .failed("no route")]))
+        #expect(!EtcdQuorumCheck.isMajority(["cp-b": answer("b"), "second-address": answer("b")]))
+        #expect(!EtcdQuorumCheck.isMajority([:]))
+    }
+
     @Test func `an external etcd is no obstacle`() {
         #expect(EtcdQuorumCheck.reasonToStayUp(leaving: [:], staying: ["cp-b": .none, "cp-c": .none]) == nil)
         #expect(
