@@ -11,10 +11,19 @@ extension PlanRequest {
     mutating func selectMachines(for playbook: Playbook?, in cluster: Cluster) throws {
         let withSteps = allMachines.filter { playbook?.steps(for: PlaybookNodeRole(of: $0)).isEmpty == false }
         selectMachines(withRoles: Set(withSteps.map(\.role)), in: cluster)
-        guard upgradesControllers, let left = otherMachines.first(where: { $0.role == .controller }) else { return }
+        let servers = cluster.controlPlane.servers
+        let upgradesServerNode = cluster.nodes.contains { node in
+            guard includes(node), servers[node.name] != nil, let old = cluster.apiVersion(on: node) else {
+                return false
+            }
+            return targetVersion?.hasLaterMinor(than: old) == true
+        }
+        guard upgradesControllers || upgradesServerNode,
+            let left = otherMachines.first(where: { $0.role == .controller })
+        else { return }
         throw UserError(
             "the plan leaves out the controller \(left.name), and no kubelet may be newer than its API server: "
-                + "take all controllers into an upgrade, or none",
+                + "take all controllers into this upgrade",
             isUsageError: true
         )
     }
