@@ -54,7 +54,7 @@ private enum JournalBenchmarkData {
     static var rollout: RunStateMachine {
         let nodes = waves.flatMap { $0 }
         return RunStateMachine(
-            RunSpec(
+            RunStateMachineConfiguration(
                 waves: waves.enumerated().map { Wave(number: $0.offset + 1, rounds: 1, nodes: $0.element, moves: []) },
                 steps: Dictionary(uniqueKeysWithValues: nodes.map { ($0, ["patch"]) })
             )

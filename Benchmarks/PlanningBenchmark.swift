@@ -65,7 +65,7 @@ private func plan(_ cluster: Cluster, out: Int, oneZone: Bool) {
     let campaign = PlanRequest(purpose: .maintenance)
     var plan: Plan?
     let planning = cpuSeconds {
-        plan = HopPlanner(cluster: cluster, policy: policy, request: campaign, createdAt: now).plan()
+        plan = SinglePassWavePlanner(cluster: cluster, policy: policy, request: campaign, createdAt: now).plan()
     }
     guard let plan else { return }
     var claims = 0

@@ -2,11 +2,11 @@ import ClusterModel
 package import Support
 import Synchronization
 
-/// Waits for an unreachable API server while a command resumes a run. A playbook step may be restarting the server.
+/// Waits for an unreachable API server while a command resumes a run. A playbook step might be restarting the server.
 ///
 /// All requests share one deadline. The waiting ends when the run starts to watch the cluster.
 package final class APIServerWaiter: Sendable {
-    private struct State {
+    private struct MutexProtectedState {
         var isActive = true
         var isInterrupted = false
         var since: Instant?
@@ -24,11 +24,11 @@ package final class APIServerWaiter: Sendable {
     private let steps: String
     private let time: any WallClock
     private let note: @Sendable (String) -> Void
-    private let state = Mutex(State())
+    private let state = Mutex(MutexProtectedState())
 
     /// - Parameters:
     ///   - run: the run's name, for messages.
-    ///   - steps: the playbook step that may still be executing, by node.
+    ///   - steps: the playbook step that might still be executing, by node.
     ///   - note: gets a message when the wait begins, and then every minute.
     package init(run: String, steps: [String: String], time: any WallClock, note: @escaping @Sendable (String) -> Void)
     {

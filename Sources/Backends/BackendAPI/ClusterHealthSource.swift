@@ -8,7 +8,7 @@ package protocol ClusterHealthSource: Sendable {
     /// Returns the deprecated APIs that clients have used since the API server started.
     func deprecatedAPIs() async throws -> [DeprecatedAPI]
 
-    /// Reads the settings of the cluster's components that may conflict with an upgrade.
+    /// Reads the settings of the cluster's components that might conflict with an upgrade.
     func configuration() async throws -> PreUpgradeClusterFacts
 
     /// Creates one pod of each workload as a dry run, to find out whether the API server admits it.

@@ -9,7 +9,7 @@ package protocol ClusterMaintenanceAPI: Sendable {
 
     /// Watches the cluster: sends a `.snapshot`, and then the changes, until it is cancelled or throws.
     ///
-    /// A lost watch may have missed changes. So it restarts with a new `.snapshot`, or with `.relisted` if only one
+    /// A lost watch might have missed changes. So it restarts with a new `.snapshot`, or with `.relisted` if only one
     /// kind of object is affected.
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error>
 
@@ -111,8 +111,8 @@ package enum ClusterWatchEvent: Sendable {
     /// A new list of all objects of one kind, plus the deletions that the watch missed. Apply these changes together: a
     /// part of them gives a state that never existed.
     case relisted([ClusterChange])
-    /// The watch was interrupted. `since` is the start of the interruption; nil means now. Changes may be missed until
-    /// the next `.snapshot`.
+    /// The watch was interrupted. `since` is the start of the interruption; nil means now. Changes might be missed
+    /// until the next `.snapshot`.
     case interrupted(reason: String, since: Instant? = nil)
     /// The watch has delivered all changes of the cluster that happened before this time.
     case upToDate(Instant)
@@ -159,8 +159,8 @@ package enum EvictionOutcome: Hashable, Sendable, Codable {
     case budgetNotProcessed(retryAfter: Duration)
     /// HTTP 429 from an overloaded API server. This says nothing about the pod.
     case overloaded(retryAfter: Duration)
-    /// An admission webhook or policy denied the eviction, with any status code. For example, a Kubernetes operator may
-    /// deny the eviction because it moves the pod itself.
+    /// An admission webhook or policy denied the eviction, with any status code. For example, a Kubernetes operator
+    /// might deny the eviction because it moves the pod itself.
     case denied(message: String)
     /// HTTP 500 for a pod that two PDBs select. Retrying does not help.
     case impossible(message: String)
@@ -183,7 +183,7 @@ package enum LeaseAcquisitionResult: Hashable, Sendable {
 
 /// The reason why a request to the cluster's API failed.
 package enum ClusterAPIError: Error, Hashable, Sendable {
-    /// The server cannot be reached, or did not answer in time. The request may or may not have taken effect.
+    /// The server cannot be reached, or did not answer in time. The request might or might not have taken effect.
     case unreachable(String)
     /// HTTP 401 or 403, bad certificates, or a missing kubeconfig. Retrying does not help.
     case refused(String)

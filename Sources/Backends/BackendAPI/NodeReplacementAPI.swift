@@ -5,13 +5,13 @@ package import ClusterModel
 /// Calls throw `ClusterAPIError`, with `.unexpected` if a named node does not exist.
 package protocol NodeReplacementAPI: Sendable {
     /// Copies the custom labels, taints and annotations of `node` to its replacement, in one conditional write. `node`
-    /// may already be deleted.
+    /// might already be deleted.
     ///
     /// - Returns: the added entries, for example `label pool=gpu`.
     func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [String]
 
     /// Returns what `copyNodeMetadata` would copy, without changing anything.
-    func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata
+    func metadataToCopy(from node: String, for replacementNode: String) async throws -> UserDefinedNodeMetadata
 
     /// Deletes the Node object, and saves its custom metadata for the replacement node.
     ///

@@ -11,7 +11,7 @@ package final class ECSCluster: Sendable {
     let name: String
     let time: any WallClock
     package let lease: LeaseManager
-    /// These hosts may still have the attribute `evenkeel.cordoned-by`.
+    /// These hosts might still have the attribute `evenkeel.cordoned-by`.
     let hostsBeingUncordoned = Mutex<Set<String>>([])
     private let definitions = Mutex<[String: TaskDefinition]>([:])
     private let maxAwsvpcTasksSeen = Mutex<[String: Int64]>([:])
@@ -120,14 +120,14 @@ package final class ECSCluster: Sendable {
         }
     }
 
-    func state() async throws -> ECSState {
+    func state() async throws -> ECSClusterSnapshot {
         async let cluster = describe()
         async let instances = instances()
         async let tasks = liveTasks()
         let services = try await services(try await arns("ListServices"))
         let wanted = Set(try await tasks.map(\.taskDefinitionArn) + services.compactMap(\.taskDefinition))
         let providers = await providers(Set(try await instances.compactMap(\.capacityProviderName)))
-        var state = ECSState(
+        var state = ECSClusterSnapshot(
             cluster: try await cluster,
             instances: try await instances,
             tasks: try await tasks,
@@ -137,7 +137,7 @@ package final class ECSCluster: Sendable {
             scalingProviders: Set(providers.filter(\.hasManagedScaling).map(\.name))
         )
         let inUse = state.maxAwsvpcTasksNow
-        // Estimate a host's limit of `awsvpc` tasks from the highest number ever seen. The current number may be too
+        // Estimate a host's limit of `awsvpc` tasks from the highest number ever seen. The current number might be too
         // low: after its maintenance, a host is empty.
         state.maxAwsvpcTasksSeen = maxAwsvpcTasksSeen.withLock { seen in
             seen.merge(inUse, uniquingKeysWith: max)

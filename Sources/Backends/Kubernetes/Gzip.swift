@@ -39,7 +39,7 @@ package enum Gzip {
         return try run(&stream, bytes, length + 1) { CZlib.inflate($0, Z_FINISH) }
     }
 
-    /// Decompresses a file of any size. The file may consist of several gzip streams in a row. Parallel compressors
+    /// Decompresses a file of any size. The file can consist of several gzip streams in a row. Parallel compressors
     /// write such files.
     package static func decompressFile(_ bytes: UnsafeRawBufferPointer) throws -> [UInt8] {
         var stream = z_stream()

@@ -1,13 +1,13 @@
 import Foundation
 
-/// Reads a file with `mmap`. The kernel loads pages on demand, and may drop them again.
+/// Reads a file with `mmap`. The kernel loads pages on demand, and can drop them again.
 enum MemoryMappedFile {
     /// Calls `body` with the file's bytes. A pipe or a device is read into memory instead.
     ///
     /// - Throws: `POSIXError`.
     static func withBytes<Value>(
         of path: String,
-        _ body: (UnsafeRawBufferPointer, MemoryPageReleaser?) throws -> Value
+        _ body: (UnsafeRawBufferPointer, MappedFileMemoryReleaser?) throws -> Value
     ) throws -> Value {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         if descriptor < 0 { throw failure() }
@@ -25,7 +25,7 @@ enum MemoryMappedFile {
         }
         defer { munmap(start, size) }
         madvise(start, size, MADV_SEQUENTIAL)
-        return try body(UnsafeRawBufferPointer(start: start, count: size), MemoryPageReleaser(start: start))
+        return try body(UnsafeRawBufferPointer(start: start, count: size), MappedFileMemoryReleaser(start: start))
     }
 
     private static func failure() -> POSIXError { POSIXError(POSIXErrorCode(rawValue: errno) ?? .EIO) }
@@ -34,9 +34,9 @@ enum MemoryMappedFile {
 /// Releases the pages of a mapped file that were already read, so that a large snapshot does not fill the memory.
 ///
 /// Released pages stay readable: the kernel loads them again.
-final class MemoryPageReleaser {
+final class MappedFileMemoryReleaser {
     private let start: UnsafeMutableRawPointer
-    private var nextReleaseOffset = MemoryPageReleaser.step
+    private var nextReleaseOffset = MappedFileMemoryReleaser.step
     private static let step = 32 << 20
 
     init(start: UnsafeMutableRawPointer) { self.start = start }

@@ -6,7 +6,7 @@ import ClusterModel
 package struct AvailabilityTotals: Hashable, Sendable {
     package var observed = Duration.zero
     package var unobserved = Duration.zero
-    /// How long the object may have existed in the report's period, including time that was not observed.
+    /// How long the object might have existed in the report's period, including time that was not observed.
     package var possibleLifetime = Duration.zero
     package var downtime = Duration.zero
     /// The downtime of outages that began during maintenance, counted only until that maintenance ended.
@@ -143,14 +143,14 @@ extension AvailabilityTotals {
 }
 
 extension HealthTimeline {
-    /// Returns the unobserved periods in `window`. Omits the time before the first observation, because the object may
-    /// not have existed yet.
+    /// Returns the unobserved periods in `window`. Omits the time before the first observation, because the object
+    /// might not have existed yet.
     package func observationGaps(in window: TimeRange) -> [TimeRange] {
         guard let first = dataPoints.first?.at else { return [] }
         return unobservedPeriods(in: TimeRange(from: max(first, window.start), to: window.end))
     }
 
-    /// Returns how late each outage in `window` may have been noticed: the time from "last seen up" to "first seen
+    /// Returns how late each outage in `window` might have been noticed: the time from "last seen up" to "first seen
     /// down".
     package func detectionDelays(in window: TimeRange) -> [Duration] {
         var delays: [Duration] = []

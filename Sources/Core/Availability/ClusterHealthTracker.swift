@@ -99,7 +99,7 @@ package struct ClusterHealthTracker: Sendable {
         return subjects.compactMap(objectHealth)
     }
 
-    /// Returns the health of each object that may have changed since the last call. A deleted object has counts of 0.
+    /// Returns the health of each object that might have changed since the last call. A deleted object has counts of 0.
     package mutating func changes() -> [ClusterObjectHealth] {
         defer { touched = [] }
         return touched.map { objectHealth($0) ?? ClusterObjectHealth(subject: $0, healthy: 0, wanted: 0) }

@@ -46,8 +46,8 @@ package protocol HealthObservationLog: Sendable {
     /// Returns the newest observation of each workload, PDB and node.
     func latest() async throws -> [HealthObservation]
 
-    /// Returns the observed periods that end after `instant`, the earliest first. A period may end in the future if the
-    /// clock was wrong.
+    /// Returns the observed periods that end after `instant`, the earliest first. A period might end in the future if
+    /// the clock was wrong.
     func spans(endingAfter instant: Instant) async throws -> [TimeRange]
 
     /// Starts a new period of uninterrupted observation, and returns its ID.

@@ -24,7 +24,7 @@ extension HealthTimeline {
 
     /// Merges the timelines that several processes recorded for one workload.
     ///
-    /// A slow process may still report deleted pods as healthy. Such false recoveries are removed.
+    /// A slow process might still report deleted pods as healthy. Such false recoveries are removed.
     package static func mergedWithoutFalseRecoveries(_ sources: [HealthTimeline]) -> HealthTimeline {
         let merged = merged(sources)
         guard sources.count > 1, let first = merged.dataPoints.first, let last = merged.dataPoints.last else {
@@ -68,7 +68,7 @@ extension HealthTimeline {
 
     /// Marks all time outside `spans` as unobserved.
     ///
-    /// A span may start without a data point, because only changes are recorded. It then starts with the previous
+    /// A span might start without a data point, because only changes are recorded. It then starts with the previous
     /// value.
     package func restricted(to spans: [TimeRange]) -> HealthTimeline {
         var kept: [DataPoint] = []

@@ -33,11 +33,11 @@ extension HealthTimeline {
         unclippedOutages(until: window.end).compactMap { $0.clipped(to: window) }
     }
 
-    private func unclippedOutages(until end: Instant) -> [UnclippedOutage] {
+    private func unclippedOutages(until end: Instant) -> [OutageIgnoringReportPeriod] {
         guard let first = dataPoints.first, let last = dataPoints.last else { return [] }
-        // Add a millisecond, because the end of a range is exclusive and the last data point may end an outage.
+        // Add a millisecond, because the end of a range is exclusive and the last data point might end an outage.
         let known = TimeRange(from: first.at, to: max(end, last.at + .milliseconds(1)))
-        var episodes: [UnclippedOutage] = []
+        var episodes: [OutageIgnoringReportPeriod] = []
         for (step, interval) in spans(in: known) where step.observed {
             let continues = episodes.last.map { !$0.isOver } ?? false
             if !step.isDown {
@@ -45,7 +45,7 @@ extension HealthTimeline {
             } else if continues {
                 episodes[episodes.count - 1].down.append(interval)
             } else {
-                episodes.append(UnclippedOutage(down: [interval]))
+                episodes.append(OutageIgnoringReportPeriod(down: [interval]))
             }
         }
         return episodes
@@ -53,7 +53,7 @@ extension HealthTimeline {
 }
 
 /// An outage from its start to its end, not clipped to the period of a report.
-private struct UnclippedOutage {
+private struct OutageIgnoringReportPeriod {
     /// The periods in which the object was seen down, the earliest first.
     var down: [TimeRange]
     var isOver = false

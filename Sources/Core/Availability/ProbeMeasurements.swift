@@ -65,7 +65,7 @@ package struct ProbeMeasurements: Hashable, Sendable {
     package var id: ProbeID
     /// The probe's results over time: `healthy` is 1 while the probe succeeds, and 0 while it fails.
     package var timeline: HealthTimeline
-    /// For each outage start: the time since the probe's last success. The real outage may have begun that much
+    /// For each outage start: the time since the probe's last success. The real outage might have begun that much
     /// earlier.
     package var timesSinceLastSuccess: [Instant: Duration]
     /// The counts of the probe's results. Nil if the results were not counted.

@@ -5,7 +5,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
     package var name: String
     /// The add-on's image repositories, without the registry. Their tag gives the add-on's version.
     ///
-    /// A name without a slash matches under any path, because registry mirrors may change the path.
+    /// A name without a slash matches under any path, because registry mirrors might change the path.
     package var images: [String]
     /// The image repositories of the add-on's copies that distributions ship. The key is the distribution, such as
     /// `rke2`.

@@ -104,13 +104,13 @@ package struct AddOnCompatibilityCheck: Sendable {
 
     /// Returns the add-ons that could not be checked. The compatibility table does not say whether they support this
     /// Kubernetes minor version.
-    package func missedChecks(for minor: Int) -> [SkippedUpgradeCheck] {
+    package func missedChecks(for minor: Int) -> [UpgradeCheckSkippedWarning] {
         checked.compactMap { running, row in
             switch row.limit(of: running.release) {
             case .stated, .unlimited: return nil
             case .atMost(let newest, _) where newest < minor: return nil
             case .atMost, .unknown:
-                return SkippedUpgradeCheck(
+                return UpgradeCheckSkippedWarning(
                     "the add-on \(running)",
                     because: running.release == nil
                         ? "the tag of its image names no release" : "this Evenkeel does not know that release",

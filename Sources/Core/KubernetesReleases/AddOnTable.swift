@@ -23,7 +23,9 @@ package struct AddOnTable: Sendable {
     /// The image name patterns, grouped by their last word. In each group, the longest pattern comes first.
     private let patterns: [Substring: [ImagePattern]]
 
-    package static let standard = AddOnTable(ReleaseChangeTable.read([AddOn].self, from: PackageResources.add_ons_json))
+    package static let standard = AddOnTable(
+        KubernetesBreakingChangeTable.read([AddOn].self, from: PackageResources.add_ons_json)
+    )
 
     init(_ addOns: [AddOn]) {
         self.addOns = addOns
@@ -40,8 +42,8 @@ package struct AddOnTable: Sendable {
 
     /// Identifies the add-on that uses this image. Nil for an unknown image.
     ///
-    /// A registry mirror may rename `calico/node` to `mirrored-calico-node` or to `node`. `node` alone is ambiguous, so
-    /// the workload's name must then end in `calico-node`.
+    /// A registry mirror might rename `calico/node` to `mirrored-calico-node` or to `node`. `node` alone is ambiguous,
+    /// so the workload's name must then end in `calico-node`.
     package func addOn(ofImage image: String, in workload: String = "") -> RunningAddOn? {
         let plain = image.prefix { $0 != "@" }
         let tag = Self.lastPart(of: plain).drop { $0 != ":" }

@@ -102,11 +102,11 @@ extension KubernetesComponentSetting {
     /// this flag from the static pod manifest.
     package static let emulatedVersion = "--emulated-version"
 
-    /// Returns a copy for the upgrade checks, usually without the value. The value may be a secret. Nil if no
+    /// Returns a copy for the upgrade checks, usually without the value. The value might be a secret. Nil if no
     /// Kubernetes release affects the setting.
     package var trimmed: KubernetesComponentSetting? {
         if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
-        let facts = ReleaseChangeTable.kubernetes.changes(affecting: self)
+        let facts = KubernetesBreakingChangeTable.kubernetes.changes(affecting: self)
         if facts.isEmpty { return nil }
         var argument = self
         if let folder = facts.lazy.compactMap({ $0.when?.under }).first {

@@ -39,7 +39,7 @@ extension ReleaseCompatibilityCheck {
     private func requestedAPIIssues(from old: Int?, to new: Int) -> [UpgradeIssue] {
         cluster.upgradeCheckData.deprecatedAPIs.compactMap { api in
             guard let removal = Version(api.removedIn) else { return nil }
-            var fact = ReleaseChange(api: api.name, minor: removal.minor)
+            var fact = KubernetesBreakingChange(api: api.name, minor: removal.minor)
             guard fact.isCrossed(from: old, to: new) else { return nil }
             fact = table.facts.first { $0.kind == .api && $0.removes(api.name) } ?? fact
             var issue = UpgradeIssue(
@@ -139,7 +139,7 @@ extension ReleaseCompatibilityCheck {
     private static let controlPlane = "node-role.kubernetes.io/control-plane"
 }
 
-extension ReleaseChange {
+extension KubernetesBreakingChange {
     /// True if the volume type was migrated to a CSI driver, which is required from this release on.
     fileprivate var isMigration: Bool { when?.driver == true }
 

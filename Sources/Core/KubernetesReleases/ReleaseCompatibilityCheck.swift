@@ -1,16 +1,16 @@
 package import ClusterModel
 
-/// Checks whether a cluster is compatible with each Kubernetes release of an upgrade. A release may remove features or
-/// add requirements.
+/// Checks whether a cluster is compatible with each Kubernetes release of an upgrade. A release might remove features
+/// or add requirements.
 package struct ReleaseCompatibilityCheck: Sendable {
     /// An argument of a Kubernetes component, together with a change in a Kubernetes release that affects the argument.
     private struct AffectedArgument: Hashable {
-        var fact: ReleaseChange
+        var fact: KubernetesBreakingChange
         var argument: KubernetesComponentSetting
     }
 
     let cluster: Cluster
-    let table: ReleaseChangeTable
+    let table: KubernetesBreakingChangeTable
     let servers: Set<String>
     /// The arguments of the Kubernetes components, by node name. Arguments that apply to all nodes have the empty
     /// string as key.
@@ -30,7 +30,7 @@ package struct ReleaseCompatibilityCheck: Sendable {
     /// Prepares the check: finds the component arguments in the cluster that the changes in `table` affect.
     ///
     /// - Parameter servers: The names of the nodes that run an API server.
-    package init(_ cluster: Cluster, servers: Set<String>, table: ReleaseChangeTable = .kubernetes) {
+    package init(_ cluster: Cluster, servers: Set<String>, table: KubernetesBreakingChangeTable = .kubernetes) {
         (self.cluster, self.servers, self.table) = (cluster, servers, table)
         arguments = Dictionary(grouping: cluster.upgradeCheckData.arguments) { $0.node ?? "" }
         let matches = cluster.upgradeCheckData.arguments.flatMap { argument in
@@ -79,11 +79,11 @@ package struct ReleaseCompatibilityCheck: Sendable {
 
     /// Creates a single issue for all `nodes`. The issue says that their etcd members are too old for the new
     /// Kubernetes release.
-    package func issue(_ change: ReleaseChange, ofMembers nodes: [String]) -> UpgradeIssue {
+    package func issue(_ change: KubernetesBreakingChange, ofMembers nodes: [String]) -> UpgradeIssue {
         issue(change, subject(of: change, members: nodes), weight: nil)
     }
 
-    private func subject(of change: ReleaseChange, members nodes: [String]) -> String {
+    private func subject(of change: KubernetesBreakingChange, members nodes: [String]) -> String {
         let isBuiltIn = change.when?.fixedIn != nil
         let found = nodes.compactMap { isBuiltIn ? embeddedEtcdNodeVersions[$0] : etcdVersion(on: $0) }
         let versions = Set(found).sorted().map { "\($0)" }.joined(separator: " and ")
@@ -91,7 +91,11 @@ package struct ReleaseCompatibilityCheck: Sendable {
         return "\(nodes.joined(separator: ", ")) \(nodes.count == 1 ? "runs" : "run") \(what)"
     }
 
-    private func issue(_ change: ReleaseChange, _ subject: String, weight: ReleaseChange.Severity?) -> UpgradeIssue {
+    private func issue(
+        _ change: KubernetesBreakingChange,
+        _ subject: String,
+        weight: KubernetesBreakingChange.Severity?
+    ) -> UpgradeIssue {
         var result = UpgradeIssue(change, subject, effect: change.effect ?? "", severity: weight)
         if mayBeKubeadm, let own = change.withKubeadm {
             result.fix = "\(LocalizableMessage(own.remedy)): \(command: LocalizableMessage(own.command))"
@@ -99,7 +103,7 @@ package struct ReleaseCompatibilityCheck: Sendable {
         return result
     }
 
-    /// The node's etcd version after the upgrades that are already planned, which may upgrade etcd too.
+    /// The node's etcd version after the upgrades that are already planned, which might upgrade etcd too.
     private func etcdVersion(on node: String) -> Version? {
         guard let present = cluster.etcdVersions[node] else { return nil }
         let brought = cluster.upgradeCheckData.simulatedMinorsByNode[node, default: []].compactMap(table.etcdMinor)
@@ -169,21 +173,23 @@ package struct ReleaseCompatibilityCheck: Sendable {
 
 extension ReleaseCompatibilityCheck {
     /// Whether the node meets all conditions of the release change.
-    private func isMet(_ change: ReleaseChange, by node: Node, _ old: Int?, _ new: Int) -> Bool {
+    private func isMet(_ change: KubernetesBreakingChange, by node: Node, _ old: Int?, _ new: Int) -> Bool {
         if change.component == "kubeadm", !mayBeKubeadm { return false }
         guard let when = change.when else { return true }
         if let runtime = when.runtime {
             guard node.containerRuntime.hasPrefix("\(runtime)://") else { return false }
             if let before = when.before {
                 let text = node.containerRuntime.dropFirst(runtime.count + 3)
-                guard let version = Version(text), let limit = ReleaseChange.version(before), version < limit else {
+                guard let version = Version(text), let limit = KubernetesBreakingChange.version(before), version < limit
+                else {
                     return false
                 }
             }
         }
         if when.devices == true, node.allocatable.extended.keys.allSatisfy({ !$0.contains("/") }) { return false }
         if let kernel = when.kernel {
-            guard let version = node.kernel, let limit = ReleaseChange.version(kernel), version < limit else {
+            guard let version = node.kernel, let limit = KubernetesBreakingChange.version(kernel), version < limit
+            else {
                 return false
             }
         }
@@ -204,7 +210,7 @@ extension ReleaseCompatibilityCheck {
     /// True if the node's embedded etcd, as in k3s, is too old for the new Kubernetes release.
     ///
     /// False if any etcd node already runs that release. The other nodes must then be allowed to upgrade too.
-    private func hasOldEmbeddedEtcd(_ node: Node, _ change: ReleaseChange, fixedIn: [Version]) -> Bool {
+    private func hasOldEmbeddedEtcd(_ node: Node, _ change: KubernetesBreakingChange, fixedIn: [Version]) -> Bool {
         guard let release = embeddedEtcdNodeVersions[node.name], release.distribution?.key == change.component else {
             return false
         }
@@ -214,7 +220,10 @@ extension ReleaseCompatibilityCheck {
 
     /// Describes how the node is affected, such as `worker-1 has cgroup v1`. Nil if it is not. `weight` overrides the
     /// usual severity.
-    private func subject(of change: ReleaseChange, _ node: Node) -> (text: String, weight: ReleaseChange.Severity?)? {
+    private func subject(
+        of change: KubernetesBreakingChange,
+        _ node: Node
+    ) -> (text: String, weight: KubernetesBreakingChange.Severity?)? {
         guard let when = change.when else { return nil }
         if when.cgroups != nil { return cgroupSubject(of: node, change) }
         if when.runtime != nil { return ("\(node.name) runs \(node.containerRuntime)", nil) }
@@ -224,7 +233,10 @@ extension ReleaseCompatibilityCheck {
         return ("\(node.name) does not stop on its way", nil)
     }
 
-    private func cgroupSubject(of node: Node, _ change: ReleaseChange) -> (String, ReleaseChange.Severity?)? {
+    private func cgroupSubject(
+        of node: Node,
+        _ change: KubernetesBreakingChange
+    ) -> (String, KubernetesBreakingChange.Severity?)? {
         func states(_ name: String, _ value: String) -> Bool {
             [node.name, ""].contains { location in
                 arguments[location, default: []].contains { $0.name == name && $0.value == value }
@@ -260,7 +272,7 @@ extension Cluster {
     }
 }
 
-extension ReleaseChange {
+extension KubernetesBreakingChange {
     /// Tells the user what this release change breaks, for example that the component does not start. Used if `effect`
     /// is not set.
     fileprivate var defaultEffect: String {

@@ -2,8 +2,8 @@ package import ClusterModel
 
 /// A problem that a Kubernetes release causes for a node, an object or an argument.
 package struct UpgradeIssue: Hashable, Sendable {
-    package var change: ReleaseChange
-    package var severity: ReleaseChange.Severity
+    package var change: KubernetesBreakingChange
+    package var severity: KubernetesBreakingChange.Severity
     /// The message for the user. It names the affected node, object or argument, and says what the Kubernetes release
     /// does to it.
     package var message: String
@@ -18,10 +18,10 @@ package struct UpgradeIssue: Hashable, Sendable {
     ///
     /// - Parameter subject: The start of the message, which names the affected node, object or argument.
     init(
-        _ change: ReleaseChange,
+        _ change: KubernetesBreakingChange,
         _ subject: String,
         effect: String,
-        severity: ReleaseChange.Severity? = nil,
+        severity: KubernetesBreakingChange.Severity? = nil,
         fix: String? = nil
     ) {
         self.change = change

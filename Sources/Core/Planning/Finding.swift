@@ -6,7 +6,7 @@ package struct Finding: Hashable, Sendable {
     package enum Severity: String, Hashable, Sendable, Codable, CaseIterable {
         /// A blocking finding: the node cannot be drained.
         case obstacle
-        /// The plan can run, but users may notice an effect.
+        /// The plan can run, but users might notice an effect.
         case warning
         /// For information only.
         case note
@@ -29,7 +29,7 @@ package struct Finding: Hashable, Sendable {
     /// How long the workload is completely down, such as `for 2 min to 13 min`. Nil if other replicas keep serving.
     package var outage: LocalizableMessage?
     /// The change in a Kubernetes release that this finding is about, if any.
-    package var fact: ReleaseChangeID?
+    package var fact: KubernetesBreakingChangeID?
     /// The control-plane nodes that must be upgraded before this finding's node, but cannot be.
     package var blockingControlPlaneNodes: [String] = []
     /// The upgrades that this finding's add-on needs while the cluster passes through several Kubernetes minor
@@ -50,7 +50,7 @@ package struct Finding: Hashable, Sendable {
         subject: String? = nil,
         workload: WorkloadID? = nil,
         outage: LocalizableMessage? = nil,
-        fact: ReleaseChangeID? = nil,
+        fact: KubernetesBreakingChangeID? = nil,
         message: LocalizableMessage,
         fix: LocalizableMessage
     ) {

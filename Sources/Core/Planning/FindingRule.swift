@@ -18,7 +18,7 @@ extension Finding {
         case unhealthyPods = "unhealthy-pods"
         /// A pod has no controller, so it is not recreated.
         case barePod = "bare-pod"
-        /// A pod that the scheduler may put right back on the cordoned node.
+        /// A pod that the scheduler might put right back on the cordoned node.
         case toleratesCordon = "tolerates-cordon"
         /// A pod must not be evicted, for example because of a do-not-evict annotation.
         case evictionForbidden = "eviction-forbidden"
@@ -101,7 +101,7 @@ extension Finding {
         case inconsistentObject = "odd-object"
         /// A waiver (the user's acceptance of a blocking finding) has expired, or matches no blocking finding.
         case expiredWaiver = "expired-waiver"
-        /// A pod uses a field that Evenkeel does not know. The field may affect scheduling in a newer Kubernetes.
+        /// A pod uses a field that Evenkeel does not know. The field might affect scheduling in a newer Kubernetes.
         case unknownField = "unknown-field"
         /// A replacement pod stays Pending until its scheduling gate is removed.
         case schedulingGate = "scheduling-gate"
@@ -113,11 +113,11 @@ extension Finding {
         case podGroup = "pod-group"
         /// An evicted pod would be recreated from a different revision of its pod template.
         case newRevision = "new-revision"
-        /// The scheduler may put a pod on a node that cannot run its images or attach its volume.
+        /// The scheduler might put a pod on a node that cannot run its images or attach its volume.
         case wrongNode = "wrong-node"
         /// Some pods are already Pending, and compete for capacity.
         case pendingPods = "pending-pods"
-        /// An evicted pod may preempt other pods, instead of staying Pending as planned.
+        /// An evicted pod might preempt other pods, instead of staying Pending as planned.
         case preemption
         /// Job pods restart their work from the beginning when they are evicted.
         case jobRunning = "job-running"
@@ -161,7 +161,10 @@ package struct FindingHeadline: Hashable, Sendable {
 
     /// Builds the headline for `count` items. `terms` supplies the vocabulary of the cluster's orchestrator, such as
     /// Kubernetes or Docker Swarm.
-    package func text(_ count: Int, in terms: OrchestratorWording = OrchestratorWording()) -> LocalizableMessage {
+    package func text(
+        _ count: Int,
+        in terms: PlatformSpecificTerminology = PlatformSpecificTerminology()
+    ) -> LocalizableMessage {
         terms.translate("\(count, noun) \(count == 1 ? singular : plural ?? singular)")
     }
 

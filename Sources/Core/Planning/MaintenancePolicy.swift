@@ -7,7 +7,7 @@ package struct MaintenancePolicy: Hashable, Sendable {
     /// How many nodes of one zone may be out of service at once. Nil sets no limit. A percentage refers to the nodes of
     /// that zone.
     package var perZone: CountOrPercent?
-    /// How many nodes of each node pool may be out of service at once. A node may be in several pools.
+    /// How many nodes of each node pool may be out of service at once. A node can be in several pools.
     package var pools: [NodePoolMaxUnavailable]
     /// If true, all nodes of a wave are in the same zone.
     package var oneZoneAtATime: Bool

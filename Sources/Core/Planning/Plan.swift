@@ -5,7 +5,7 @@ package struct Plan: Hashable, Sendable {
     package var request: PlanRequest
     package var policy: MaintenancePolicy
     /// The complete playbook for each node, so that a run executes exactly what was planned.
-    package var playbook: EmbeddedPlaybook?
+    package var playbook: PlaybookStoredInPlan?
     /// When the cluster was read.
     package var createdAt: Instant
     /// The time when the plan's snapshot was anonymized. Nil if it has the real names.
@@ -16,24 +16,24 @@ package struct Plan: Hashable, Sendable {
     /// Versions that no wave installs, because no node needs them. Only the machines without a Node object get them.
     package var versionsWithoutWaves: [Version] = []
     /// The work between the waves, in the order in which it runs.
-    package var tasks: [RunTask] = []
+    package var tasks: [BetweenWavesTask] = []
     /// The control-plane nodes in this plan. Their waves determine when each entry of `tasks` runs.
     package var controlPlaneNodes: Set<String> = []
     package var findings: [Finding]
-    package var bounds: PlanLowerBounds
+    package var bounds: WaveAndEvictionLowerBounds
     /// The estimated duration of a run. Nil if it was not computed.
     package var estimate: EstimatedDurationRange?
 
     package init(
         request: PlanRequest,
         policy: MaintenancePolicy,
-        playbook: EmbeddedPlaybook? = nil,
+        playbook: PlaybookStoredInPlan? = nil,
         createdAt: Instant,
         anonymizedAt: Instant? = nil,
         nodeUIDs: [String: String] = [:],
         waves: [Wave],
         findings: [Finding],
-        bounds: PlanLowerBounds,
+        bounds: WaveAndEvictionLowerBounds,
         estimate: EstimatedDurationRange? = nil
     ) {
         self.request = request
@@ -49,7 +49,7 @@ package struct Plan: Hashable, Sendable {
     }
 
     /// The names of the planned nodes, in wave order. Each node is listed once, although an upgrade over several minor
-    /// versions may drain it several times.
+    /// versions might drain it several times.
     package var nodes: [String] {
         var seen: Set<String> = []
         return waves.flatMap(\.nodes).filter { seen.insert($0).inserted }
@@ -157,7 +157,7 @@ package struct DisruptionBudgetUsage: Hashable, Sendable {
 }
 
 /// The minimum numbers of waves, eviction batches and evictions that any plan for the request needs.
-package struct PlanLowerBounds: Hashable, Sendable, Codable {
+package struct WaveAndEvictionLowerBounds: Hashable, Sendable, Codable {
     package var waves: Int
     package var rounds: Int
     package var evictions: Int
@@ -177,7 +177,7 @@ package struct PlanTotals: Hashable, Sendable, Codable {
 }
 
 /// The text of the playbook that a plan was made for.
-package struct EmbeddedPlaybook: Hashable, Sendable, Codable {
+package struct PlaybookStoredInPlan: Hashable, Sendable, Codable {
     /// The path of the playbook file.
     package var file: String
     /// The working directory at planning time. If `file` is a relative path, it is relative to this directory.

@@ -3,18 +3,18 @@ package import ClusterModel
 /// The machines that are no Nodes.
 extension PlanRequest {
     /// Every known machine, whether the plan maintains it or not.
-    package var allMachines: [ExternalMachine] { machines + otherMachines }
+    package var allMachines: [NonNodeControlPlaneMachine] { machines + otherMachines }
 
     package func hasMachine(named name: String) -> Bool { allMachines.contains { $0.name == name } }
 
-    /// True if the plan upgrades API servers on external machines. These machines get each new version before the
-    /// cluster's nodes.
+    /// True if the plan upgrades API servers on machines that are no Nodes. These machines get each new version before
+    /// the cluster's nodes.
     package var upgradesControllers: Bool { targetVersion != nil && machines.contains { $0.role == .controller } }
 
-    /// Chooses the external machines to maintain. The node selector treats them as control-plane nodes.
+    /// Chooses which machines that are no Nodes to maintain. The node selector treats them as control-plane nodes.
     ///
     /// - Parameter roles: The machine roles that have steps in the playbook.
-    package mutating func selectMachines(withRoles roles: Set<ExternalMachine.Role>, in cluster: Cluster) {
+    package mutating func selectMachines(withRoles roles: Set<NonNodeControlPlaneMachine.Role>, in cluster: Cluster) {
         let known = allMachines
         if known.isEmpty { return }
         let plane = cluster.controlPlane
@@ -31,7 +31,7 @@ extension PlanRequest {
         machines.removeAll { names.contains($0.name) }
     }
 
-    private func selects(_ machine: ExternalMachine, beside servers: [Node]) -> Bool {
+    private func selects(_ machine: NonNodeControlPlaneMachine, beside servers: [Node]) -> Bool {
         guard returnsNodes, !skippedNodes.contains(machine.name), nodeNames?.contains(machine.name) ?? true else {
             return false
         }

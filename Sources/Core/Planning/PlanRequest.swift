@@ -31,14 +31,14 @@ package struct PlanRequest: Hashable, Sendable {
     /// else may stay Pending until the uncordon.
     package var awaitsUncordon: Bool
 
-    /// The phase of an upgrade that can be rolled back (see `TrialPhase`). Nil for a normal upgrade.
-    package var trialPhase: TrialPhase?
+    /// The phase of an upgrade that can be rolled back (see `EmulatedVersionUpgradePhase`). Nil for a normal upgrade.
+    package var trialPhase: EmulatedVersionUpgradePhase?
 
     /// The control-plane machines outside the cluster to maintain, in order.
-    package var machines: [ExternalMachine] = []
-    /// The external machines from the settings that this plan does not maintain. They still count toward the etcd
-    /// quorum.
-    package var otherMachines: [ExternalMachine] = []
+    package var machines: [NonNodeControlPlaneMachine] = []
+    /// The machines that are no Nodes, from the settings, that this plan does not maintain. They still count toward the
+    /// etcd quorum.
+    package var otherMachines: [NonNodeControlPlaneMachine] = []
 
     package init(
         purpose: PlanKind,
@@ -105,18 +105,20 @@ package struct PlanRequest: Hashable, Sendable {
 ///
 /// First the control plane runs the new version, with `--emulated-version` set to the old one. Then the user confirms
 /// the upgrade or rolls it back.
-package struct TrialPhase: Hashable, Sendable {
-    package enum Kind: String, Hashable, Sendable, CaseIterable {
+package struct EmulatedVersionUpgradePhase: Hashable, Sendable {
+    package enum UpgradeAction: String, Hashable, Sendable, CaseIterable {
         case trial
         case back
         /// Completes the upgrade. No rollback is possible afterwards.
         case confirm
     }
 
-    package var kind: Kind
+    package var kind: UpgradeAction
     /// The version of the API servers before this phase.
     package var from: Version
     package var to: Version
 
-    package init(_ kind: Kind, from: Version, to: Version) { (self.kind, self.from, self.to) = (kind, from, to) }
+    package init(_ kind: UpgradeAction, from: Version, to: Version) {
+        (self.kind, self.from, self.to) = (kind, from, to)
+    }
 }

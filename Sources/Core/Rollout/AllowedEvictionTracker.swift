@@ -33,13 +33,13 @@ struct AllowedEvictionTracker {
     private let pinnedPodCounts: [String: [WorkloadID: Int]]
     /// Counts evicted pods by PDB or workload, until the watch shows them as terminating. `staying` is the total, and
     /// `healthy` counts those that still look healthy.
-    private var leaving: [DisruptionLimitKey: (staying: Int, healthy: Int)] = [:]
-    private var disruptionsLeft: [DisruptionLimitKey: Int] = [:]
+    private var leaving: [PDBOrDefaultBudgetID: (staying: Int, healthy: Int)] = [:]
+    private var disruptionsLeft: [PDBOrDefaultBudgetID: Int] = [:]
     /// The user may allow deleting pods in spite of a PDB, but only one pod at a time. These PDBs already have one such
     /// deletion in this batch.
     private var bypassedBudgets: Set<BudgetID> = []
 
-    private enum DisruptionLimitKey: Hashable {
+    private enum PDBOrDefaultBudgetID: Hashable {
         case budget(BudgetID)
         case workload(WorkloadID)
     }
@@ -52,8 +52,8 @@ struct AllowedEvictionTracker {
     ///
     /// - Parameters:
     ///   - waivers: the findings that the user has accepted, without expired ones.
-    ///   - leaving: the pods that are being evicted, by UID. They may still look healthy.
-    ///   - waiting: by cordoned node and workload, the number of pods that can run only on that node.
+    ///   - leaving: the pods that are being evicted, by UID. They might still look healthy.
+    ///   - pinnedPodCounts: by cordoned node and workload, the number of pods that can run only on that node.
     init(
         _ cluster: WatchedClusterCache,
         defaultBudget: CountOrPercent?,
@@ -70,7 +70,7 @@ struct AllowedEvictionTracker {
         for (uid, id) in leaving {
             guard let pod = cluster.pod(id), pod.uid == uid, !pod.terminating, !pod.isFinished else { continue }
             let accounts =
-                cluster.budgets(of: pod).map { DisruptionLimitKey.budget($0.id) }
+                cluster.budgets(of: pod).map { PDBOrDefaultBudgetID.budget($0.id) }
                 + (pod.workload.map { [limitKey(of: $0)] } ?? [])
             for disruptionLimit in accounts {
                 self.leaving[disruptionLimit, default: (0, 0)].staying += 1
@@ -89,7 +89,7 @@ struct AllowedEvictionTracker {
             return permission(for: pod, under: budgets)
         }
         for budget in budgets {
-            let disruptionLimit = DisruptionLimitKey.budget(budget.id)
+            let disruptionLimit = PDBOrDefaultBudgetID.budget(budget.id)
             if disruptionsLeft[disruptionLimit] == nil {
                 disruptionsLeft[disruptionLimit] = min(
                     count(under: budget).allowed(by: budget),
@@ -178,7 +178,7 @@ struct AllowedEvictionTracker {
         return .mayBeEvicted
     }
 
-    private func limitKey(of workload: WorkloadID) -> DisruptionLimitKey {
+    private func limitKey(of workload: WorkloadID) -> PDBOrDefaultBudgetID {
         .workload(cluster.snapshot.defaultBudgetOwner(of: workload))
     }
 
@@ -186,7 +186,7 @@ struct AllowedEvictionTracker {
     ///
     /// The user must have allowed this. Also, the workload must be as healthy as at the start of the wave. So its pods
     /// leave one at a time.
-    private func mayExceedDefaultLimit(_ disruptionLimit: DisruptionLimitKey, healthy: Int) -> Bool {
+    private func mayExceedDefaultLimit(_ disruptionLimit: PDBOrDefaultBudgetID, healthy: Int) -> Bool {
         guard case .workload(let id) = disruptionLimit,
             waiver(of: Self.budgetRules, ["\(id.namespace)/\(id.name)"]) != nil
         else {

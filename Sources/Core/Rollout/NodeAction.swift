@@ -1,5 +1,5 @@
 /// How a run treats its nodes at the moment: continue, pause, stop or abort.
-enum RunMode: Int {
+enum RunPauseOrStopMode: Int {
     case normal
     /// The maintenance window has closed, and the user's settings say that the run then pauses.
     case pause
@@ -33,7 +33,7 @@ enum NodeAction {
     case rollBack
 
     /// Returns the next action for a node, from its phase and the mode of the run.
-    static func next(_ progress: NodeProgress, on mode: RunMode) -> NodeAction {
+    static func next(_ progress: NodeProgress, on mode: RunPauseOrStopMode) -> NodeAction {
         // swift-format is disabled for the next statement, to keep the columns of the table aligned.
         // swift-format-ignore
         let actions: [NodeAction] =

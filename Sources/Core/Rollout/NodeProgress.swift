@@ -9,7 +9,7 @@ package struct NodeProgress: Hashable, Sendable {
     var mayBeCordoned = false
     /// How often a user or another tool has uncordoned the node during its maintenance.
     package internal(set) var externalUncordons = 0
-    /// True if the drain was interrupted. It must be checked again before it continues, because the cluster may have
+    /// True if the drain was interrupted. It must be checked again before it continues, because the cluster might have
     /// changed.
     var needsDrainValidation = false
     /// True if the node's labels, taints and annotations were copied to its replacement node.
@@ -95,7 +95,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// undoing anything.
     package var isUntouched: Bool { changedSteps.isEmpty && rebootedFrom == nil && !stepBegan }
 
-    /// True if a step has started, and may have left partial changes.
+    /// True if a step has started, and might have left partial changes.
     package var stepBegan = false
     /// True if the current step failed, and its undo script has already run.
     var isStepUndone = false
@@ -108,12 +108,12 @@ package struct NodeProgress: Hashable, Sendable {
     /// resume` tries the node again.
     var isUnreachable: Bool { phase == .skipped && skipCode == .unreachable }
 
-    /// True if the node failed after its drain, so that a step may have changed it.
+    /// True if the node failed after its drain, so that a step might have changed it.
     package var hasFailedAfterDrain: Bool {
         phase == .failed && failure.map { ![.pending, .admitted, .draining].contains($0.phase) } ?? true
     }
 
-    /// True if the run has cordoned the node, or may have done so without seeing the result.
+    /// True if the run has cordoned the node, or might have done so without seeing the result.
     package var needsUncordon: Bool { isCordoned || mayBeCordoned }
 
     /// True if the node is drained, and has not finished its first playbook step yet.

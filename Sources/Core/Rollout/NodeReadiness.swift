@@ -47,7 +47,7 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
         if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }
         // Skip the other checks in a single-node cluster. Evicted pods, such as CoreDNS, start only after the uncordon
-        // there. The other components may need these pods.
+        // there. The other components might need these pods.
         if cluster.snapshot.onlyNode != nil { return nil }
         if let agent = missingAgent(on: node, in: cluster) { return "\(agent) has no Ready pod there" }
         for (name, count) in devices.sorted(by: { $0.key < $1.key }) where present.devices[name, default: 0] < count {

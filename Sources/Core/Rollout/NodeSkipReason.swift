@@ -1,7 +1,7 @@
 package import ClusterModel
 
 /// The reason why a run skips a node, as a code and a text. The run's logic uses only the code. The text is for users,
-/// and may quote a message from a webhook or from the node.
+/// and might quote a message from a webhook or from the node.
 package struct NodeSkipReason: Hashable, Sendable {
     package var code: SkipReasonCode
     package var text: String
@@ -56,7 +56,7 @@ package struct NodeSkipReason: Hashable, Sendable {
 
     package static func held(until end: Instant?) -> NodeSkipReason {
         let text =
-            "is to stay in service\(end.map { " until \($0)" } ?? ""), by its annotation \(MaintenanceHoldAnnotation.annotation)"
+            "is to stay in service\(end.map { " until \($0)" } ?? ""), by its annotation \(KeepNodeInServiceAnnotation.annotation)"
         return NodeSkipReason(code: .other, text: text)
     }
 }
@@ -75,7 +75,7 @@ package enum SkipReasonCode: String, Hashable, Sendable, Codable {
     case other
 
     /// Derives the code from the text, because older releases stored only the text. Compares only its start, because
-    /// the end may quote any webhook message.
+    /// the end might quote any webhook message.
     package init(legacyReason text: String) {
         let words = text.split(separator: " ")
         if text == NodeSkipReason.gone.text {

@@ -3,23 +3,23 @@ import ClusterModel
 /// Tracks the pending checks of whether nodes can start pods after their maintenance.
 struct PodStartTracker: Sendable {
     /// A probe pod that has not started yet. A probe pod is a small test pod that checks whether a node can start pods.
-    struct PendingProbePod: Sendable {
+    struct AwaitedTestPod: Sendable {
         var since: Instant
         var reason: String
     }
 
     /// The first pod on a node after its maintenance. The pod has not started yet. When it starts, the node counts as
     /// working.
-    struct PendingFirstPodOnNode: Sendable {
+    struct AwaitedFirstPodAfterMaintenance: Sendable {
         var pod: PodID
         var since: Instant
     }
 
     /// The test pods (probe pods) that have not started yet, by node. A resumed run does not restore them from the
     /// journal.
-    var probes: [String: PendingProbePod] = [:]
+    var probes: [String: AwaitedTestPod] = [:]
     /// For each maintained node: the first pod that was scheduled to it, until that pod starts. Not restored on resume.
-    var firstPods: [String: PendingFirstPodOnNode] = [:]
+    var firstPods: [String: AwaitedFirstPodAfterMaintenance] = [:]
     /// For each cordoned node: its former pods whose replacements may stay Pending until the uncordon. Not restored on
     /// resume.
     var waitingPods: [String: [Pod]] = [:]

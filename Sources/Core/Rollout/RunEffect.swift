@@ -39,13 +39,13 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// an emptier node.
     case rebalance(mayMove: Bool)
     /// Run the remaining steps of a task between two waves.
-    case runTask(task: RunTask)
+    case runTask(task: BetweenWavesTask)
     /// Write the event to the journal, and pass it back to the state machine.
     case record(RunEvent)
     /// Call the state machine again at this time, unless something else happens first.
     case wake(at: Instant)
     /// End the run.
-    case conclude(RunConclusion)
+    case conclude(RunFinalStatus)
 
     private enum CodingKeys: String, CodingKey {
         case validateWave = "prove"
@@ -151,7 +151,7 @@ extension RunEffect {
     }
 }
 
-package enum RunConclusion: Hashable, Sendable, Codable {
+package enum RunFinalStatus: Hashable, Sendable, Codable {
     case finished
     case halted(reason: String)
     /// The user has stopped the run permanently.

@@ -50,7 +50,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// The run found the node already uncordoned, and does not know since when. Either a user uncordoned the node, or
     /// an earlier Evenkeel process did so and crashed before recording it.
     case foundUncordoned(node: String)
-    /// The workloads that had pods on the node are as healthy as before the node's drain. Other nodes of the wave may
+    /// The workloads that had pods on the node are as healthy as before the node's drain. Other nodes of the wave might
     /// still be in maintenance.
     case recovered(node: String)
     /// The node is permanently out of service, and stays cordoned.
@@ -92,7 +92,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case finished
     /// An Evenkeel process has started or resumed the run. The value records the user, the Evenkeel version and the
     /// inputs.
-    case sessionStarted(by: RunSession)
+    case sessionStarted(by: RunStartOrResumeRecord)
     /// The run is waiting, for example for a maintenance window. Until the wait ends, no further node starts its
     /// maintenance.
     case nodeStartsPaused(reason: String)
@@ -101,7 +101,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case quickStopRequested
     /// A user is aborting the run. The run's nodes are uncordoned where that is safe.
     case aborting(by: String)
-    /// The step is about to be undone on the node. From now on, its changes may be partly reverted.
+    /// The step is about to be undone on the node. From now on, its changes might be partly reverted.
     case undoing(node: String, step: Int)
     /// The undo of the step on the node has ended.
     case undone(node: String, step: Int, report: PlaybookStepResult)
@@ -127,16 +127,16 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// Rebalancing has ended: no more pods are moved.
     case rebalanced(RebalanceSummary)
     /// The first step of a task is about to start. A task is work between two waves.
-    case taskStarted(task: RunTask)
+    case taskStarted(task: BetweenWavesTask)
     /// A step is about to reboot the task's machine. `bootID` is the boot ID from before the reboot.
-    case taskRebooting(task: RunTask, bootID: String)
-    case taskStepFinished(task: RunTask, step: Int, report: PlaybookStepResult)
+    case taskRebooting(task: BetweenWavesTask, bootID: String)
+    case taskStepFinished(task: BetweenWavesTask, step: Int, report: PlaybookStepResult)
     /// All steps of the task are done. If its machine has an etcd member, that member is healthy again.
-    case taskFinished(task: RunTask)
+    case taskFinished(task: BetweenWavesTask)
     /// The task has failed, and the run stops. A resumed run tries the task again.
-    case taskFailed(task: RunTask, reason: String)
+    case taskFailed(task: BetweenWavesTask, reason: String)
     /// The run continues without the task.
-    case taskSkipped(task: RunTask, reason: String)
+    case taskSkipped(task: BetweenWavesTask, reason: String)
 
     private enum CodingKeys: String, CodingKey {
         case waveAdmitted, replanned
@@ -226,7 +226,7 @@ extension RunEvent {
     }
 
     /// The task that the event is about.
-    package var task: RunTask? {
+    package var task: BetweenWavesTask? {
         switch self {
         case .taskStarted(let task), .taskRebooting(let task, _), .taskStepFinished(let task, _, _),
             .taskFinished(let task), .taskFailed(let task, _), .taskSkipped(let task, _):
@@ -270,7 +270,7 @@ package enum HealthGateTrigger: Hashable, Sendable, Codable {
 }
 
 /// Records one start or resume of a run: which user and which process executed the run, and with which inputs.
-package struct RunSession: Hashable, Sendable, Codable {
+package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {
     /// The user, as `USER@HOST`.
     package var user: String
     package var process: Int
@@ -279,7 +279,7 @@ package struct RunSession: Hashable, Sendable, Codable {
     /// SHA-256 of the plan file, in hexadecimal.
     package var plan: String
     /// The playbook's steps, grouped by the nodes that have the same steps.
-    package var steps: [StepNamesForNodes]
+    package var steps: [PlaybookStepsForNodeGroup]
     /// The playbook's inputs, without the secret ones.
     package var inputs: [String: String]
     /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no such files, or too many
@@ -293,7 +293,7 @@ package struct RunSession: Hashable, Sendable, Codable {
         process: Int,
         release: String,
         plan: String,
-        steps: [StepNamesForNodes],
+        steps: [PlaybookStepsForNodeGroup],
         inputs: [String: String] = [:],
         files: [String: String]? = nil
     ) {
@@ -314,7 +314,7 @@ package struct RunSession: Hashable, Sendable, Codable {
 }
 
 /// A group of nodes, and the names of the playbook steps that run on them.
-package struct StepNamesForNodes: Hashable, Sendable, Codable {
+package struct PlaybookStepsForNodeGroup: Hashable, Sendable, Codable {
     package var nodes: [String]
     package var steps: [String]
 
@@ -324,9 +324,9 @@ package struct StepNamesForNodes: Hashable, Sendable, Codable {
     }
 
     /// Groups the nodes that have the same steps, and sorts the groups.
-    package static func lists(of steps: [String: [String]]) -> [StepNamesForNodes] {
+    package static func lists(of steps: [String: [String]]) -> [PlaybookStepsForNodeGroup] {
         let groups = Dictionary(grouping: steps.keys.sorted()) { steps[$0, default: []] }
-        return groups.map { StepNamesForNodes(nodes: $0.value, steps: $0.key) }
+        return groups.map { PlaybookStepsForNodeGroup(nodes: $0.value, steps: $0.key) }
             .sorted { ($0.nodes.first ?? "") < ($1.nodes.first ?? "") }
     }
 }

@@ -14,8 +14,8 @@ enum UncordonBlocker {
     /// The probe pod, which tests that the node can start pods, has not started. `reason` is nil until the pod's status
     /// was first read.
     case probePodNotStarted(reason: String?)
-    /// The node's Ready condition may date from before the last playbook step. No test pod can be started to check the
-    /// node. So the run waits until a broken node would have turned NotReady.
+    /// The node's Ready condition might date from before the last playbook step. No test pod can be started to check
+    /// the node. So the run waits until a broken node would have turned NotReady.
     case staleReady(until: Instant)
 
     /// Describes why the node cannot be uncordoned.
@@ -54,7 +54,7 @@ extension RunStateMachine {
             return .missingComponent(missing)
         }
         // A node with `hasFailedInService` has already passed the version check, so skip it. The node was moved to the
-        // current wave, and `wantedVersion` may now be higher.
+        // current wave, and `wantedVersion` might now be higher.
         if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .outdatedAPIServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)

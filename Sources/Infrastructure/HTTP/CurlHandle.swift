@@ -90,7 +90,7 @@ final class CurlHandle {
     }
 
     /// Rewrites the URL of a SOCKS proxy, so that the proxy resolves host names, as with kubectl. The computer that
-    /// runs Evenkeel may be unable to resolve these names itself.
+    /// runs Evenkeel might be unable to resolve these names itself.
     private static func withRemoteDNS(_ proxy: String) -> String {
         proxy.hasPrefix("socks5://") ? "socks5h" + proxy.dropFirst("socks5".count) : proxy
     }

@@ -65,7 +65,7 @@ package struct HTTPClient: Sendable {
 
     private func transfer<Value>(
         _ request: HTTPRequest,
-        _ mode: HTTPTransfer.Mode,
+        _ mode: HTTPTransfer.ResponseHandling,
         _ body: (HTTPTransfer) async throws -> Value
     ) async throws -> Value {
         guard ["http://", "https://"].contains(where: { request.url.lowercased().hasPrefix($0) }) else {

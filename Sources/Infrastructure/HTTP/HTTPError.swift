@@ -17,13 +17,13 @@ package enum HTTPError: Error, Hashable {
     case tls(TLSError)
     /// The request timed out.
     ///
-    /// - Parameter isSent: true if a connection existed, so the request may have reached the server.
+    /// - Parameter isSent: true if a connection existed, so the request might have reached the server.
     case timeout(isSent: Bool)
     /// The connection closed before the response was complete.
     ///
     /// - Parameters:
     ///   - code: an `errno`; 0 if the system gave none.
-    ///   - isFirst: true if this connection never delivered a response, so the server may have rejected the client.
+    ///   - isFirst: true if this connection never delivered a response, so the server might have rejected the client.
     case connectionLost(code: Int32, isFirst: Bool)
     /// The response exceeds the size limit.
     case responseTooLarge

@@ -11,7 +11,7 @@ package struct HTTPRequest: Sendable {
     package var timeout: Duration
     /// True if the response may be compressed with gzip. The client decompresses it.
     package var acceptsGzip: Bool
-    package var logLabel: HTTPLogLabel
+    package var logLabel: HTTPRequestLogDescription
 
     package init(
         _ method: Method = .GET,
@@ -20,7 +20,7 @@ package struct HTTPRequest: Sendable {
         body: [UInt8]? = nil,
         timeout: Duration,
         acceptsGzip: Bool = false,
-        logLabel: HTTPLogLabel = HTTPLogLabel("http")
+        logLabel: HTTPRequestLogDescription = HTTPRequestLogDescription("http")
     ) {
         self.method = method
         self.url = url

@@ -2,7 +2,7 @@ import Synchronization
 
 /// The state of one HTTP request, shared by the libcurl thread and the task that waits for the response.
 final class HTTPTransfer: Sendable {
-    enum Mode: Hashable {
+    enum ResponseHandling: Hashable {
         /// Buffers the whole response, up to `limit` bytes.
         case buffered(limit: Int)
         /// Streams the response as it arrives.
@@ -27,7 +27,7 @@ final class HTTPTransfer: Sendable {
         case head, bytes, end
     }
 
-    private struct State {
+    private struct MutexProtectedState {
         var head = HTTPStatusAndHeaders()
         var hasHead = false
         var bytes: [UInt8] = []
@@ -58,16 +58,16 @@ final class HTTPTransfer: Sendable {
 
     let request: HTTPRequest
     let options: HTTPOptions
-    let mode: Mode
-    private let state = Mutex(State())
+    let mode: ResponseHandling
+    private let state = Mutex(MutexProtectedState())
 
-    init(_ request: HTTPRequest, _ options: HTTPOptions, _ mode: Mode) {
+    init(_ request: HTTPRequest, _ options: HTTPOptions, _ mode: ResponseHandling) {
         (self.request, self.options, self.mode) = (request, options, mode)
     }
 
     // MARK: On libcurl's thread
 
-    private func change<Value: Sendable>(_ body: (inout State) -> Value) -> Value {
+    private func change<Value: Sendable>(_ body: (inout MutexProtectedState) -> Value) -> Value {
         let (value, waiter) = state.withLock { state in
             let value = body(&state)
             return (value, state.takeWaiter())

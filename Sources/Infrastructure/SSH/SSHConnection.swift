@@ -24,7 +24,7 @@ package final class SSHConnection: Sendable {
         self.loop = driver.loop
         self.driver = NIOLoopBound(driver, eventLoop: driver.loop)
         self.closed = closed ?? driver.closed.futureResult
-        // A busy server may already have closed the connection.
+        // A busy server might already have closed the connection.
         if driver.endError != nil { isClosed.store(true, ordering: .releasing) }
         driver.onEnd = { self.isClosed.store(true, ordering: .releasing) }
     }
@@ -38,7 +38,7 @@ package final class SSHConnection: Sendable {
     ///
     /// - Parameters:
     ///   - purpose: logged instead of the command, which can contain secrets.
-    ///   - timeout: counted from this call. The command may keep running on the server afterwards.
+    ///   - timeout: counted from this call. The command might keep running on the server afterwards.
     ///   - outputLimit: the bytes to keep of each output stream, half from the start and half from the end.
     ///   - onOutput: runs on the event loop, so it must return quickly.
     /// - Throws: ``SSHError``, or `CancellationError`.

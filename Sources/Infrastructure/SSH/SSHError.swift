@@ -44,7 +44,7 @@ package enum SSHError: Error, Equatable, Sendable {
     /// which current servers refuse.
     case authenticationRefused(SSHEndpoint, tried: [String], offered: [String], rsaSignatureTooOld: Bool)
 
-    /// The connection broke. A running command may or may not have finished.
+    /// The connection broke. A running command might or might not have finished.
     case connectionLost(SSHEndpoint, reason: String)
     /// Evenkeel itself had closed the connection.
     case connectionClosed(SSHEndpoint)
@@ -52,7 +52,7 @@ package enum SSHError: Error, Equatable, Sendable {
     case channelRefused(SSHEndpoint, reason: String)
     /// The server opened a channel and refused to run a command in it.
     case commandRefused(SSHEndpoint)
-    /// The command timed out. Its channel is closed, but the remote process may still run.
+    /// The command timed out. Its channel is closed, but the remote process might still run.
     case commandTimedOut(SSHEndpoint, after: Duration)
     /// The server could not open a forwarded TCP connection to the address.
     case forwardingRefused(SSHEndpoint, to: String, reason: String)
@@ -70,7 +70,7 @@ package enum SSHError: Error, Equatable, Sendable {
     /// libssh2 could not be initialized.
     case libraryUnavailable(reason: String)
 
-    /// True if connecting again soon may succeed.
+    /// True if connecting again soon might succeed.
     package var isRetryable: Bool {
         if case .noBanner = self { true } else { false }
     }

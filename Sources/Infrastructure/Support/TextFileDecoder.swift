@@ -23,7 +23,7 @@ package enum TextFileDecoder {
     /// Decodes the content of a text file, and throws if the content is not valid text.
     ///
     /// - Throws: ``UserError`` with the number of the line that is not UTF-8. The error does not quote the line, which
-    ///   may contain a secret.
+    ///   might contain a secret.
     package static func decode(_ data: Data, of file: String) throws(UserError) -> String {
         if let text = decode(data) { return text }
         throw UserError("\(file):\(firstInvalidLine(of: data)): is not UTF-8 text: save the file as UTF-8")

@@ -5,7 +5,7 @@ package import Support
 
 /// Checks against the live cluster that a wave is safe to start.
 ///
-/// Pods may run on other nodes than the plan expected. If that makes the wave unsafe, all remaining waves are planned
+/// Pods might run on other nodes than the plan expected. If that makes the wave unsafe, all remaining waves are planned
 /// again.
 package struct LiveWaveValidator: WaveValidator {
     private let policy: MaintenancePolicy
@@ -70,7 +70,7 @@ package struct LiveWaveValidator: WaveValidator {
         // the search for target nodes.
         if !input.violations(on: wave, by: checker, hasPlacement: false).isEmpty { return nil }
         // Any valid assignment of pods to nodes is good enough, so try a short search first.
-        for effort in [Self.quickEffort, HopPlanner.defaultEffort] {
+        for effort in [Self.quickEffort, SinglePassWavePlanner.defaultEffort] {
             let plan = plan(
                 for: wave.nodes,
                 to: wave.version,
@@ -138,7 +138,10 @@ package struct LiveWaveValidator: WaveValidator {
     }
 
     /// Returns nodes of later waves that can safely be drained now, while other nodes are still in maintenance.
-    package func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
+    package func earlyStarts(
+        for request: DrainAheadOfScheduleCandidates,
+        in cluster: Cluster
+    ) -> [NodeDrainableAheadOfSchedule] {
         let now = time.now
         var rules = policy()
         if let drainAhead {
@@ -172,13 +175,15 @@ package struct LiveWaveValidator: WaveValidator {
     private static func largestSafeBatch(
         of nodes: [String],
         waiting: (ArraySlice<String>) -> Set<PodID>?
-    ) -> [EarlyStart] {
+    ) -> [NodeDrainableAheadOfSchedule] {
         var queue = nodes[...]
         var size = queue.count
         var refusals = 0
         while !queue.isEmpty, refusals < maxFailedCandidates {
             let batch = queue.prefix(size)
-            if let pods = waiting(batch) { return batch.map { EarlyStart(node: $0, podsLeftPending: pods) } }
+            if let pods = waiting(batch) {
+                return batch.map { NodeDrainableAheadOfSchedule(node: $0, podsLeftPending: pods) }
+            }
             if size > 1 {
                 size /= 2
             } else {
@@ -193,7 +198,7 @@ package struct LiveWaveValidator: WaveValidator {
     /// for this drain.
     private func podsLeftPending(
         draining batch: some Collection<String>,
-        _ request: EarlyStartInput,
+        _ request: DrainAheadOfScheduleCandidates,
         _ rules: MaintenancePolicy,
         in baseCluster: Cluster,
         by checker: PlanVerifier,
@@ -227,10 +232,10 @@ package struct LiveWaveValidator: WaveValidator {
     }
 
     /// True if draining now would take a whole workload down, but draining later would not. Nodes that are cordoned now
-    /// may have room later, and availability matters more than speed.
+    /// might have room later, and availability matters more than speed.
     private func isNeedlessOutage(
         _ waiting: Set<PodID>,
-        _ request: EarlyStartInput,
+        _ request: DrainAheadOfScheduleCandidates,
         _ rules: MaintenancePolicy,
         in cluster: Cluster,
         at now: Instant
@@ -256,7 +261,7 @@ package struct LiveWaveValidator: WaveValidator {
     /// Nodes are checked in small batches, because the first ones usually pass and large batches are slow.
     private func takeDrainableNodes(
         from queue: inout ArraySlice<String>,
-        _ request: EarlyStartInput,
+        _ request: DrainAheadOfScheduleCandidates,
         by rules: MaintenancePolicy,
         in cluster: Cluster,
         at now: Instant
@@ -297,24 +302,24 @@ package struct LiveWaveValidator: WaveValidator {
 
     /// Returns the candidate nodes whose maintenance may start before their planned wave. If some candidates are
     /// control plane nodes, only the control plane nodes are returned.
-    private func eligibleCandidates(_ request: EarlyStartInput, _ controlPlane: ControlPlane) -> [String] {
+    private func eligibleCandidates(_ request: DrainAheadOfScheduleCandidates, _ controlPlane: ControlPlane) -> [String]
+    {
         let members = request.candidates.filter(controlPlane.contains)
         return members.isEmpty ? request.candidates : members
     }
 
     /// Makes a new plan for these nodes on the live cluster.
     ///
-    /// - Parameter isPlannedWave: true if the nodes are already one wave. The number of eviction batches is then
-    ///   unlimited, because PDBs may require many.
+    /// - Parameter isPlannedWave: true to keep the nodes in one wave, even if PDBs make its drain slow.
     private func plan(
         for nodes: [String],
         to version: Version?,
         _ policy: MaintenancePolicy,
         in cluster: Cluster,
         at now: Instant,
-        effort: Int = HopPlanner.defaultEffort,
+        effort: Int = SinglePassWavePlanner.defaultEffort,
         isPlannedWave: Bool = false,
-        detail: PlanDetailLevel = .waves
+        detail: PlanExplanationDepth = .waves
     ) -> Plan {
         var narrowed = planRequest
         narrowed.nodeNames = nodes

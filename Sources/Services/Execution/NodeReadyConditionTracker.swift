@@ -15,7 +15,7 @@ struct NodeReadyConditionTracker {
 
     /// Returns the journal event for a change of the node's Ready condition.
     ///
-    /// Nil if the node is already NotReady when first seen. It may be new, or may have been down for long.
+    /// Nil if the node is already NotReady when first seen. It might be new, or might have been down for long.
     mutating func event(for node: Node, inMaintenance: Bool) -> RunEvent? {
         if node.ready {
             ready.insert(node.name)

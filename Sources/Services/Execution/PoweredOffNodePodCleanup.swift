@@ -29,7 +29,7 @@ package struct PoweredOffNodePodCleanup: Sendable {
             await tryOrLog { try await control.unmarkOutOfService(node, owner: owner) }
             throw error
         }
-        // The machine may be powered on again later. Remove the out-of-service taint, because it would keep pods away
+        // The machine might be powered on again later. Remove the out-of-service taint, because it would keep pods away
         // from the node forever.
         try await control.unmarkOutOfService(node, owner: owner)
         return isEmpty ? pods : nil

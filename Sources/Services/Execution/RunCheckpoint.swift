@@ -13,20 +13,20 @@ package struct RunCheckpoint: Sendable {
     private(set) var finishedWaves: [[String]] = []
     /// The events since the last finished wave. Also has the earlier events of each node that is not yet finished or
     /// skipped.
-    private(set) var recentEvents: [RecordedEvent] = []
+    private(set) var recentEvents: [TimestampedRunEvent] = []
 
     package init() {}
 
     /// Adds an event of the run to the checkpoint.
     ///
     /// - Parameter wave: the wave that was current before this event.
-    package mutating func add(_ entry: RecordedEvent, in wave: Wave?) {
+    package mutating func add(_ entry: TimestampedRunEvent, in wave: Wave?) {
         if entry.event.endsWaitForFirstPod {
             recentEvents.removeAll { $0.event.isProbeUnavailable && $0.event.node == entry.event.node }
         }
         if case .waveFinished = entry.event, let wave {
             close(wave, at: entry.at)
-        } else if SharedRunState.mustStore(entry.event) {
+        } else if RunStateStoredInCluster.mustStore(entry.event) {
             if case .steered = entry.event { recentEvents.removeAll { $0.event.isSteering } }
             if entry.event.supersedesEarlier {
                 for index in recentEvents.indices { recentEvents[index].event.dropDetails(supersededBy: entry.event) }
@@ -36,7 +36,7 @@ package struct RunCheckpoint: Sendable {
     }
 
     private mutating func close(_ wave: Wave, at end: Instant) {
-        var eventsByNode: [String: [RecordedEvent]] = [:]
+        var eventsByNode: [String: [TimestampedRunEvent]] = [:]
         for entry in recentEvents { if let node = entry.event.node { eventsByNode[node, default: []].append(entry) } }
         let ends = wave.nodes.compactMap { node in
             Self.summary(of: node, eventsByNode[node, default: []]).map { (node, $0) }
@@ -57,7 +57,7 @@ package struct RunCheckpoint: Sendable {
     }
 
     /// Returns the compact entry for a finished or skipped node. Nil for any other node.
-    private static func summary(of node: String, _ history: [RecordedEvent]) -> String? {
+    private static func summary(of node: String, _ history: [TimestampedRunEvent]) -> String? {
         var (out, steps, isVerified): (Instant?, Int, Bool) = (nil, 0, false)
         var (lastEventAt, openSince, end): (Instant?, Instant?, String?) = (nil, nil, nil)
         for entry in history {
@@ -78,14 +78,14 @@ package struct RunCheckpoint: Sendable {
     }
 }
 
-extension SharedRunState {
+extension RunStateStoredInCluster {
     /// A short list of events. Replaying them gives the same run state as replaying the full journal.
-    package var replayEvents: [RecordedEvent] {
-        var history: [RecordedEvent] = []
+    package var replayEvents: [TimestampedRunEvent] {
+        var history: [TimestampedRunEvent] = []
         if isReplanned == true, let waves {
             let start = finishedWaves?.first?.first.flatMap { Int64($0) } ?? run.startedAt.milliseconds
             let event = RunEvent.replanned(reason: "these are the waves of the machine before", waves: waves)
-            history.append(RecordedEvent(at: Instant(milliseconds: start), event: event))
+            history.append(TimestampedRunEvent(at: Instant(milliseconds: start), event: event))
         }
         let watched = (baseline ?? []).compactMap(WorkloadHealth.init(compactText:))
         for (index, (texts, wave)) in zip(finishedWaves ?? [], waves ?? []).enumerated() {
@@ -100,9 +100,9 @@ extension SharedRunState {
         _ texts: [String],
         _ nodes: [String],
         _ healthy: [WorkloadHealth]
-    ) -> [RecordedEvent] {
+    ) -> [TimestampedRunEvent] {
         let end = Instant(milliseconds: texts.first.flatMap { Int64($0) } ?? 0)
-        var events: [RecordedEvent] = []
+        var events: [TimestampedRunEvent] = []
         var listed: Set<Substring> = []
         for text in texts.dropFirst() {
             let parts = text.split(separator: ",", maxSplits: 3)
@@ -111,12 +111,12 @@ extension SharedRunState {
             events += node(String(parts[0]), parts[1], parts[2], String(parts[3]), end)
         }
         for node in nodes where !listed.contains(node[...]) {
-            events.append(RecordedEvent(at: end, event: .uncordoned(node: node)))
+            events.append(TimestampedRunEvent(at: end, event: .uncordoned(node: node)))
         }
         events = events.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }.map(\.element)
         let start = events.map(\.at).min() ?? end
-        return [RecordedEvent(at: start, event: .waveAdmitted(wave: number, healthy: healthy))] + events
-            + [RecordedEvent(at: end, event: .waveFinished(wave: number))]
+        return [TimestampedRunEvent(at: start, event: .waveAdmitted(wave: number, healthy: healthy))] + events
+            + [TimestampedRunEvent(at: end, event: .waveFinished(wave: number))]
     }
 
     private static func node(
@@ -126,11 +126,11 @@ extension SharedRunState {
         _ rest: String,
         _ end: Instant
     )
-        -> [RecordedEvent]
+        -> [TimestampedRunEvent]
     {
         guard let out = Int64(out), let back = Int64(back) else {
             let code = SkipReasonCode(rawValue: String(back))
-            return [RecordedEvent(at: end, event: .skipped(node: node, reason: rest, code: code))]
+            return [TimestampedRunEvent(at: end, event: .skipped(node: node, reason: rest, code: code))]
         }
         let (first, last) = (Instant(milliseconds: out), Instant(milliseconds: back))
         var events: [(Instant, RunEvent)] = [(first, .cordoned(node: node)), (first, .drained(node: node))]
@@ -139,24 +139,24 @@ extension SharedRunState {
             events.append((last, .stepFinished(node: node, step: steps - 1, report: report)))
         }
         events += [(last, .verified(node: node)), (last, .uncordoned(node: node))]
-        return events.map { RecordedEvent(at: $0.0, event: $0.1) }
+        return events.map { TimestampedRunEvent(at: $0.0, event: $0.1) }
     }
 }
 
-extension RecordedEvent {
+extension TimestampedRunEvent {
     /// A copy of the event without its long texts. These texts are only for display, and are not needed to continue the
     /// run.
-    fileprivate var compacted: RecordedEvent {
+    fileprivate var compacted: TimestampedRunEvent {
         if case .probeUnavailable(let node, _) = event {
-            return RecordedEvent(at: at, event: .probeUnavailable(node: node, reason: nil))
+            return TimestampedRunEvent(at: at, event: .probeUnavailable(node: node, reason: nil))
         }
         if case .taskStepFinished(let task, let step, var report) = event {
             report.output = ""
-            return RecordedEvent(at: at, event: .taskStepFinished(task: task, step: step, report: report))
+            return TimestampedRunEvent(at: at, event: .taskStepFinished(task: task, step: step, report: report))
         }
         guard case .stepFinished(let node, let step, var report) = event else { return self }
         report.output = ""
-        return RecordedEvent(at: at, event: .stepFinished(node: node, step: step, report: report))
+        return TimestampedRunEvent(at: at, event: .stepFinished(node: node, step: step, report: report))
     }
 }
 

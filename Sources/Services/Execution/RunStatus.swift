@@ -17,11 +17,11 @@ package struct RunStatus: Hashable, Sendable, Codable {
     /// The reason why the whole run is waiting. Nil while the run's nodes make progress.
     package var wait: WaitDescription?
     /// The run's progress at the moment when the current Evenkeel process started or resumed the run.
-    package var start: SessionStart?
+    package var start: ProgressAtStartOrResume?
     /// The task that the run is working on between two waves.
-    package var task: RunningTaskStatus?
+    package var task: RunningBetweenWavesTaskStatus?
 
-    package struct SessionStart: Hashable, Sendable, Codable {
+    package struct ProgressAtStartOrResume: Hashable, Sendable, Codable {
         package var at: Instant
         /// The number of nodes that were already done when the current process started or resumed the run.
         package var done: Int
@@ -38,8 +38,8 @@ package struct RunStatus: Hashable, Sendable, Codable {
         total: Int,
         nodes: [NodeRunStatus],
         wait: WaitDescription? = nil,
-        start: SessionStart? = nil,
-        task: RunningTaskStatus? = nil
+        start: ProgressAtStartOrResume? = nil,
+        task: RunningBetweenWavesTaskStatus? = nil
     ) {
         self.at = at
         self.startedAt = startedAt

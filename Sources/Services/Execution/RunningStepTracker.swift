@@ -12,13 +12,13 @@ final class RunningStepTracker: Sendable {
         var output: (@Sendable () -> String)?
     }
 
-    private struct State {
+    private struct MutexProtectedState {
         var steps: [String: Step] = [:]
         /// The recent durations of each step, by its name.
         var times: [String: [Duration]] = [:]
     }
 
-    private let state = Mutex(State())
+    private let state = Mutex(MutexProtectedState())
 
     /// The number of output lines that are shown for a running step.
     private static let maxOutputLines = 5

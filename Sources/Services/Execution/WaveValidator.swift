@@ -12,7 +12,7 @@ package protocol WaveValidator: Sendable {
     func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
 
     /// Returns the nodes that may start maintenance before their planned wave. Used only if `policy.pace` is `eager`.
-    func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart]
+    func earlyStarts(for request: DrainAheadOfScheduleCandidates, in cluster: Cluster) -> [NodeDrainableAheadOfSchedule]
 
     /// Describes how the control plane would lose its quorum without this node. Nil if there is no such risk.
     func quorumProblem(without node: String, in cluster: Cluster) -> String?
@@ -20,11 +20,14 @@ package protocol WaveValidator: Sendable {
 
 extension WaveValidator {
     package func quorumProblem(without node: String, in cluster: Cluster) -> String? { nil }
-    package func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] { [] }
+    package func earlyStarts(
+        for request: DrainAheadOfScheduleCandidates,
+        in cluster: Cluster
+    ) -> [NodeDrainableAheadOfSchedule] { [] }
 }
 
 /// A node whose maintenance may start before its planned wave, while other nodes are still in maintenance.
-package struct EarlyStart: Hashable, Sendable {
+package struct NodeDrainableAheadOfSchedule: Hashable, Sendable {
     package var node: String
     /// The pods that fit on no other node. They stay Pending until their own node is back.
     package var podsLeftPending: Set<PodID>
@@ -36,12 +39,12 @@ package struct EarlyStart: Hashable, Sendable {
 }
 
 /// The input for deciding which nodes may start their maintenance before their own wave.
-package struct EarlyStartInput: Hashable, Sendable {
+package struct DrainAheadOfScheduleCandidates: Hashable, Sendable {
     /// The nodes that might start their maintenance before their planned wave. They are tried in this order.
     package var candidates: [String]
     /// All nodes that are cordoned, or about to be.
     package var cordoned: [String]
-    /// The cordoned nodes that may still have pods to evict.
+    /// The cordoned nodes that might still have pods to evict.
     package var draining: [String]
     /// The target version of the current wave. Nil if the wave uses the plan's target version, or if the plan is not an
     /// upgrade.

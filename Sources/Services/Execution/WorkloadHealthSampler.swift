@@ -5,7 +5,7 @@ import Rollout
 /// Produces a health sample whenever the pod counts of a workload or PDB change.
 struct WorkloadHealthSampler {
     private var counts: ClusterHealthTracker?
-    private var last: [RunHealthSample.WorkloadOrPDB: RunHealthSample] = [:]
+    private var last: [RunHealthSample.SampledObjectID: RunHealthSample] = [:]
     /// The workloads that each PDB selected when it was last seen.
     private var selectedWorkloads: [BudgetID: [WorkloadID]] = [:]
 
@@ -78,7 +78,7 @@ extension RunHealthSample {
     /// Converts a health reading into a sample. Nil if the reading is about a node, because a run only samples
     /// workloads and PDBs.
     fileprivate init?(_ reading: ClusterObjectHealth, at instant: Instant) {
-        let subject: WorkloadOrPDB
+        let subject: SampledObjectID
         switch reading.subject {
         case .workload(let id): subject = .workload(id)
         case .budget(let id): subject = .budget(id)

@@ -12,7 +12,7 @@ package struct ComponentConfigFiles: Hashable, Sendable {
 
     package struct ConfigFile: Hashable, Sendable {
         package var path: String
-        /// The file's content, without lines that may contain a secret.
+        /// The file's content, without lines that might contain a secret.
         package var text: String
     }
 

@@ -28,7 +28,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
     /// - Parameter file: a path, or the name of a built-in playbook.
     package static func lint(_ file: String) async throws -> PlaybookLintResult {
         let builtIn = PlaybookFile.builtInText(file, named: file)
-        guard let data = try builtIn.map({ Data($0.utf8) }) ?? UserInputFile.contents(of: file) else {
+        guard let data = try builtIn.map({ Data($0.utf8) }) ?? UserSpecifiedFileReader.contents(of: file) else {
             let problem = Problem(line: 0, column: 0, path: "", message: "there is no such playbook")
             return PlaybookLintResult(file: file, problems: [problem])
         }
@@ -128,7 +128,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
             var message: String?
             do {
                 if upload.isFolder {
-                    _ = try LocalFolderToUpload.files(in: path)
+                    _ = try UploadDirectoryScanner.files(in: path)
                     continue
                 }
                 let file = try await LocalFileToUpload.open(path)

@@ -30,7 +30,7 @@ enum RemoteScriptResult: Equatable {
             return isTimeout ? Self.timeoutMessage(limit) : "killed by signal \(name)"
         case .timedOut: return Self.timeoutMessage(limit)
         case .refused(.ended): return nil
-        case .refused(.overtaken): return "\(StepSupersededError())"
+        case .refused(.overtaken): return "\(SupersededByNewerRunError())"
         case .refused(.busy):
             return
                 "another script that Evenkeel started still runs on the node: let it end, or end it there, then resume"

@@ -2,16 +2,16 @@ import Synchronization
 
 /// Limits the number of concurrent SSH logins. Waiting tasks continue in arrival order.
 final class SSHLoginSemaphore: Sendable {
-    private struct State {
+    private struct MutexProtectedState {
         var free: Int
         var lastTicket = 0
         var waiting: [(ticket: Int, entry: CheckedContinuation<Void, any Error>)] = []
     }
 
-    private let state: Mutex<State>
+    private let state: Mutex<MutexProtectedState>
 
     init(slots: Int) {
-        state = Mutex(State(free: max(slots, 1)))
+        state = Mutex(MutexProtectedState(free: max(slots, 1)))
     }
 
     /// Waits until another SSH login may start, and then runs `body`.

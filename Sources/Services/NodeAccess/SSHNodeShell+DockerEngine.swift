@@ -7,7 +7,7 @@ extension SSHNodeShell {
     /// dial-stdio` on the node, with sudo if needed.
     ///
     /// - Throws: ``SSHError``, or ``DockerAccessError``.
-    package func forwardDockerSocket(of node: NodeSSHTarget) async throws -> RemoteCommandSocket {
+    package func forwardDockerSocket(of node: NodeSSHTarget) async throws -> UnixSocketToRemoteCommand {
         let command = try await dockerCommand(of: node) + " system dial-stdio"
         return try await reconnectingOnce(node) { try await $0.forward(toCommand: command) }
     }

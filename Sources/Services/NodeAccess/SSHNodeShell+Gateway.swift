@@ -57,7 +57,7 @@ extension SSHNodeShell {
 
     private static let livenessTimeout: Duration = .seconds(10)
     /// The timeout for reading a file on a node. The timeout is long, because the startup files of the user's shell run
-    /// first and may be slow.
+    /// first and might be slow.
     private static let readTimeout: Duration = .seconds(60)
 
     private static let unreadableExitCode = 77

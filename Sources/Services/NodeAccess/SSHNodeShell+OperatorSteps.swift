@@ -41,7 +41,7 @@ extension SSHNodeShell {
     }
 
     /// Finds the script for this node that is still running on the operator's computer.
-    func runningOperatorScript(for node: String, terminate: Bool) async throws -> RunningScript? {
+    func runningOperatorScript(for node: String, terminate: Bool) async throws -> RunningScriptProcess? {
         let computer = options.operatorComputer
         let text = RemoteScriptRenderer.findRunningScript(under: computer.lock(for: node), terminate: terminate)
         let output = ScriptOutputTail(secrets: [])
@@ -50,6 +50,6 @@ extension SSHNodeShell {
         guard result?.exit == .status(0) else {
             throw UserError("the scripts on this computer cannot be listed: \(result?.errorText ?? "no answer")")
         }
-        return RunningScript(output: output.text)
+        return RunningScriptProcess(output: output.text)
     }
 }

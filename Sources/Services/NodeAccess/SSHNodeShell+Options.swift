@@ -21,9 +21,9 @@ extension SSHNodeShell {
         package var nodeRoutes: [String: NodeSSHRoute] = [:]
         /// The base folder for relative paths of files to upload.
         package var uploadFolder = "."
-        package var operatorComputer = OperatorComputer()
+        package var operatorComputer = LocalPlaybookScriptRunner()
         /// Where the playbook's `needed` script runs. The programs listed under `requires` must be installed there too.
-        package var mainLocation = PlaybookStep.Location.node
+        package var mainLocation = PlaybookStep.ExecutionHost.node
         package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.
         package var secrets: [String]

@@ -12,12 +12,12 @@ extension SSHNodeShell {
     func reboot(
         _ work: inout PlaybookStepExecution,
         _ tail: ScriptOutputTail,
-        _ stepGuard: StepGuard
+        _ stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> String? {
         let deadline = time.now + work.rebootTimeout
         work.reportActivity(.reboot(limit: work.rebootTimeout))
         if let before = work.bootID {
-            // Wait until the node answers: a reboot that was requested earlier may still be in progress.
+            // Wait until the node answers: a reboot that was requested earlier might still be in progress.
             guard let current = try await waitForBootID(from: work.node, until: deadline, where: { _ in true }) else {
                 return Self.notBackMessage(work)
             }
@@ -46,7 +46,7 @@ extension SSHNodeShell {
     private func requestReboot(
         _ work: PlaybookStepExecution,
         _ tail: ScriptOutputTail,
-        _ stepGuard: StepGuard,
+        _ stepGuard: PlaybookStepPermissionCallbacks,
         until deadline: Instant
     ) async throws -> String? {
         while true {
@@ -135,7 +135,7 @@ extension SSHNodeShell {
         }
         if !result.succeeded { throw SSHError.commandRefused(node.endpoint) }
         let parts = result.standardOutput.text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-        // The output has the boot ID and then the machine ID. There may be empty lines between the two, because each
+        // The output has the boot ID and then the machine ID. There might be empty lines between the two, because each
         // file ends with a newline or is empty.
         guard let first = parts.first else { return MachineIdentity() }
         let second = parts.dropFirst().first { !$0.isEmpty } ?? ""

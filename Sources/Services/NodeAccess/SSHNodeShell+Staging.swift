@@ -4,7 +4,7 @@ package import SSH
 
 /// A file of a playbook that was uploaded to a node before the maintenance.
 package struct PreUploadedFile: Hashable, Sendable, Codable {
-    package enum Outcome: String, Hashable, Sendable, Codable {
+    package enum UploadResult: String, Hashable, Sendable, Codable {
         case sent
         /// An earlier upload of the file was interrupted, and this upload has sent the rest.
         case resumed
@@ -20,7 +20,7 @@ package struct PreUploadedFile: Hashable, Sendable, Codable {
     package var bytes: UInt64
     /// The file's SHA-256 digest, in lower-case hexadecimal digits.
     package var sha256: String
-    package var outcome: Outcome
+    package var outcome: UploadResult
 }
 
 extension SSHNodeShell {
@@ -52,7 +52,7 @@ extension SSHNodeShell {
 
     func stage(_ transfer: FileTransfer, _ work: PlaybookStepExecution) async throws -> PreUploadedFile {
         let (file, target) = (transfer.file, transfer.target)
-        var outcome = PreUploadedFile.Outcome.present
+        var outcome = PreUploadedFile.UploadResult.present
         let rooted = work.forInstalling(file, at: target, mode: transfer.mode)
         if try await status(of: Self.checkTargetScript, rooted).failure(limit: work.step.timeout) != nil {
             switch try await send(file, to: work.stagingPath(file), permissions: 0o600, work) {

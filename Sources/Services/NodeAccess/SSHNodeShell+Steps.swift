@@ -16,7 +16,7 @@ extension SSHNodeShell {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        stepGuard: StepGuard
+        stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         var work = PlaybookStepExecution(step: step, node: node, variables: variables, rebootTimeout: rebootTimeout)
         work.fencingToken = stepGuard.fencingToken
@@ -28,7 +28,7 @@ extension SSHNodeShell {
             }
             let printLine: @Sendable (String) -> Void = { stepGuard.onActivity(.output(line: $0)) }
             let onLine = step.location == .operator ? printLine : nil
-            let notices = ScriptNoticeScanner(secrets: options.allSecrets, onLine: onLine) {
+            let notices = ScriptOutputNoticeParser(secrets: options.allSecrets, onLine: onLine) {
                 stepGuard.onActivity(.notice(step: step.name, text: $0))
             }
             var attempt = 1
@@ -97,7 +97,7 @@ extension SSHNodeShell {
     private func runAttempt(
         _ work: inout PlaybookStepExecution,
         _ tail: ScriptOutputTail,
-        _ stepGuard: StepGuard
+        _ stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> String? {
         if work.bootID == nil, !work.step.uploads.isEmpty {
             try await stepGuard.waitForPermission(clock: time)
@@ -121,7 +121,7 @@ extension SSHNodeShell {
         return nil
     }
 
-    /// Masks secrets in a message. For example, a file path may contain a secret.
+    /// Masks secrets in a message. For example, a file path might contain a secret.
     func redacted(_ text: String) -> String {
         let tail = ScriptOutputTail(secrets: options.allSecrets)
         tail.append(Array(text.utf8))
@@ -135,7 +135,7 @@ extension SSHNodeShell {
         _ work: PlaybookStepExecution,
         _ attempts: Int,
         _ tail: ScriptOutputTail,
-        _ stepGuard: StepGuard,
+        _ stepGuard: PlaybookStepPermissionCallbacks,
         after reason: String
     ) async throws -> PlaybookStepResult {
         var undoFailure: String?
@@ -170,13 +170,13 @@ extension SSHNodeShell {
     private func failureUnlessDone(_ work: PlaybookStepExecution, _ failure: String) async throws -> String? {
         do {
             if let ticket = work.fencingToken {
-                let query = StepGuard(fencingToken: ticket.forStatusQuery)
+                let query = PlaybookStepPermissionCallbacks(fencingToken: ticket.forStatusQuery)
                 let end = try await executeRetryingOnce("exit 1", work, ScriptOutputTail(secrets: []), by: query)
                 if end == .refused(.ended) { return nil }
             }
             guard work.step.check != nil else { return failure }
             return try await isDone(work) ? nil : "\(failure); the step's check says that it is not done"
-        } catch let overtaken as StepSupersededError {
+        } catch let overtaken as SupersededByNewerRunError {
             throw overtaken
         } catch {
             return
@@ -189,7 +189,7 @@ extension SSHNodeShell {
         _ script: String,
         _ work: PlaybookStepExecution,
         _ tail: ScriptOutputTail,
-        by stepGuard: StepGuard? = nil
+        by stepGuard: PlaybookStepPermissionCallbacks? = nil
     ) async throws -> RemoteScriptResult {
         let end = try await execute(script, work, tail, by: stepGuard)
         guard case .connectionLost(let error) = end else { return end }
@@ -200,12 +200,12 @@ extension SSHNodeShell {
     /// Runs a script after any other Evenkeel script on the node has ended or timed out. A crash or a lost connection
     /// can leave such a script running.
     ///
-    /// - Throws: `StepSupersededError` if a later run has already worked on the node.
+    /// - Throws: `SupersededByNewerRunError` if a later run has already worked on the node.
     func execute(
         _ script: String,
         _ work: PlaybookStepExecution,
         _ tail: ScriptOutputTail,
-        by stepGuard: StepGuard? = nil
+        by stepGuard: PlaybookStepPermissionCallbacks? = nil
     ) async throws -> RemoteScriptResult {
         let deadline = time.now + work.step.timeout + RemoteScriptRenderer.killDelay
         var ticket = stepGuard?.fencingToken ?? work.fencingToken?.forReadOnlyScript
@@ -213,7 +213,7 @@ extension SSHNodeShell {
         while true {
             try await stepGuard?.waitForPermission(clock: time)
             let end = try await executeUnlessBusy(script, work, tail, ticket)
-            if end == .refused(.overtaken) { throw StepSupersededError() }
+            if end == .refused(.overtaken) { throw SupersededByNewerRunError() }
             guard end == .refused(.busy), time.now < deadline else { return end }
             if await stepGuard?.mayRetry() == false { return end }
             work.reportActivity(.busyMachine)
@@ -239,7 +239,7 @@ extension SSHNodeShell {
             script,
             environment: work.variables,
             timeout: limit,
-            lock: work.takesLock ? NodeScriptLock(node: work.node.node) : nil,
+            lock: work.takesLock ? OneScriptPerNodeLock(node: work.node.node) : nil,
             fencingToken: ticket,
             isYesNoScript: work.isYesNoScript
         )

@@ -44,7 +44,7 @@ extension SSHNodeShell {
 
     private func transfers(ofFolder folder: String, to target: String, mode: UInt32) async throws -> [FileTransfer] {
         let names: [String]
-        do { names = try LocalFolderToUpload.files(in: folder) } catch { throw UploadError("\(error)") }
+        do { names = try UploadDirectoryScanner.files(in: folder) } catch { throw UploadError("\(error)") }
         let prefix = target.hasSuffix("/") ? target : "\(target)/"
         var all: [FileTransfer] = []
         for name in names {
@@ -156,7 +156,7 @@ extension PlaybookStepExecution {
     var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.expanded(with: variables).isEmpty } }
 
     /// The temporary path of an uploaded file, relative to the home folder. Each node has a subfolder, because nodes
-    /// may share a home folder.
+    /// might share a home folder.
     func stagingPath(_ file: LocalFileToUpload) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
 
     /// Returns a copy with the environment variables that the scripts need to check and install this file.

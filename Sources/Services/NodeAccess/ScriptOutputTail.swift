@@ -14,10 +14,10 @@ final class ScriptOutputTail: Sendable {
     private let limit: Int
     private let mask: SecretRedactor
     /// Finds the `evenkeel-notice: ` lines before the output is truncated. Nil for scripts that cannot send notices.
-    let notices: ScriptNoticeScanner?
+    let notices: ScriptOutputNoticeParser?
     private let buffer = Mutex(Buffer())
 
-    init(secrets: [String], notices: ScriptNoticeScanner? = nil, limit: Int = ScriptOutputTail.limit) {
+    init(secrets: [String], notices: ScriptOutputNoticeParser? = nil, limit: Int = ScriptOutputTail.limit) {
         self.limit = limit
         mask = SecretRedactor(secrets)
         self.notices = notices
@@ -43,7 +43,7 @@ final class ScriptOutputTail: Sendable {
         }
     }
 
-    /// Whether ``text`` may lack the beginning of the output.
+    /// Whether ``text`` might lack the beginning of the output.
     var isTruncated: Bool { buffer.withLock { $0.isTruncated || $0.bytes.count > limit } }
 
     /// The end of the output, with secrets masked. Invalid UTF-8 is replaced.

@@ -7,7 +7,7 @@ struct DoctorReportSummary {
     /// Lines such as `2 warnings: unhealthy-pod`, the most severe first.
     let lines: [String]
 
-    private struct DoctorJSON: Decodable { var findings: [CheckAndSeverity] }
+    private struct DecodedDoctorFindings: Decodable { var findings: [CheckAndSeverity] }
 
     private struct CheckAndSeverity: Decodable, Hashable {
         var check: String
@@ -15,7 +15,8 @@ struct DoctorReportSummary {
     }
 
     init(_ text: String) {
-        guard let diagnosis = tryOrLog({ try JSONDecoder().decode(DoctorJSON.self, from: Data(text.utf8)) }) else {
+        guard let diagnosis = tryOrLog({ try JSONDecoder().decode(DecodedDoctorFindings.self, from: Data(text.utf8)) })
+        else {
             lines = ["the check has failed: run `evenkeel doctor` at the site"]
             return
         }

@@ -75,7 +75,7 @@ package struct EvenkeelSubprocessRunner: Sendable {
                 .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
             ]
         }
-        // Pass the debug log options only to the agent's own executable, because another release may not know them.
+        // Pass the debug log options only to the agent's own executable, because another release might not know them.
         let logOptions = otherExecutable == nil ? LogDestination.childArguments : []
         let result = try await Subprocess.run(
             .path(FilePath(otherExecutable ?? Self.currentExecutable)),
@@ -109,7 +109,7 @@ package struct EvenkeelSubprocessRunner: Sendable {
 extension EvenkeelSubprocessRunner {
     /// The fields of `evenkeel status --output json` that the agent uses.
     struct RunStatusOutput: Decodable {
-        struct SessionEntry: Decodable {}
+        struct RunStartOrResumeEntry: Decodable {}
         struct Node: Decodable { var cordoned: Bool }
 
         var run: String
@@ -121,9 +121,9 @@ extension EvenkeelSubprocessRunner {
         var nodesDone: Int
         var nodesTotal: Int
         var nodes: [Node]
-        var sessions: [SessionEntry]
+        var sessions: [RunStartOrResumeEntry]
 
-        var marker: RunIDAndSessionCount { RunIDAndSessionCount(run: run, sessionCount: sessions.count) }
+        var marker: RunIDAndStartCount { RunIDAndStartCount(run: run, sessionCount: sessions.count) }
 
         private enum CodingKeys: String, CodingKey {
             case run, state, reason, stoppedBy, terms, nodesDone, nodesTotal, nodes

@@ -21,7 +21,7 @@ struct GitWorkOrderTransport: WorkOrderTransport {
 
     private static let maxOutputBytes = 300 << 20
 
-    func orders() async throws -> [UnverifiedWorkOrder] {
+    func orders() async throws -> [WorkOrderAwaitingSignatureCheck] {
         try await prepare()
         // A missing branch is not an error, because it is created only with the first instruction for the agent.
         if try await gitLine(["ls-remote", "--heads", remote.url, "refs/heads/\(branch)"]).isEmpty { return [] }
@@ -35,7 +35,7 @@ struct GitWorkOrderTransport: WorkOrderTransport {
             )
         }
         let list = String(decoding: try await git(["ls-tree", "-l", "-z", "refs/heads/\(branch)"]), as: UTF8.self)
-        var found: [UnverifiedWorkOrder] = []
+        var found: [WorkOrderAwaitingSignatureCheck] = []
         for entry in list.split(separator: "\0") {
             // Each entry is `MODE blob HASH SIZE<tab>NAME`. The mode check skips symbolic links.
             let parts = entry.split(separator: "\t", maxSplits: 1)
@@ -45,10 +45,12 @@ struct GitWorkOrderTransport: WorkOrderTransport {
             else { continue }
             let (name, blob) = (String(parts[1]), String(words[2]))
             if name.hasSuffix(".order") {
-                found.append(UnverifiedWorkOrder(name: name, text: try await git(["cat-file", "blob", blob])))
+                found.append(
+                    WorkOrderAwaitingSignatureCheck(name: name, text: try await git(["cat-file", "blob", blob]))
+                )
             } else if name.hasSuffix(".bundle"), let text = try await orderText(ofBundle: blob) {
-                let bundle = IncomingWorkOrderBundle { try await extractBundle(blob) }
-                found.append(UnverifiedWorkOrder(name: name, text: text, bundle: bundle))
+                let bundle = WorkOrderBundleFetcher { try await extractBundle(blob) }
+                found.append(WorkOrderAwaitingSignatureCheck(name: name, text: text, bundle: bundle))
             }
         }
         return found.sorted { $0.name < $1.name }
@@ -83,7 +85,8 @@ struct GitWorkOrderTransport: WorkOrderTransport {
     func deliver(_ data: Data, as path: String) async throws {
         guard let reportsBranch else { return }
         try await prepare()
-        // Retry, because the agent of another cluster may push to the same branch between this agent's fetch and push.
+        // Retry, because the agent of another cluster might push to the same branch between this agent's fetch and
+        // push.
         for attempt in 1...3 {
             let head = "refs/heads/\(reportsBranch)"
             await tryOrLog { try await git(["fetch", "--quiet", "--no-tags", remote.url, "+\(head):\(head)"]) }
@@ -104,7 +107,7 @@ struct GitWorkOrderTransport: WorkOrderTransport {
 
     private func prepare() async throws {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        // A killed Git process may have left lock files and partial packs. Remove them. No other process can be using
+        // A killed Git process might have left lock files and partial packs. Remove them. No other process can be using
         // them, because the agent holds a lock for this folder.
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder)
         where path.hasSuffix(".lock") || path.contains("/tmp_") {
@@ -141,8 +144,8 @@ struct GitWorkOrderTransport: WorkOrderTransport {
         for (name, value) in variables.merging(remote.variables, uniquingKeysWith: { $1 }) {
             environment = environment.updating([.init(stringLiteral: name): value])
         }
-        // Limit the file size and the time, because a server may send endlessly or stall. `ulimit -f` counts blocks of
-        // 512 bytes.
+        // Limit the file size and the time, because a server might send endlessly or stall. `ulimit -f` counts blocks
+        // of 512 bytes.
         let limits =
             "ulimit -f \(maxFileBytes / 512) && exec timeout 1h git \"$@\"" + (file == nil ? "" : " >\"$OUTPUT\"")
         var platform = PlatformOptions()

@@ -23,16 +23,16 @@ struct HTTPWorkOrderTransport: WorkOrderTransport {
 
     // MARK: Orders
 
-    func orders() async throws -> [UnverifiedWorkOrder] {
+    func orders() async throws -> [WorkOrderAwaitingSignatureCheck] {
         let list = try await read(Self.indexFileName, upTo: Self.maxIndexBytes)
         let names = String(decoding: list, as: UTF8.self).split(whereSeparator: \.isNewline).map(String.init)
-        var found: [UnverifiedWorkOrder] = []
+        var found: [WorkOrderAwaitingSignatureCheck] = []
         for name in Set(names).sorted() where Self.isSafeName(name) {
             if name.hasSuffix(".order") {
-                found.append(UnverifiedWorkOrder(name: name, text: try await fetchCached(name)))
+                found.append(WorkOrderAwaitingSignatureCheck(name: name, text: try await fetchCached(name)))
             } else if name.hasSuffix(".bundle"), let text = try await orderText(of: name) {
-                let bundle = IncomingWorkOrderBundle { try await download(name, size: maxBundleBytes(of: text)) }
-                found.append(UnverifiedWorkOrder(name: name, text: text, bundle: bundle))
+                let bundle = WorkOrderBundleFetcher { try await download(name, size: maxBundleBytes(of: text)) }
+                found.append(WorkOrderAwaitingSignatureCheck(name: name, text: text, bundle: bundle))
             }
         }
         return found

@@ -4,8 +4,8 @@ import Support
 
 /// The persistent state of `evenkeel agent`. The agent saves this state before each action.
 ///
-/// After the agent has updated itself, another Evenkeel version may read the state. So new fields must be optional, and
-/// no field may change its meaning.
+/// After the agent has updated itself, another Evenkeel version might read the state. So new fields must be optional,
+/// and no field may change its meaning.
 struct PersistedAgentState: Codable {
     /// An order that the agent has accepted and not yet finished. An order is a signed instruction for the agent.
     struct ActiveWorkOrder: Codable {
@@ -14,7 +14,7 @@ struct PersistedAgentState: Codable {
         var order: WorkOrder
         /// The latest run at the time when the agent began this instruction. If the latest run differs later, this
         /// instruction has started or resumed a run.
-        var runBefore: RunIDAndSessionCount?
+        var runBefore: RunIDAndStartCount?
         /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
 
@@ -41,9 +41,9 @@ struct PersistedAgentState: Codable {
     /// The number of the last report.
     var reportNumber = 0
     /// The digests of the last report's content.
-    var lastReportDigests: LastAgentReportDigests?
+    var lastReportDigests: LastAgentReportHashes?
     /// What the agent knew about its cluster at the last poll.
-    var cluster: AgentClusterInfo?
+    var cluster: ClusterStatusCachedByAgent?
     /// The reason why the scheduled maintenance failed in the agent's last polling cycle.
     var maintenanceFailure: String?
     /// The latest clock time that the agent has seen. The agent compares it with the current time to detect a clock
@@ -64,7 +64,7 @@ struct PersistedAgentState: Codable {
     /// start.
     var needsSnapshot: Bool?
     /// The last halted run for which the agent has tried to take a cluster snapshot.
-    var lastSnapshotRun: RunIDAndSessionCount?
+    var lastSnapshotRun: RunIDAndStartCount?
 
     static func read(from file: String) throws -> PersistedAgentState {
         guard let data = FileManager.default.contents(atPath: file) else {
@@ -144,7 +144,7 @@ extension PersistedAgentState {
 
 /// The ID of the last run, and the number of processes that have worked on it. A changed number means that the run was
 /// resumed.
-struct RunIDAndSessionCount: Codable, Equatable {
+struct RunIDAndStartCount: Codable, Equatable {
     var run: String
     var sessionCount: Int
 

@@ -57,18 +57,17 @@ package struct PlaybookFilesToUpload: Sendable {
         path.hasPrefix("/") ? path : "\(folder)/\(path)"
     }
 
-    /// Lists the files of a local folder. Returns just `path` for a missing folder, because it may exist only where the
-    /// plan will run.
+    /// Lists the files of the folder `path`. If that folder exists only at the site, the result is `path` itself.
     private static func files(inFolder path: String, from folder: String) throws -> [String] {
         let resolved = localPath(of: path, from: folder)
-        guard !path.isEmpty, LocalFolderToUpload.exists(at: resolved) else { return [path] }
-        return try LocalFolderToUpload.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
+        guard !path.isEmpty, UploadDirectoryScanner.exists(at: resolved) else { return [path] }
+        return try UploadDirectoryScanner.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
     }
 }
 
-extension EmbeddedPlaybook {
+extension PlaybookStoredInPlan {
     /// Returns a copy whose upload paths point into `folder`. For example, `/opt/a` becomes `folder/root/opt/a`.
-    func moved(to folder: String) throws -> EmbeddedPlaybook {
+    func moved(to folder: String) throws -> PlaybookStoredInPlan {
         let playbook = try Playbook.load(file: file, text: text)
         let leading = Set(playbook.distinctSteps.flatMap(\.uploads).compactMap { $0.file.variableNames?.first })
         var moved = self

@@ -25,7 +25,7 @@ extension RemoteSiteAgent {
             if let bundle = verified.incoming.bundle {
                 let folder = filesFolder(order.serial)
                 try await bundle.fetch().unpack(
-                    files.map { ($0, EmbeddedPlaybook.unpackedPath(of: $0.path, in: folder)) }
+                    files.map { ($0, PlaybookStoredInPlan.unpackedPath(of: $0.path, in: folder)) }
                 )
                 source.plan.playbook = try source.plan.playbook?.moved(to: folder)
                 if let playbook = source.plan.playbook {
@@ -54,7 +54,7 @@ extension RemoteSiteAgent {
     }
 
     /// Restores the real names in a plan that was made from one of this agent's anonymous snapshots.
-    private func restoringRealNames(_ source: PlanWithFileText) throws -> PlanWithFileText {
+    private func restoringRealNames(_ source: ParsedPlanWithRawJSON) throws -> ParsedPlanWithRawJSON {
         guard let moment = source.plan.anonymizedAt else { return source }
         if let names = try anonymizedNameMaps().first(where: { $0.anonymizedAt == moment }) {
             return try source.restored(with: names)
@@ -65,8 +65,9 @@ extension RemoteSiteAgent {
         )
     }
 
-    private static func source(of text: String, _ name: String) throws(WorkOrderRejectedError) -> PlanWithFileText {
-        do { return try PlanWithFileText(text: text, named: "its plan") } catch {
+    private static func source(of text: String, _ name: String) throws(WorkOrderRejectedError) -> ParsedPlanWithRawJSON
+    {
+        do { return try ParsedPlanWithRawJSON(text: text, named: "its plan") } catch {
             throw WorkOrderRejectedError("\(error)")
         }
     }
@@ -143,7 +144,7 @@ extension RemoteSiteAgent {
             // The previous agent process has died, but its child process is still executing the run. Wait until the
             // child process ends.
             _ = try await withStopOrderPolling(&record, ["status", "--wait"] + program.stateOptions)
-            // The run's process may have crashed while the agent was waiting for it to end. In that case, resume the
+            // The run's process might have crashed while the agent was waiting for it to end. In that case, resume the
             // run.
             if let work = record.work, try await status()?.stoppedBy == "crash" {
                 try await resumeInterrupted(work, &record)

@@ -8,11 +8,11 @@ import Support
 extension RemoteSiteAgent {
     /// Checks the plan in a signed instruction, before any attached file or executable is installed.
     ///
-    /// An unreadable plan passes, because it may need the attached Evenkeel version. `evenkeel run` checks the plan
+    /// An unreadable plan passes, because it might need the attached Evenkeel version. `evenkeel run` checks the plan
     /// again.
     func requirePermissionForOperatorSteps(in order: WorkOrder) throws {
         guard order.action == .run, let text = order.plan else { return }
-        try requirePermission { try PlanWithFileText(text: text, named: "its plan").plan.playbook }
+        try requirePermission { try ParsedPlanWithRawJSON(text: text, named: "its plan").plan.playbook }
     }
 
     /// Throws if a scheduled playbook would run steps on the local computer without permission. Included files are
@@ -21,13 +21,13 @@ extension RemoteSiteAgent {
         for entry in entries {
             try requirePermission {
                 let file = try PlaybookFile(inSettings: entry.playbook)
-                return EmbeddedPlaybook(file: file.name, text: file.text)
+                return PlaybookStoredInPlan(file: file.name, text: file.text)
             }
         }
     }
 
-    private func requirePermission(for playbook: () throws -> EmbeddedPlaybook?) throws {
-        guard let steps = tryOrLog({ try OperatorStepList(of: playbook()) }) else { return }
+    private func requirePermission(for playbook: () throws -> PlaybookStoredInPlan?) throws {
+        guard let steps = tryOrLog({ try LocallyExecutedPlaybookSteps(of: playbook()) }) else { return }
         do { try steps.requirePermission(maintenance.settings().allowOperatorSteps, from: "the order") } catch {
             // The rejection is temporary: the site can allow these steps in its settings later.
             throw WorkOrderRejectedError("\(error)", isTemporary: true)

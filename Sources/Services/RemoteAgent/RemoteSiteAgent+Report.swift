@@ -29,7 +29,7 @@ extension RemoteSiteAgent {
             record.needsSnapshot = nil
         }
         (report.failures, report.findings) = (record.failures ?? [], record.findings)
-        let digests = try LastAgentReportDigests(report)
+        let digests = try LastAgentReportHashes(report)
         if !isRepetition(digests, of: record.lastReportDigests) {
             if digests.historyDigest != record.lastReportDigests?.historyDigest { record.reportNumber += 1 }
             (report.number, record.lastReportDigests) = (record.reportNumber, digests)
@@ -45,7 +45,7 @@ extension RemoteSiteAgent {
         try await deliver(from: outbox)
     }
 
-    private func isRepetition(_ digests: LastAgentReportDigests, of last: LastAgentReportDigests?) -> Bool {
+    private func isRepetition(_ digests: LastAgentReportHashes, of last: LastAgentReportHashes?) -> Bool {
         guard settings.isRepository, let last, last.contentDigest == digests.contentDigest else { return false }
         return (.zero..<Self.commitInterval).contains(digests.at.since(last.at))
     }
@@ -71,11 +71,11 @@ extension RemoteSiteAgent {
         report.availability = try await availability()
         let files = MaintenanceStateFiles(in: program.stateFolder)
         let windows = tryOrLog { try files.readRecord() }
-        report.maintenance = windows.map(MaintenanceStatusReport.init)
+        report.maintenance = windows.map(AgentScheduledMaintenanceStatus.init)
         report.maintenance?.failure = record.maintenanceFailure
         let deadMachineNotices = DeadMachineController.undeliveredNotices(in: files)
         if deadMachineNotices > 0 {
-            report.maintenance = report.maintenance ?? MaintenanceStatusReport()
+            report.maintenance = report.maintenance ?? AgentScheduledMaintenanceStatus()
             report.maintenance?.undeliveredNotices += deadMachineNotices
         }
         report.run = status.map { Self.runReport($0, pause: windows?.pause) }
@@ -169,7 +169,7 @@ extension RemoteSiteAgent {
             }
         )
         service.coverage = report.totals.coverage
-        // Cache the result only if it has availability data. Data may arrive soon, and an empty result is fast to
+        // Cache the result only if it has availability data. Data might arrive soon, and an empty result is fast to
         // compute.
         if service.availability != nil { try JSONEncoder().encode(service).write(to: url, options: .atomic) }
         return service

@@ -34,8 +34,8 @@ extension RemoteSiteAgent {
     func selfUpdate(by file: WorkOrderAttachment, of order: WorkOrder, _ record: inout PersistedAgentState) async throws
     {
         let program = self.program
-        // The new executable may already be selected. An earlier agent process may have been killed before it recorded
-        // the update.
+        // The new executable might already be selected. An earlier agent process might have been killed before it
+        // recorded the update.
         if program.selfUpdate.selectedDigest == file.sha256 { return }
         let path = program.executablePath(of: file.sha256)
         let limit = Duration.seconds(order.trialSeconds ?? WorkOrder.defaultTrialSeconds)

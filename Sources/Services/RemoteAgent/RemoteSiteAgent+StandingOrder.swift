@@ -90,11 +90,11 @@ extension RemoteSiteAgent {
     }
 
     /// Runs the scheduled maintenances that are due. Call this even after the recurring maintenance was revoked,
-    /// because one of its runs may still be unfinished.
+    /// because one of its runs might still be unfinished.
     func maintain(_ record: inout PersistedAgentState) async throws {
         guard try standingSerial != nil || MaintenanceStateFiles(in: program.stateFolder).readRecord() != nil
         else { return }
-        let tool = MaintenanceCommandRunner(program, maintenance) {
+        let tool = ScheduledMaintenanceSubprocessRunner(program, maintenance) {
             [cannotFetchOrders = record.fetchError != nil] in
             let entries = try await recurringMaintenances()
             if cannotFetchOrders, entries.contains(where: { $0.schedule.closingTime(after: time.now) != nil }) {

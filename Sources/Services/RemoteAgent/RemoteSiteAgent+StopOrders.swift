@@ -60,7 +60,7 @@ extension RemoteSiteAgent {
 
     /// Returns the valid `pause`, `abort` and `revoke` instructions among `files` that are not yet executed.
     func stopOrders(
-        among files: [UnverifiedWorkOrder],
+        among files: [WorkOrderAwaitingSignatureCheck],
         _ record: PersistedAgentState
     ) async -> [(order: WorkOrder, digest: String)] {
         var found: [(order: WorkOrder, digest: String)] = []
@@ -82,7 +82,7 @@ extension RemoteSiteAgent {
     ///
     /// - Parameter applied: the digests of the instructions applied so far.
     private func applyStopOrders(
-        in files: [UnverifiedWorkOrder],
+        in files: [WorkOrderAwaitingSignatureCheck],
         except applied: inout Set<String>,
         _ record: inout PersistedAgentState
     ) async {
@@ -101,7 +101,7 @@ extension RemoteSiteAgent {
         guard order.action == .revoke else { return try await pause(by: order).failure == nil }
         try revokeStandingOrder(by: order, &record)
         // The scheduled maintenance is revoked, so pause its run. Normally the scheduler pauses it. But a resumed run
-        // may be outside the scheduler's control.
+        // might be outside the scheduler's control.
         guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
         else { return true }
         return try await pause(by: order).failure == nil
@@ -120,7 +120,7 @@ extension RemoteSiteAgent {
         // stopped until a user or a signed instruction resumes it.
         if try await status()?.stoppedBy != nil { return EvenkeelSubprocessRunner.CommandResult(output: "") }
         guard standingSerial != nil else { return result }
-        // No run is active, but the maintenance scheduler may be about to start one. Leave a pause request for the
+        // No run is active, but the maintenance scheduler might be about to start one. Leave a pause request for the
         // scheduler.
         try MaintenanceStateFiles(in: program.stateFolder).requestPause(by: requester)
         result.failure =

@@ -5,7 +5,7 @@ import Support
 
 /// An order (an instruction for the agent) that has enough valid signatures.
 struct VerifiedWorkOrder {
-    var incoming: UnverifiedWorkOrder
+    var incoming: WorkOrderAwaitingSignatureCheck
     var text: SignedDocument
     var order: WorkOrder
     var signers: [String]
@@ -25,7 +25,7 @@ struct VerifiedWorkOrder {
 extension RemoteSiteAgent {
     /// Returns the unprocessed instructions that have enough signatures, sorted by serial number.
     func verifiedOrders(
-        _ files: [UnverifiedWorkOrder],
+        _ files: [WorkOrderAwaitingSignatureCheck],
         _ record: inout PersistedAgentState
     ) async throws -> [VerifiedWorkOrder] {
         var verified: [VerifiedWorkOrder] = []
@@ -69,9 +69,9 @@ extension RemoteSiteAgent {
         return try await WorkOrderSignatures.signers(of: text, as: .order, allowed: signers)
     }
 
-    /// Records that an order (an instruction for the agent) has too few signatures. More people may still sign it.
+    /// Records that an order (an instruction for the agent) has too few signatures. More people might still sign it.
     private func recordMissingSignatures(
-        _ file: UnverifiedWorkOrder,
+        _ file: WorkOrderAwaitingSignatureCheck,
         _ signers: [String],
         _ record: inout PersistedAgentState
     ) {
@@ -83,11 +83,17 @@ extension RemoteSiteAgent {
 
     /// Logs and reports that an order (a signed instruction for the agent) was rejected. The agent checks the order
     /// again later only if the reason is temporary.
-    func reject(_ file: UnverifiedWorkOrder, _ rejection: WorkOrderRejectedError, _ record: inout PersistedAgentState) {
+    func reject(
+        _ file: WorkOrderAwaitingSignatureCheck,
+        _ rejection: WorkOrderRejectedError,
+        _ record: inout PersistedAgentState
+    ) {
         note("evenkeel: \(file.name): refused: \(rejection)")
         record.addFailure(file.name, "\(rejection)")
         if !rejection.isTemporary { record.rejectedDigests.insert(Self.digest(file)) }
     }
 
-    private static func digest(_ file: UnverifiedWorkOrder) -> String { SHA256.digest(of: file.text).hexadecimal }
+    private static func digest(_ file: WorkOrderAwaitingSignatureCheck) -> String {
+        SHA256.digest(of: file.text).hexadecimal
+    }
 }

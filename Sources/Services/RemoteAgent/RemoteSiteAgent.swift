@@ -5,15 +5,15 @@ package import Support
 /// The agent for a site that accepts no incoming connections. It fetches signed instructions (orders), executes them,
 /// and sends reports back.
 ///
-/// The agent may be killed at any time, so each action is saved first and is safe to repeat.
+/// The agent might be killed at any time, so each action is saved first and is safe to repeat.
 package struct RemoteSiteAgent: Sendable {
     let settings: RemoteAgentSettings
     let transport: any WorkOrderTransport
-    package let cluster: AgentClusterInfo
+    package let cluster: ClusterStatusCachedByAgent
     /// The folder of the agent's own files.
     let folder: String
     package let program: EvenkeelSubprocessRunner
-    package let maintenance: any ScheduledMaintenanceContext
+    package let maintenance: any ScheduledMaintenanceDataStore
     let release: String
     let time: any WallClock
     let note: @Sendable (String) -> Void
@@ -27,9 +27,9 @@ package struct RemoteSiteAgent: Sendable {
     package init(
         _ settings: RemoteAgentSettings,
         from: String,
-        cluster: AgentClusterInfo,
+        cluster: ClusterStatusCachedByAgent,
         program: EvenkeelSubprocessRunner,
-        maintenance: any ScheduledMaintenanceContext,
+        maintenance: any ScheduledMaintenanceDataStore,
         release: String,
         authorities: String?,
         time: some WallClock,
@@ -116,8 +116,8 @@ package struct RemoteSiteAgent: Sendable {
         return false
     }
 
-    /// Rejects the instructions that already exist at the first poll, because an earlier agent may have executed them.
-    /// Only a `revoke` of the active recurring maintenance is kept.
+    /// Rejects the instructions that already exist at the first poll, because an earlier agent might have executed
+    /// them. Only a `revoke` of the active recurring maintenance is kept.
     private func rejectOrdersOlderThanAgent(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
         record.serial = orders.map(\.order.serial).max() ?? 0
         (record.lastStartSerial, record.isNew) = (record.serial + 1, nil)
@@ -153,7 +153,7 @@ package struct RemoteSiteAgent: Sendable {
 
     /// Fetches the agent's orders (signed instructions). If fetching fails, still sends a report, and notifies the
     /// hooks that no maintenance can start.
-    private func fetchOrders(_ record: inout PersistedAgentState) async throws -> [UnverifiedWorkOrder] {
+    private func fetchOrders(_ record: inout PersistedAgentState) async throws -> [WorkOrderAwaitingSignatureCheck] {
         do {
             let orders = try await transport.orders()
             record.fetchError = nil

@@ -94,7 +94,7 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     /// recurring maintenance was not revoked.
     package var revocation: WorkOrderRevocation?
     /// The status of the scheduled maintenances. Nil if the agent has never run a scheduled maintenance.
-    package var maintenance: MaintenanceStatusReport?
+    package var maintenance: AgentScheduledMaintenanceStatus?
     /// When the agent's client certificate expires. Nil if it has none.
     package var certificateExpiry: Instant?
     /// The reason why the agent cannot reach its cluster now.

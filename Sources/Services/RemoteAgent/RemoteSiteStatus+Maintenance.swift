@@ -44,11 +44,14 @@ extension RemoteSiteStatus {
         }
     }
 
-    private mutating func addLastWindow(of entry: MaintenanceStatusReport.ScheduleStatus, run: RemoteSiteReport.Run?) {
+    private mutating func addLastWindow(
+        of entry: AgentScheduledMaintenanceStatus.ScheduleStatus,
+        run: RemoteSiteReport.Run?
+    ) {
         guard let outcome = entry.outcome else { return }
-        // Parse the result of the maintenance window. A newer Evenkeel version may report a result that this version
+        // Parse the result of the maintenance window. A newer Evenkeel version might report a result that this version
         // does not know. Such a result is shown as a problem.
-        let result = MaintenanceWindowOutcome.Result(rawValue: outcome)
+        let result = MaintenanceWindowOutcome.CompletionStatus(rawValue: outcome)
         let success = entry.lastSuccess.map { "\($0)" } ?? "never"
         let text = "\(entry.name): last window: \(result?.text ?? outcome); last success: \(success)"
         guard result?.needsAttention ?? true else { return notes.append(text) }

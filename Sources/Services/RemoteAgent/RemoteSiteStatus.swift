@@ -17,7 +17,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     /// The measured availability, compared with the objectives.
     package var availability: RemoteSiteReport.AvailabilitySummary?
     /// For each scheduled maintenance of the site: the result of its last maintenance window, and its last success.
-    package var maintenance: MaintenanceStatusReport?
+    package var maintenance: AgentScheduledMaintenanceStatus?
     /// The days until the agent's client certificate expires. Negative if it has expired.
     package var certificateDaysLeft: Int?
     /// The most recent runs, newest first.
@@ -166,7 +166,7 @@ extension RemoteSiteReport.AvailabilitySummary {
     /// period.
     var availabilityText: String {
         guard let availability else { return "no data" }
-        if let coverage, !MonitoringCoverageThreshold.isEnough(coverage) { return "not known" }
+        if let coverage, !MinimumMonitoredTimeCheck.isEnough(coverage) { return "not known" }
         return ReportNumberFormatter.percent(availability)
     }
 

@@ -6,9 +6,9 @@ import Support
 /// The installed executable is never overwritten. Instead, it launches the newer one at each startup. This ends if the
 /// newer file is missing, or the user installs another version.
 package struct SelfUpdate: Sendable {
-    /// Records which executable the agent should use. The agent may have received several Evenkeel executables through
-    /// self-updates.
-    private struct SelectedExecutable: Codable {
+    /// Records which executable the agent should use. The agent might have received several Evenkeel executables
+    /// through self-updates.
+    private struct ExecutableToLaunch: Codable {
         var sha256: String
         /// The version of the user-installed Evenkeel executable at the time of the self-update.
         var installed: String
@@ -35,9 +35,9 @@ package struct SelfUpdate: Sendable {
     private var selectionFile: String { "\(folder)/current.json" }
     func executablePath(of digest: String) -> String { "\(folder)/\(digest)" }
 
-    private var selection: SelectedExecutable? {
+    private var selection: ExecutableToLaunch? {
         FileManager.default.contents(atPath: selectionFile).flatMap { data in
-            tryOrLog { try JSONDecoder().decode(SelectedExecutable.self, from: data) }
+            tryOrLog { try JSONDecoder().decode(ExecutableToLaunch.self, from: data) }
         }
     }
 
@@ -49,7 +49,7 @@ package struct SelfUpdate: Sendable {
     /// if the power fails.
     func select(_ digest: String) throws {
         try AtomicFile.write(
-            try JSONEncoder().encode(SelectedExecutable(sha256: digest, installed: installedVersion)),
+            try JSONEncoder().encode(ExecutableToLaunch(sha256: digest, installed: installedVersion)),
             to: selectionFile
         )
         // Delete the executables of earlier self-updates. Keep the running one, because this process needs its file

@@ -47,7 +47,7 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     package private(set) var until: Instant?
     /// The attached files: the playbook's uploads for the action `run`, or the agent's new executable for `renew`.
     package var files: [WorkOrderAttachment]?
-    /// The Evenkeel executable that must execute the plan. It is attached because the agent may have another version.
+    /// The Evenkeel executable that must execute the plan. It is attached because the agent might have another version.
     package var program: WorkOrderAttachment?
     /// How many seconds the new executable has to send its first report after a self-update. If it is late, the agent
     /// keeps the old executable.
@@ -90,7 +90,7 @@ package struct WorkOrder: Hashable, Sendable, Codable {
 /// The reason why the agent rejects an order (a signed instruction), in one line.
 package struct WorkOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
-    /// True if the agent may accept the same instruction later.
+    /// True if the agent might accept the same instruction later.
     package var isTemporary: Bool
 
     package init(_ description: String, isTemporary: Bool = false) {

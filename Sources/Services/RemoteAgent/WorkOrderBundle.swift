@@ -22,7 +22,7 @@ package struct WorkOrderBundle: Sendable {
     /// signing.
     package func write(_ order: Data, _ localPaths: [(file: WorkOrderAttachment, place: String)]) throws {
         let unwritable = UserError("\(path): cannot be written: name another --file")
-        guard let localPath = UserOutputFile(path).resolvedPath else { throw unwritable }
+        guard let localPath = UserSpecifiedOutputFile(path).resolvedPath else { throw unwritable }
         let draft = localPath + ".part"
         guard FileManager.default.createFile(atPath: draft, contents: nil),
             let output = FileHandle(forWritingAtPath: draft)

@@ -27,5 +27,5 @@ package struct WorkOrderFile {
     }
 
     /// Writes the order back to its file, with its current signatures.
-    package func write() throws { try UserOutputFile(path).write(text.fileContents) }
+    package func write() throws { try UserSpecifiedOutputFile(path).write(text.fileContents) }
 }

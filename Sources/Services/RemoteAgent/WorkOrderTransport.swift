@@ -4,19 +4,19 @@ import HTTP
 import Support
 
 /// An order (a signed instruction for the agent) that was fetched, but whose signatures are not yet verified.
-struct UnverifiedWorkOrder: Sendable {
+struct WorkOrderAwaitingSignatureCheck: Sendable {
     /// The name of the order's file.
     var name: String
     /// The order with its signatures.
     var text: Data
     /// The archive with the order (a signed instruction for the agent) and its files. Nil if the order came as a plain
     /// file.
-    var bundle: IncomingWorkOrderBundle?
+    var bundle: WorkOrderBundleFetcher?
 }
 
 /// The files that come with an order (a signed instruction for the agent). The files are fetched only after the order
 /// is verified.
-struct IncomingWorkOrderBundle: Sendable {
+struct WorkOrderBundleFetcher: Sendable {
     var fetch: @Sendable () async throws -> WorkOrderBundle
 }
 
@@ -24,7 +24,7 @@ struct IncomingWorkOrderBundle: Sendable {
 /// connections itself, and accepts none from outside.
 protocol WorkOrderTransport: Sendable {
     /// Fetches all orders (signed instructions) from the configured source, such as a Git repository or a folder.
-    func orders() async throws -> [UnverifiedWorkOrder]
+    func orders() async throws -> [WorkOrderAwaitingSignatureCheck]
     /// Delivers a file to the destination for the agent's reports. Each agent has its own folder at the destination,
     /// and `path` starts with that folder's name.
     func deliver(_ data: Data, as path: String) async throws
@@ -74,11 +74,11 @@ struct FolderWorkOrderTransport: WorkOrderTransport {
     let from: String
     let reports: String?
 
-    func orders() async throws -> [UnverifiedWorkOrder] {
+    func orders() async throws -> [WorkOrderAwaitingSignatureCheck] {
         // Foundation lists nothing for a symbolic link to a folder.
         let folder = URL(fileURLWithPath: from).resolvingSymlinksInPath()
         let keys: [URLResourceKey] = [.isRegularFileKey, .fileSizeKey]
-        // A missing folder is treated as empty, not as an error. For example, a USB drive may be unplugged.
+        // A missing folder is treated as empty, not as an error. For example, a USB drive might be unplugged.
         let files =
             tryOrLog { try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: keys) } ?? []
         return files.sorted { $0.path < $1.path }.compactMap { file in
@@ -91,21 +91,21 @@ struct FolderWorkOrderTransport: WorkOrderTransport {
         }
     }
 
-    private static func order(in file: URL, size: Int) -> UnverifiedWorkOrder? {
+    private static func order(in file: URL, size: Int) -> WorkOrderAwaitingSignatureCheck? {
         switch file.pathExtension {
         case "order":
             guard size <= WorkOrderFile.maxBytes, let data = tryOrLog({ try Data(contentsOf: file) }) else {
                 return nil
             }
-            return UnverifiedWorkOrder(name: file.lastPathComponent, text: data)
+            return WorkOrderAwaitingSignatureCheck(name: file.lastPathComponent, text: data)
         case "bundle":
             let bundle = WorkOrderBundle(path: file.path)
             // Skip an archive that is still being copied. The next poll reads it again.
             guard let text = tryOrLog({ try bundle.orderText() }) else { return nil }
-            return UnverifiedWorkOrder(
+            return WorkOrderAwaitingSignatureCheck(
                 name: file.lastPathComponent,
                 text: text,
-                bundle: IncomingWorkOrderBundle { bundle }
+                bundle: WorkOrderBundleFetcher { bundle }
             )
         default: return nil
         }

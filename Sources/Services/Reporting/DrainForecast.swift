@@ -45,7 +45,7 @@ package struct DrainForecast: Encodable, Sendable {
     var findings: [FindingEntry]
     /// The orchestrator's own words for pods, PDBs and cordons, for use in messages. For example, Docker Swarm uses
     /// other words than Kubernetes.
-    private let wording: OrchestratorWording
+    private let wording: PlatformSpecificTerminology
 
     private enum CodingKeys: String, CodingKey {
         case apiVersion, kind, node, cordon, rounds, pods, findings
@@ -54,7 +54,7 @@ package struct DrainForecast: Encodable, Sendable {
     /// True if a finding blocks the drain.
     package var isBlocked: Bool { findings.contains { $0.severity == Finding.Severity.obstacle.rawValue } }
 
-    /// Predicts the drain of `node`. The node may already be cordoned in `cluster`, but `plan` was made as if it were
+    /// Predicts the drain of `node`. The node might already be cordoned in `cluster`, but `plan` was made as if it were
     /// schedulable.
     package init(_ plan: Plan, for node: String, in cluster: Cluster) {
         self.node = node

@@ -15,7 +15,7 @@ package struct NodeGanttBars: Sendable {
 
     package init(of plan: Plan) { timelines = NodeTimelines(of: plan) }
 
-    package mutating func add(_ events: [RecordedEvent]) {
+    package mutating func add(_ events: [TimestampedRunEvent]) {
         for entry in events { timelines.apply(entry.event, at: entry.at) }
     }
 

@@ -18,7 +18,7 @@ package struct NodeNotReadyPeriod: Hashable, Sendable, Codable {
 
 extension NodeNotReadyPeriod {
     /// Returns all periods in which the run saw a node as NotReady, the earliest first.
-    static func all(in events: [RecordedEvent], until end: Instant) -> [NodeNotReadyPeriod] {
+    static func all(in events: [TimestampedRunEvent], until end: Instant) -> [NodeNotReadyPeriod] {
         var periods: [NodeNotReadyPeriod] = []
         var open: [String: (index: Int, start: Instant)] = [:]
         for entry in events {

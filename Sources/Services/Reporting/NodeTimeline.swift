@@ -157,7 +157,7 @@ struct NodeTimeline {
         )
     }
 
-    /// Records that the run does no more work on the node. The node may still be cordoned.
+    /// Records that the run does no more work on the node. The node might still be cordoned.
     mutating func endWork(at instant: Instant, as state: NodePhase? = nil) {
         closePart(at: instant)
         endRecoveryTime(at: instant)

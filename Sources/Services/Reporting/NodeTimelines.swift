@@ -18,7 +18,7 @@ struct NodeTimelines {
 
     /// Builds the timelines from a run's events. Unfinished work ends at `end`. A node that is still cordoned counts as
     /// out of service until `now`.
-    init(of plan: Plan, events: [RecordedEvent], until end: Instant, now: Instant) {
+    init(of plan: Plan, events: [TimestampedRunEvent], until end: Instant, now: Instant) {
         self.init(of: plan)
         for entry in events { apply(entry.event, at: entry.at) }
         updateAll { $0.endWork(at: end) }
@@ -63,8 +63,8 @@ struct NodeTimelines {
         case .replanned(_, let waves): numberReplannedWaves(waves)
         case .waveFinished(let wave):
             wavesDone = wave
-            // Update all nodes, not only those of the finished wave. After replanning, a finished node may no longer be
-            // listed in its wave.
+            // Update all nodes, not only those of the finished wave. After replanning, a finished node might no longer
+            // be listed in its wave.
             updateAll { $0.recordRecovery(at: instant) }
         case .cordoned(let node): updateNode(node) { $0.cordon(at: instant) }
         case .drained(let node), .evacuated(let node): updateNode(node) { $0.drained(at: instant) }

@@ -5,13 +5,13 @@ import Rollout
 
 /// Builds the reports of one run from its journal and the records of `evenkeel watch`.
 package struct RunReportBuilder: Sendable {
-    private let entry: AvailabilityHistory.JournaledRun
+    private let entry: AvailabilityHistory.RunLoadedFromJournal
     private let watch: RecordedClusterHealth
     private let probes: [ProbeMeasurements]
     private let now: Instant
 
     package init(
-        _ entry: AvailabilityHistory.JournaledRun,
+        _ entry: AvailabilityHistory.RunLoadedFromJournal,
         watch: RecordedClusterHealth = RecordedClusterHealth(),
         probes: [ProbeMeasurements] = [],
         now: Instant

@@ -19,8 +19,13 @@ struct RunTimeSpan {
 
     /// Determines the run's interval, pauses and state from its journal. If no process is executing the run, it ends
     /// with its last entry.
-    init(of run: RunMetadata, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isActive: Bool = true)
-    {
+    init(
+        of run: RunMetadata,
+        events: [TimestampedRunEvent],
+        samples: [RunHealthSample],
+        now: Instant,
+        isActive: Bool = true
+    ) {
         let start = min(run.startedAt, events.first?.at ?? run.startedAt)
         interval = TimeRange(from: start, to: max(start, now))
         var lastSeen = start
@@ -69,7 +74,7 @@ struct RunTimeSpan {
         return HealthTimeline(dataPoints(from: samples).filter { $0.at < interval.end } + [end])
     }
 
-    private mutating func apply(_ entry: RecordedEvent) {
+    private mutating func apply(_ entry: TimestampedRunEvent) {
         switch entry.event {
         case .finished: end(.finished, reason: nil, at: entry.at)
         case .halted(let reason, _): end(interruptedFirst ? .interrupted : .halted, reason: reason, at: entry.at)

@@ -12,14 +12,14 @@ extension SingleRunReport {
     package init(
         run: RunMetadata,
         plan: Plan,
-        events: [RecordedEvent],
+        events: [TimestampedRunEvent],
         samples: [RunHealthSample],
         watch: RecordedClusterHealth = RecordedClusterHealth(),
         probes: [ProbeMeasurements] = [],
         now: Instant,
         isActive: Bool = true
     ) {
-        var entry = AvailabilityHistory.JournaledRun(run: run, plan: plan, events: events, samples: samples)
+        var entry = AvailabilityHistory.RunLoadedFromJournal(run: run, plan: plan, events: events, samples: samples)
         entry.isActive = isActive
         let history = AvailabilityHistory(cluster: run.cluster, watch: watch, runs: [entry], now: now)
         let (window, timelines) = (history.runs[0].window, history.runs[0].nodeTimelines)
@@ -42,7 +42,7 @@ extension SingleRunReport {
         leftOut = SkippedNodeEntry.all(of: plan, events)
         nodesNotReady = history.runs[0].nodesNotReady(about: .everything) ?? []
         nodesUnproven = timelines.unprovenNodes ?? []
-        notices = PlaybookStepReportNote.all(in: events)
+        notices = ReportNoteFromPlaybookStep.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
         mttr = ReliabilityMetrics.meanTimeToRepair(history.outages(in: time))?.seconds
@@ -61,8 +61,8 @@ extension SingleRunReport {
         )
     }
 
-    /// Counts evicted pods, not requests: a resumed run may evict a terminating pod a second time.
-    static func evictions(_ events: [RecordedEvent]) -> Int {
+    /// Counts evicted pods, not requests: a resumed run might evict a terminating pod a second time.
+    static func evictions(_ events: [TimestampedRunEvent]) -> Int {
         var uids: Set<String> = []
         for entry in events {
             switch entry.event {
@@ -78,7 +78,7 @@ extension SingleRunReport {
         return pods > 0 ? Double(evictions) / Double(pods) : nil
     }
 
-    private static func wavesFinished(_ events: [RecordedEvent]) -> Int {
+    private static func wavesFinished(_ events: [TimestampedRunEvent]) -> Int {
         var waves: Set<Int> = []
         for entry in events {
             if case .waveFinished(let wave) = entry.event { waves.insert(wave) }

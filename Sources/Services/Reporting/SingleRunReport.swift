@@ -11,7 +11,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     package var nodes: [Node]
     /// The work between waves: steps that run once, and the maintenance of machines without a Node object. Nil if there
     /// is none.
-    package var tasks: [TaskSummary]?
+    package var tasks: [BetweenWavesTaskSummary]?
     /// Affected workloads come first, by descending downtime. The rest is sorted by namespace and name.
     package var workloads: [Workload]
     /// The nodes that the user selected for the run, but that were skipped.
@@ -21,7 +21,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// The nodes that are back in service, but have not yet shown that they can start a pod.
     package var nodesUnproven: [String]
     /// The lines that playbook steps wrote for the report.
-    package var notices: [PlaybookStepReportNote]
+    package var notices: [ReportNoteFromPlaybookStep]
     /// The number of pods whose eviction or deletion the API server accepted.
     package var evictions: Int
     /// The number of eviction requests that the API server refused temporarily.

@@ -10,9 +10,9 @@ package struct SkippedNodeEntry: Hashable, Sendable, Codable {
 }
 
 extension SkippedNodeEntry {
-    /// Returns the skipped nodes: first the plan's, then the run's. Deleted nodes, up-to-date nodes and external
-    /// machines are not listed.
-    package static func all(of plan: Plan, _ events: [RecordedEvent]) -> [SkippedNodeEntry] {
+    /// Returns the skipped nodes: first the plan's, then the run's. Deleted nodes, up-to-date nodes and machines that
+    /// are no Nodes are not listed.
+    package static func all(of plan: Plan, _ events: [TimestampedRunEvent]) -> [SkippedNodeEntry] {
         let unlisted = Set(plan.nodes + plan.request.allMachines.map(\.name))
         var found: [SkippedNodeEntry] = []
         var named: Set<String> = []

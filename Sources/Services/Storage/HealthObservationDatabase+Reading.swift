@@ -11,7 +11,7 @@ extension HealthObservationDatabase {
             record.observedPeriods = all.filter { $0.end > window.start && $0.start < window.end }
             // If nothing was observed in `window`, also ignore the observations outside it.
             let around = record.observedPeriods.isEmpty ? [] : all
-            // The start of `window` may have no observations. So also load the last observed period before it. Assume
+            // The start of `window` might have no observations. So also load the last observed period before it. Assume
             // that the workloads and nodes of that period still exist.
             let before = all.filter { !$0.isEmpty && $0.end <= window.start }.max { $0.end < $1.end }
             let near = record.observedPeriods.isEmpty ? [] : [before].compactMap(\.self) + record.observedPeriods

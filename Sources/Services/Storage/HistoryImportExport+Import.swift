@@ -57,7 +57,7 @@ extension HistoryImportExport {
     }
 
     private static func store(_ history: ExportedHistoryParser, observationsIn db: Database) throws {
-        let merger = HealthObservationMerger(
+        let merger = ImportedHealthHistoryMerger(
             existing: try HealthObservationDatabase.observedPeriods(db),
             imported: history.spans.map {
                 TimeRange(from: Instant(milliseconds: $0.at ?? 0), to: Instant(milliseconds: $0.ended ?? 0))
@@ -94,7 +94,7 @@ extension HistoryImportExport {
     private static func store(
         _ imported: [ExportedHistoryLine],
         of id: Int64,
-        _ merger: HealthObservationMerger,
+        _ merger: ImportedHealthHistoryMerger,
         _ db: Database
     ) throws {
         let steps = imported.compactMap { line -> HealthTimeline.DataPoint? in

@@ -42,7 +42,7 @@ package enum HistoryImportExport {
         let terms =
             "SELECT terms.*, \(runColumns) FROM terms JOIN runs ON runs.id = terms.key ORDER BY terms.run, terms.id"
         for row in try Row.fetchAll(db, sql: terms) {
-            let ownership = RunOwnership(row)
+            let ownership = RunPeriodOnOneComputer(row)
             let sql = "SELECT count(*) FROM samples WHERE run = ?"
             let samples = try Int.fetchOne(db, sql: sql, arguments: [ownership.entriesKey]) ?? 0
             try write(
@@ -67,7 +67,7 @@ package enum HistoryImportExport {
     private static let runColumns = "started_at, started_by, cluster, plan"
 
     private static func entries(
-        of ownership: RunOwnership,
+        of ownership: RunPeriodOnOneComputer,
         _ db: Database,
         _ write: (String) throws -> Void
     ) throws -> Int {

@@ -10,7 +10,7 @@ import Glibc
 #endif
 
 /// Creates Evenkeel's database files so that only the file owner can access them. The files contain the output of
-/// playbook steps, which may include secrets.
+/// playbook steps, which might include secrets.
 enum OwnerOnlyDatabaseFile {
     /// Creates missing folders (0700) and the file (0600). An existing folder is restricted to its owner if it contains
     /// only Evenkeel's files.

@@ -2,7 +2,7 @@ import Foundation
 import GRDB
 import Support
 
-/// Opens an SQLite file without changing it. The file may be an archive, belong to another user, or be in use by an
+/// Opens an SQLite file without changing it. The file might be an archive, belong to another user, or be in use by an
 /// older release.
 enum ReadOnlySQLite {
     /// Opens the file read-only, so that later writes of other processes are visible.

@@ -59,7 +59,7 @@ final class ReservedDiskSpace: Sendable {
 }
 
 extension DatabaseError {
-    /// True if a full disk may be the cause. Includes I/O errors, which SQLite reports for an exceeded quota or when
+    /// True if a full disk might be the cause. Includes I/O errors, which SQLite reports for an exceeded quota or when
     /// its shared-memory file cannot grow.
     var mayBeDiskFull: Bool {
         switch extendedResultCode {

@@ -2,8 +2,8 @@ import GRDB
 
 /// Imports the runs of an exported history into a journal.
 ///
-/// Several computers may have executed one run in turn. Each computer's entries are imported completely or not at all,
-/// and are never mixed with another computer's entries.
+/// Several computers might have executed one run in turn. Each computer's entries are imported completely or not at
+/// all, and are never mixed with another computer's entries.
 struct RunImporter {
     private let history: HistoryImportExport.ExportedHistoryParser
     private let entries: [String?: [HistoryImportExport.ExportedHistoryLine]]
@@ -31,11 +31,11 @@ struct RunImporter {
     private func store(_ run: HistoryImportExport.ExportedHistoryLine, _ db: Database) throws {
         let id = run.id ?? ""
         let lines = entries[run.term ?? id, default: []].sorted { ($0.sequence ?? 0) < ($1.sequence ?? 0) }
-        var ownership = RunOwnership(id: run.term ?? "\(Self.legacyPrefix) \(id)", run: id, entriesKey: id)
+        var ownership = RunPeriodOnOneComputer(id: run.term ?? "\(Self.legacyPrefix) \(id)", run: id, entriesKey: id)
         (ownership.lastCopiedSequence, ownership.copiedUntil, ownership.previousID) = (
             run.sequence ?? 0, run.ended, run.from
         )
-        let known = try RunOwnership.all(of: id, db)
+        let known = try RunPeriodOnOneComputer.all(of: id, db)
         if run.term == nil, let present = known.first(where: { $0.entriesKey == id }) {
             // An older export does not name the computer that wrote it. Accept the export only if this journal has the
             // same entries.
@@ -52,7 +52,7 @@ struct RunImporter {
             }
             try db.execute(sql: "DELETE FROM terms WHERE id = ?", arguments: [present.id])
         } else if !known.isEmpty {
-            ownership.entriesKey = RunOwnership.entriesKey(for: ownership)
+            ownership.entriesKey = RunPeriodOnOneComputer.entriesKey(for: ownership)
         }
         try db.execute(
             sql: "INSERT OR IGNORE INTO runs (id, started_at, started_by, cluster, plan) VALUES (?, ?, ?, ?, ?)",
@@ -62,7 +62,7 @@ struct RunImporter {
         try insert(lines, under: ownership.entriesKey, db)
         for sample in samples[run.term ?? id, default: []] {
             try db.execute(
-                sql: HealthSampleRow.insertion,
+                sql: HealthSampleRowCodec.insertion,
                 arguments: [
                     ownership.entriesKey, sample.at, sample.kind, sample.name, sample.healthy, sample.wanted,
                     sample.workloads,
@@ -72,7 +72,7 @@ struct RunImporter {
         }
     }
 
-    /// The prefix of generated `RunOwnership` IDs. Exports from older Evenkeel releases have no IDs, so the import
+    /// The prefix of generated `RunPeriodOnOneComputer` IDs. Exports from older Evenkeel releases have no IDs, so the import
     /// generates them.
     private static let legacyPrefix = "earlier"
 
@@ -105,11 +105,11 @@ struct RunImporter {
         }
     }
 
-    /// Several computers may each execute a part of a run. True if the export has more entries for this part than the
-    /// journal. The journal may hold only a summary of another computer's part.
+    /// Several computers can each execute a part of a run. True if the export has more entries for this part than the
+    /// journal. The journal might hold only a summary of another computer's part.
     private func hasMoreEntries(
         _ lines: [HistoryImportExport.ExportedHistoryLine],
-        than ownership: RunOwnership,
+        than ownership: RunPeriodOnOneComputer,
         adopted: Int64,
         _ db: Database
     ) throws -> Bool {

@@ -2,9 +2,9 @@ import ClusterModel
 import GRDB
 package import Rollout
 
-/// How far a reader has read the journal of a run. The run may still be adding entries.
+/// How far a reader has read the journal of a run. The run might still be adding entries.
 package struct JournalReaderPosition: Hashable, Sendable {
-    /// The value of the `run` column in the run's new entries. It may change when another computer takes the run over.
+    /// The value of the `run` column in the run's new entries. It can change when another computer takes the run over.
     /// Nil before the first read.
     fileprivate var key: String?
     fileprivate var event: Int64 = 0
@@ -18,7 +18,7 @@ package struct JournalTail: Sendable {
     /// True if the entries are the whole run from its beginning. The reader must then discard everything that it has
     /// read before.
     package var isFromStart: Bool
-    package var events: [RecordedEvent]
+    package var events: [TimestampedRunEvent]
     /// The new health samples. If `isFromStart` is true, this has only the latest sample of each workload and PDB.
     package var samples: [RunHealthSample]
 }
@@ -30,7 +30,7 @@ extension SQLiteJournal {
     package func follow(_ run: String, from position: inout JournalReaderPosition) async throws -> JournalTail {
         let old = position
         let (tail, new) = try await read { [file] db in
-            let key = try RunOwnershipHistory(of: run, db).parts.last?.key ?? run
+            let key = try RunHistoryAcrossComputers(of: run, db).parts.last?.key ?? run
             var new = JournalReaderPosition()
             new.key = key
             new.event =
@@ -55,20 +55,20 @@ extension SQLiteJournal {
         behind position: Int64,
         _ db: Database,
         _ file: String
-    ) throws -> [RecordedEvent] {
+    ) throws -> [TimestampedRunEvent] {
         let last = "SELECT seal FROM events WHERE run = ? AND sequence = ?"
         var previous = try Int64.fetchOne(db, sql: last, arguments: [key, position]) ?? 0
         let sql =
             "SELECT sequence, at, event AS body, seal FROM events WHERE run = ? AND sequence > ? ORDER BY sequence"
         return try Row.fetchAll(db, sql: sql, arguments: [key, position]).map { row in
             previous = try verifiedChecksum(of: row, after: previous, key, file)
-            return RecordedEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
+            return TimestampedRunEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
         }
     }
 
     private static func samples(under key: String, after sequence: Int64, _ db: Database) throws -> [RunHealthSample] {
         let sql = "SELECT * FROM samples WHERE run = ? AND sequence > ? ORDER BY sequence"
-        return try Row.fetchAll(db, sql: sql, arguments: [key, sequence]).compactMap(HealthSampleRow.sample)
+        return try Row.fetchAll(db, sql: sql, arguments: [key, sequence]).compactMap(HealthSampleRowCodec.sample)
     }
 
     private static func lastSamples(of run: String, _ db: Database) throws -> [RunHealthSample] {
@@ -76,8 +76,8 @@ extension SQLiteJournal {
             SELECT * FROM samples WHERE sequence IN
               (SELECT max(sequence) FROM samples WHERE run = ? GROUP BY kind, subject) ORDER BY sequence
             """
-        return try RunOwnershipHistory(of: run, db).parts.flatMap { part in
-            try Row.fetchAll(db, sql: sql, arguments: [part.key]).compactMap(HealthSampleRow.sample)
+        return try RunHistoryAcrossComputers(of: run, db).parts.flatMap { part in
+            try Row.fetchAll(db, sql: sql, arguments: [part.key]).compactMap(HealthSampleRowCodec.sample)
         }
     }
 }

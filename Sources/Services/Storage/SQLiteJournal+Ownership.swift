@@ -3,7 +3,7 @@ import GRDB
 package import Rollout
 
 /// Handles runs that one computer has started and another computer has continued.
-extension SQLiteJournal: TransferableRunJournal {
+extension SQLiteJournal: JournalResumableOnAnotherComputer {
     package func ownershipID(of run: String) async throws -> String? {
         try await read { db in
             guard try Self.isOwn(run, db) else { return nil }
@@ -15,19 +15,19 @@ extension SQLiteJournal: TransferableRunJournal {
     /// Existing entries are kept.
     ///
     /// - Parameters:
-    ///   - remoteOwnershipID: the ID of the previous computer's `RunOwnership`, if it stored one.
+    ///   - remoteOwnershipID: the ID of the previous computer's `RunPeriodOnOneComputer`, if it stored one.
     ///   - instant: the copied events are complete until this time.
     package func takeOver(
         _ run: RunMetadata,
-        events: [RecordedEvent],
+        events: [TimestampedRunEvent],
         from remoteOwnershipID: String?,
         until instant: Instant
     ) async throws {
         let texts = try events.map { (entry: $0, text: try Self.text($0.event)) }
         try await write { db in
-            try RunOwnership.archiveCurrent(run.id, db)
+            try RunPeriodOnOneComputer.archiveCurrent(run.id, db)
             try Self.insert(run, db)
-            var own = try RunOwnership.next(of: run.id, key: run.id, db)
+            var own = try RunPeriodOnOneComputer.next(of: run.id, key: run.id, db)
             own.lastCopiedSequence = try Self.insert(texts, key: run.id, db)
             (own.copiedUntil, own.previousID) = (instant.milliseconds, remoteOwnershipID)
             try own.insert(db)
@@ -38,17 +38,17 @@ extension SQLiteJournal: TransferableRunJournal {
     /// cluster.
     package func recordRemoteEnd(
         _ run: RunMetadata,
-        events: [RecordedEvent],
+        events: [TimestampedRunEvent],
         of remoteOwnershipID: String,
         until instant: Instant
     ) async throws {
         let texts = try events.map { (entry: $0, text: try Self.text($0.event)) }
         try await write { db in
-            let known = try RunOwnership.all(of: run.id, db)
+            let known = try RunPeriodOnOneComputer.all(of: run.id, db)
             if known.contains(where: { $0.id == remoteOwnershipID }) { return }
-            var other = RunOwnership(id: remoteOwnershipID, run: run.id, entriesKey: "")
-            other.entriesKey = RunOwnership.entriesKey(for: other)
-            try RunOwnership.copyRun(run.id, to: other.entriesKey, db)
+            var other = RunPeriodOnOneComputer(id: remoteOwnershipID, run: run.id, entriesKey: "")
+            other.entriesKey = RunPeriodOnOneComputer.entriesKey(for: other)
+            try RunPeriodOnOneComputer.copyRun(run.id, to: other.entriesKey, db)
             other.lastCopiedSequence = try Self.insert(texts, key: other.entriesKey, db)
             other.copiedUntil = instant.milliseconds
             try other.insert(db)
@@ -58,7 +58,7 @@ extension SQLiteJournal: TransferableRunJournal {
     /// True if the run was started with this journal, and its plan was not taken from the cluster or imported.
     package func wasStartedHere(_ run: String) async throws -> Bool {
         try await read { db in
-            try Self.isOwn(run, db) && RunOwnership.all(of: run, db).allSatisfy { $0.copiedUntil == nil }
+            try Self.isOwn(run, db) && RunPeriodOnOneComputer.all(of: run, db).allSatisfy { $0.copiedUntil == nil }
         }
     }
 
@@ -75,7 +75,7 @@ extension SQLiteJournal: TransferableRunJournal {
     ///
     /// - Returns: the sequence number of the last inserted event.
     private static func insert(
-        _ entries: [(entry: RecordedEvent, text: String)],
+        _ entries: [(entry: TimestampedRunEvent, text: String)],
         key: String,
         _ db: Database
     ) throws -> Int64 {

@@ -12,7 +12,7 @@ extension SQLiteJournal: RunJournal {
                 return
             }
             try Self.insert(run, db)
-            try RunOwnership.next(of: run.id, key: run.id, db).insert(db)
+            try RunPeriodOnOneComputer.next(of: run.id, key: run.id, db).insert(db)
         }
     }
 
@@ -55,8 +55,8 @@ extension SQLiteJournal: RunJournal {
         if samples.isEmpty { return }
         try await writeUnsynced { [file] db in
             try Self.require(run, db, file)
-            let statement = try db.makeStatement(sql: HealthSampleRow.insertion)
-            for sample in samples { try statement.execute(arguments: HealthSampleRow.arguments(sample, run: run)) }
+            let statement = try db.makeStatement(sql: HealthSampleRowCodec.insertion)
+            for sample in samples { try statement.execute(arguments: HealthSampleRowCodec.arguments(sample, run: run)) }
         }
     }
 
@@ -92,7 +92,7 @@ extension SQLiteJournal: RunJournal {
 
     /// Returns the events needed to resume the run. A read-only journal returns the full history from all computers
     /// instead.
-    package func events(of run: String) async throws -> [RecordedEvent] {
+    package func events(of run: String) async throws -> [TimestampedRunEvent] {
         if isReadOnly { return try await fullHistory(of: run) }
         return try await read { [file] db in
             try Self.isOwn(run, db)
@@ -100,7 +100,7 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    package func fullHistory(of run: String) async throws -> [RecordedEvent] {
+    package func fullHistory(of run: String) async throws -> [TimestampedRunEvent] {
         try await read { [file] db in try Self.eventsOfAllOwnerships(of: run, db, file) }
     }
 
@@ -116,11 +116,11 @@ extension SQLiteJournal: RunJournal {
             let marks = names.map { $0.map { _ in "?" }.joined(separator: ", ") }
             let choice = marks.map { "AND kind = 'workload' AND subject IN (\($0))" } ?? ""
             let sql = "SELECT * FROM samples WHERE run = ? AND at <= ? \(choice) ORDER BY sequence"
-            let chain = try RunOwnershipHistory(of: run, db)
+            let chain = try RunHistoryAcrossComputers(of: run, db)
             return try (chain.sampleOnlyParts + chain.parts).flatMap { part in
                 let bounds: StatementArguments = [part.key, part.takenOverAt ?? .max]
                 return try Row.fetchAll(db, sql: sql, arguments: bounds + StatementArguments(names ?? [])).map { row in
-                    guard let sample = HealthSampleRow.sample(row) else {
+                    guard let sample = HealthSampleRowCodec.sample(row) else {
                         throw HistoryDatabaseError.unreadable(file: file, run: run, sequence: row["sequence"])
                     }
                     return sample
@@ -129,8 +129,8 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    static func eventsOfAllOwnerships(of run: String, _ db: Database, _ file: String) throws -> [RecordedEvent] {
-        try RunOwnershipHistory(of: run, db).parts.flatMap { part in
+    static func eventsOfAllOwnerships(of run: String, _ db: Database, _ file: String) throws -> [TimestampedRunEvent] {
+        try RunHistoryAcrossComputers(of: run, db).parts.flatMap { part in
             let events = try events(under: part.key, after: part.lastSkippedSequence, db, file)
             return part.takenOverAt.map { end in events.filter { $0.at.milliseconds <= end } } ?? events
         }
@@ -144,19 +144,19 @@ extension SQLiteJournal: RunJournal {
         after first: Int64,
         _ db: Database,
         _ file: String
-    ) throws -> [RecordedEvent] {
+    ) throws -> [TimestampedRunEvent] {
         let sql = "SELECT sequence, at, event AS body, seal FROM events WHERE run = ? ORDER BY sequence"
         var previous: Int64 = 0
         return try Row.fetchAll(db, sql: sql, arguments: [key]).compactMap { row in
             previous = try verifiedChecksum(of: row, after: previous, key, file)
             guard row["sequence"] > first else { return nil }
-            return RecordedEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
+            return TimestampedRunEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
         }
     }
 }
 
 /// An action that a run was about to perform.
-package struct JournaledPendingEffect: Hashable, Sendable {
+package struct IntendedActionJournalEntry: Hashable, Sendable {
     /// The entry's position in the run's journal. Upcoming actions and events share one numbering.
     package var sequence: Int64
     package var at: Instant
@@ -167,11 +167,11 @@ package struct JournaledPendingEffect: Hashable, Sendable {
 
 extension SQLiteJournal {
     /// Returns the entries that the run wrote just before each action, the earliest first. Used for audits.
-    package func intents(of run: String) async throws -> [JournaledPendingEffect] {
+    package func intents(of run: String) async throws -> [IntendedActionJournalEntry] {
         try await read { [file] db in
             let sql = "SELECT sequence, at, effect AS body FROM intents WHERE run = ? ORDER BY sequence"
             return try Row.fetchAll(db, sql: sql, arguments: [run]).map { row in
-                JournaledPendingEffect(
+                IntendedActionJournalEntry(
                     sequence: row["sequence"],
                     at: Instant(milliseconds: row["at"]),
                     effect: try Self.value(in: row, of: run, file)

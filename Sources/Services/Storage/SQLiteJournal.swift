@@ -5,7 +5,7 @@ import Support
 /// The journal of runs in one SQLite file. Several processes may read it while one writes.
 ///
 /// Each write is synced to disk before the call returns. Health samples are the exception: they survive a crash, but a
-/// power loss may lose the latest ones.
+/// power loss might lose the latest ones.
 ///
 /// 1 MiB is reserved for when the disk is full; see ``isLowOnSpace``.
 package final class SQLiteJournal: Sendable {
@@ -138,8 +138,8 @@ extension SQLiteJournal {
     /// Makes SQLite checkpoint the WAL early from now on, so that the WAL is reused instead of growing.
     private static func limitLogGrowth(_ db: Database) throws {
         try db.execute(sql: "PRAGMA wal_autocheckpoint = 16")
-        // Ignore errors: the checkpoint fails if another process is reading, or if the file would grow. A later one may
-        // succeed.
+        // Ignore errors: the checkpoint fails if another process is reading, or if the file would grow. A later one
+        // might succeed.
         tryOrLog { try db.execute(sql: "PRAGMA wal_checkpoint(PASSIVE)") }
     }
 

@@ -40,7 +40,7 @@ extension Contract {
                 for number in 0..<3 {
                     var pod = ManifestBuilder.pod("p\(number)")
                     if number >= budget.ready {
-                        pod["metadata", "annotations"] = [PodTimingAnnotation.readySeconds: "never"]
+                        pod["metadata", "annotations"] = [FakePodLifecycleAnnotations.readySeconds: "never"]
                         pod["spec", "containers"] = [Self.containerWithFailingProbe]
                     }
                     try await server.create(path, pod)

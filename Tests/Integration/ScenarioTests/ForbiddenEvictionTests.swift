@@ -62,7 +62,7 @@ extension TestCluster {
 
     /// Sets the hold annotation on a node or a pod.
     fileprivate func holding(_ name: String, until end: String) -> TestCluster {
-        with(name, "metadata.annotations", [MaintenanceHoldAnnotation.annotation: .string(end)])
+        with(name, "metadata.annotations", [KeepNodeInServiceAnnotation.annotation: .string(end)])
     }
 }
 

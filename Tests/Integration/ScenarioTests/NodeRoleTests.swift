@@ -278,7 +278,7 @@ private enum ExternalMaintenanceCases {
         PlanCase("a node is not Ready since its condition has changed, and not since its last heartbeat")
             .given(TestCluster().nodes(["a"]).nodes(["b"], status: ["conditions": [silent]]))
             .inCluster { $0.nodes.map(\.notReadySince) == [nil, Instant(milliseconds: 300_000)] }
-        let hold = [MaintenanceHoldAnnotation.annotation: "2099-01-01"]
+        let hold = [KeepNodeInServiceAnnotation.annotation: "2099-01-01"]
         let others = TestCluster().nodes(["a", "c"], labels: master)
         PlanCase("a control-plane node that is held stays in service, so the others can leave")
             .given(others.nodes(["b"], labels: master, annotations: hold)).waves([["a"], ["c"]]).blocks(["b"])

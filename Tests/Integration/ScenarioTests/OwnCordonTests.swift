@@ -11,7 +11,7 @@ struct OwnCordonTests {
     private static let policy = MaintenancePolicy(waivers: [waiver])
     private static let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
     private static let hold: FakeAPIJSONValue = [
-        MaintenanceHoldAnnotation.annotation: "1970-01-03T00:00Z month-end run"
+        KeepNodeInServiceAnnotation.annotation: "1970-01-03T00:00Z month-end run"
     ]
 
     private static func cordoned(by owner: String?) -> TestCluster {

@@ -8,7 +8,7 @@ import Testing
 struct ReleaseChangeTableTests {
     /// Kinds that only controllers write. These controllers are upgraded with the cluster.
     private static let written = ["EndpointSlice", "Event", "Lease", "ReplicaSet"]
-    private static let facts = ReleaseChangeTable.kubernetes.facts.filter { fact in
+    private static let facts = KubernetesBreakingChangeTable.kubernetes.facts.filter { fact in
         !written.contains { fact.name.hasSuffix("/\($0)") }
     }
 
@@ -19,7 +19,7 @@ struct ReleaseChangeTableTests {
             let plan =
                 try situation
                 .plan(PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: fact.minor, patch: 1))))
-            let found = plan.findings.filter { $0.fact == ReleaseChangeID(fact) }
+            let found = plan.findings.filter { $0.fact == KubernetesBreakingChangeID(fact) }
             #expect(!found.isEmpty, "\(fact.minor) \(fact.component ?? "any") \(fact.name)")
             guard fact.severity == .blocking, let finding = found.first else { continue }
             #expect(finding.severity == .obstacle || fact.cleaner != nil || fact.when?.cgroups != nil, "\(fact.name)")
@@ -27,13 +27,13 @@ struct ReleaseChangeTableTests {
     }
 
     @Test func `only changes that the API cannot show have no example cluster`() {
-        let rest = ReleaseChangeTable.kubernetes.facts.filter { $0.situation == nil }
+        let rest = KubernetesBreakingChangeTable.kubernetes.facts.filter { $0.situation == nil }
         #expect(rest.allSatisfy { $0.kind == .etcd || $0.kind == .note || $0.when != nil }, "\(rest.map(\.name))")
         #expect(rest.count < 30)
     }
 }
 
-extension ReleaseChange {
+extension KubernetesBreakingChange {
     /// An affected cluster, one minor version older. Nil if the API does not show whether a cluster is affected.
     fileprivate var situation: TestCluster? {
         if kind == .gate, when == nil { return controlPlane(["--feature-gates=Other=true,\(name)=\(set ?? "true")"]) }
@@ -54,7 +54,7 @@ extension ReleaseChange {
         return "\(argument)=\(when?.values?.first ?? (when?.except == nil ? "x" : "aws"))"
     }
 
-    private func meeting(_ when: Condition) -> TestCluster? {
+    private func meeting(_ when: AffectedClusterCriteria) -> TestCluster? {
         if let runtime = when.runtime {
             let version = when.before == "1.7.2" ? "1.6.9" : when.before == "2" ? "1.7.24" : "1.5.9"
             return controlPlane(info: ["containerRuntimeVersion": "\(runtime)://\(version)"])

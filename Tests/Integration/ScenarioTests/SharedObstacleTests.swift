@@ -31,7 +31,7 @@ struct SharedObstacleTests {
             .given(cluster(at: "1.33.4")).upgrade(to: "1.34.3").waiving(.versionNote, servers).takes(count: 4)
         PlanCase("etcd that the plan upgrades on its way is no obstacle to a later minor")
             .given(cluster(at: "1.33.4", etcd: "3.5.26-0")).upgrade(to: "1.37.1").obstacles([])
-        let trial = TrialPhase(
+        let trial = EmulatedVersionUpgradePhase(
             .trial,
             from: Version(major: 1, minor: 33, patch: 4),
             to: Version(major: 1, minor: 34, patch: 3)
@@ -58,7 +58,7 @@ struct SharedObstacleTests {
             cluster: try situation.cluster(),
             policy: MaintenancePolicy(),
             request: PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3))),
-            playbook: text.map { EmbeddedPlaybook(file: "upgrade.yaml", text: $0) },
+            playbook: text.map { PlaybookStoredInPlan(file: "upgrade.yaml", text: $0) },
             createdAt: situation.now
         ).plan()
         #expect(plan.nodes.count == (isPlanned ? 4 : 0))

@@ -19,7 +19,7 @@ import Testing
         ("amd.feature.node.kubernetes.io/gpu", "1", false),
     ])
     func `only user-defined labels are copied`(key: String, value: String, isCopied: Bool) {
-        let traits = CustomNodeMetadata(labels: [key: value], taints: [], of: ["w-1", "10.0.0.1"])
+        let traits = UserDefinedNodeMetadata(labels: [key: value], taints: [], of: ["w-1", "10.0.0.1"])
         #expect(traits.labels == (isCopied ? [key: value] : [:]))
     }
 
@@ -33,7 +33,7 @@ import Testing
     ])
     func `only user-defined taints are copied`(key: String, isCopied: Bool) {
         let taint = Taint(key: key, effect: .noSchedule)
-        #expect(CustomNodeMetadata(labels: [:], taints: [taint], of: []).taints == (isCopied ? [taint] : []))
+        #expect(UserDefinedNodeMetadata(labels: [:], taints: [taint], of: []).taints == (isCopied ? [taint] : []))
     }
 
     @Test(arguments: [
@@ -44,7 +44,7 @@ import Testing
         ("machine.openshift.io/machine", false), ("weave.works/kured-reboot-in-progress", false),
     ])
     func `only user-defined annotations are copied`(key: String, isCopied: Bool) {
-        let traits = CustomNodeMetadata(labels: [:], taints: [], annotations: [key: "x"], of: [])
+        let traits = UserDefinedNodeMetadata(labels: [:], taints: [], annotations: [key: "x"], of: [])
         #expect(traits.annotations == (isCopied ? [key: "x"] : [:]))
     }
 

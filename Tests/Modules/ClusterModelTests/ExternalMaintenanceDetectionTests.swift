@@ -11,7 +11,7 @@ struct ExternalMaintenanceDetectionTests {
         case condition(String)
     }
 
-    private func work(_ markers: [NodeMarker]) -> ExternalMaintenance? {
+    private func work(_ markers: [NodeMarker]) -> NodeMaintenanceByOthers? {
         var (labels, annotations, conditions, taints): (Labels, Labels, [String: String], [Taint]) = ([:], [:], [:], [])
         for marker in markers {
             switch marker {
@@ -21,7 +21,7 @@ struct ExternalMaintenanceDetectionTests {
             case .condition(let type): conditions[type] = ""
             }
         }
-        return ExternalMaintenance(labels: labels, annotations: annotations, taints: taints, conditions: conditions)
+        return NodeMaintenanceByOthers(labels: labels, annotations: annotations, taints: taints, conditions: conditions)
     }
 
     private static func openShift(_ key: String, _ value: String) -> NodeMarker {
@@ -32,7 +32,7 @@ struct ExternalMaintenanceDetectionTests {
     private static let aws = "aws-node-termination-handler"
 
     /// The markers of each tool, taken from its source code and documentation.
-    static let activeMarkers: [(name: String, stage: ExternalMaintenance.State, signs: [NodeMarker])] = [
+    static let activeMarkers: [(name: String, stage: NodeMaintenanceByOthers.State, signs: [NodeMarker])] = [
         ("the machine-config operator", .working, [openShift("state", "Degraded")]),
         ("the machine-config operator", .working, [openShift("state", "Done")] + drain),
         ("kured", .working, [.annotation("weave.works/kured-reboot-in-progress", "2026-12-01T00:00:00Z")]),
@@ -74,7 +74,7 @@ struct ExternalMaintenanceDetectionTests {
     @Test(arguments: activeMarkers)
     func `markers on a node identify the tool that maintains it`(
         name: String,
-        stage: ExternalMaintenance.State,
+        stage: NodeMaintenanceByOthers.State,
         markers: [NodeMarker]
     ) {
         #expect(work(markers)?.agent == name)

@@ -63,7 +63,7 @@ import Testing
     @Test func `omitted keys have their defaults`() throws {
         let playbook = try load("name: a\nsteps: [{name: s, run: x}]")
         let step = PlaybookStep(name: "s", run: "x")
-        #expect(playbook == Playbook(name: "a", stages: [StepsForNodeRoles(steps: [step])], file: "p.yaml"))
+        #expect(playbook == Playbook(name: "a", stages: [RoleSpecificPlaybookSteps(steps: [step])], file: "p.yaml"))
         #expect(step.timeout == .seconds(300) && step.retries == 0 && step.become && !step.reboot)
         for role in PlaybookNodeRole.ofNodes { #expect(playbook.steps(for: role) == [step]) }
     }

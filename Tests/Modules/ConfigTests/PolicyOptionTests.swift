@@ -16,11 +16,11 @@ struct PolicyOptionTests {
 
     private func policy(_ text: String, typed: [String] = [], for key: String = "") throws -> PolicySettings {
         var policy = try Settings.load(file: "e.yaml", text: "policy: {\(text)}").policy
-        try PolicyOption.table.first { $0.key == key }?.applyFlag(typed, &policy)
+        try PolicySettingDefinition.table.first { $0.key == key }?.applyFlag(typed, &policy)
         return policy
     }
 
-    @Test(arguments: PolicyOption.table.filter { $0.flag != nil }.map(\.key))
+    @Test(arguments: PolicySettingDefinition.table.filter { $0.flag != nil }.map(\.key))
     func `a flag has the same effect as its settings key`(key: String) throws {
         let sample = try #require(Self.samples[key])
         let written = try policy("\(key): \(sample.written)")

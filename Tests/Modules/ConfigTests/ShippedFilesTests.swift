@@ -90,7 +90,7 @@ extension Playbook {
         (settings.policy.pools, settings.policy.canary, settings.policy.waivers, settings.ssh.explicitKeys) = (
             [], nil, [], []
         )
-        #expect(settings.machines == [ExternalMachine(name: "etcd-1", address: "10.20.0.31", role: .etcd)])
+        #expect(settings.machines == [NonNodeControlPlaneMachine(name: "etcd-1", address: "10.20.0.31", role: .etcd)])
         settings.machines = []
         #expect(settings == .default)
     }

@@ -59,7 +59,7 @@ final class ECSRunHarness: Sendable {
     }
 
     /// Executes the plan. Kills and restarts the run after each duration in `pauses`.
-    func run(_ plan: Plan, killedAfter pauses: [Duration] = []) throws -> RunConclusion? {
+    func run(_ plan: Plan, killedAfter pauses: [Duration] = []) throws -> RunFinalStatus? {
         for pause in pauses {
             let end = try play { try await self.runUntil(self.stage.now + pause, plan) }
             if let end, let conclusion = end { return conclusion }
@@ -68,7 +68,7 @@ final class ECSRunHarness: Sendable {
     }
 
     /// Drains one host, as `evenkeel drain` does.
-    func drain(_ node: String) throws -> RunConclusion? {
+    func drain(_ node: String) throws -> RunFinalStatus? {
         try play {
             let cluster = try await self.connect()
             let plan = Planner(
@@ -98,8 +98,8 @@ final class ECSRunHarness: Sendable {
     }
 
     /// Executes the plan until `end`. Nil if the run has not finished by then.
-    private func runUntil(_ end: Instant, _ plan: Plan) async throws -> RunConclusion? {
-        try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
+    private func runUntil(_ end: Instant, _ plan: Plan) async throws -> RunFinalStatus? {
+        try await withThrowingTaskGroup(of: RunFinalStatus?.self) { group in
             group.addTask { try await self.makeExecutor(plan).run() }
             group.addTask {
                 try await self.stage.sleep(until: end)
@@ -111,7 +111,7 @@ final class ECSRunHarness: Sendable {
     }
 
     private func makeExecutor(_ plan: Plan) async throws -> RunExecutor {
-        let outline = RunSpec(
+        let outline = RunStateMachineConfiguration(
             waves: plan.waves,
             steps: Dictionary(uniqueKeysWithValues: plan.nodes.map { ($0, ["service"]) }),
             pace: .wave,
@@ -126,7 +126,7 @@ final class ECSRunHarness: Sendable {
         }
         let run = RunMetadata(id: "run-1", startedAt: Self.start, startedBy: "kim@desk", cluster: "shop", plan: "")
         return RunExecutor(
-            RunSetup(
+            RunExecutorConfiguration(
                 run: run,
                 spec: outline,
                 jobs: Dictionary(uniqueKeysWithValues: jobs),
@@ -160,7 +160,7 @@ extension ECSRunHarness: NodeShell {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        stepGuard: StepGuard
+        stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         maintainedHosts.withLock { $0.append(node.node) }
         setConnection(of: node.node, false)
@@ -183,15 +183,15 @@ extension ECSRunHarness: NodeShell {
 }
 
 private final class InMemoryRunJournal: RunJournal {
-    private let record = Mutex<(runs: [RunMetadata], events: [RecordedEvent])>(([], []))
+    private let record = Mutex<(runs: [RunMetadata], events: [TimestampedRunEvent])>(([], []))
 
     func begin(_ run: RunMetadata) async throws { record.withLock { $0.runs.insert(run, at: 0) } }
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
     func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
-        record.withLock { $0.events.append(RecordedEvent(at: instant, event: event)) }
+        record.withLock { $0.events.append(TimestampedRunEvent(at: instant, event: event)) }
     }
     func recordSamples(_ samples: [RunHealthSample], run: String) async throws {}
     func runs() async throws -> [RunMetadata] { record.withLock(\.runs) }
-    func events(of run: String) async throws -> [RecordedEvent] { record.withLock(\.events) }
+    func events(of run: String) async throws -> [TimestampedRunEvent] { record.withLock(\.events) }
     func samples(of run: String) async throws -> [RunHealthSample] { [] }
 }

@@ -246,7 +246,7 @@ struct BadInputTests {
     ) throws {
         let settings = try Settings.load(file: "e.yaml", text: text)
         let (idle, site) = (
-            try PolicyFlagParser<PlanCommandFlagSet>.parse(options.unwrapped).systemOptions,
+            try PolicyFlagParser<PlanCommandPolicyFlags>.parse(options.unwrapped).systemOptions,
             try ClusterOptions.parse([])
         )
         guard let clue else { return try site.requireEffect(of: idle, settings) }

@@ -45,7 +45,7 @@ extension EndToEndTests {
 
         @Test func `a node is back once its network agent is Ready again, and no sooner`() async throws {
             let spec: FakeAPIJSONValue = ["tolerations": [["operator": "Exists"]]]
-            let agent = FakePodTemplate(annotations: [PodTimingAnnotation.readySeconds: "1"], spec: spec)
+            let agent = FakePodTemplate(annotations: [FakePodLifecycleAnnotations.readySeconds: "1"], spec: spec)
             try await SSHClusterFixture.planned(
                 cluster: SSHClusterFixture.cluster().adding([.daemonSet("kube-system", "cni", pod: agent)])
             ) {

@@ -36,7 +36,7 @@ struct LogLineTests {
             "UserError", "Wrapper(cause: refused, file: plan.json)", "SSHError.timedOut(banner, after: 2000ms)",
             "DecodingError.dataCorrupted",
         ]
-        #expect(errors.map(ErrorSummary.text) == expected)
+        #expect(errors.map(RedactedErrorFormatter.text) == expected)
     }
 
     @Test func `log options after two dashes belong to the other program`() {

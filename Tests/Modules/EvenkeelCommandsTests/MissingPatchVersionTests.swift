@@ -8,7 +8,7 @@ import Testing
 /// Checks that a playbook that installs packages requires a patch number for every version on the upgrade path.
 struct MissingPatchVersionTests {
     private func plan(to target: String, through versions: [String]) throws -> Plan {
-        var plan = HopPlanner(
+        var plan = SinglePassWavePlanner(
             cluster: Cluster(nodes: []),
             policy: MaintenancePolicy(),
             request: PlanRequest(purpose: .upgrade(to: try #require(Version(target)))),

@@ -27,7 +27,7 @@ extension EndToEndTests {
         }
 
         /// - Parameter annotation: the annotation that another user sets on the node after planning.
-        @Test(arguments: ["example.com/note", Node.cordonOwnerAnnotation, MaintenanceHoldAnnotation.annotation])
+        @Test(arguments: ["example.com/note", Node.cordonOwnerAnnotation, KeepNodeInServiceAnnotation.annotation])
         func `a run accepts the planning user's cordon, but no later cordon or hold of another user`(
             annotation: String
         ) async throws {
@@ -35,7 +35,7 @@ extension EndToEndTests {
                 try await site.run("cordon worker-1")
                 try await site.plan()
                 let value =
-                    annotation == MaintenanceHoldAnnotation.annotation
+                    annotation == KeepNodeInServiceAnnotation.annotation
                     ? "2099-01-01T00:00Z month-end run" : "lee@bastion"
                 await site.annotate("worker-1", FakeAPIJSONValue([annotation: value]))
                 let isOwn = annotation == "example.com/note"

@@ -23,11 +23,11 @@ struct PlaybookInputSourceTests {
         """
 
     private func plan(_ playbook: String = Self.text) -> Plan {
-        var plan = HopPlanner(
+        var plan = SinglePassWavePlanner(
             cluster: .init(nodes: []),
             policy: MaintenancePolicy(),
             request: PlanRequest(purpose: .maintenance),
-            playbook: EmbeddedPlaybook(file: "patch.yaml", text: playbook, inputs: ["MIRROR": "http://own"]),
+            playbook: PlaybookStoredInPlan(file: "patch.yaml", text: playbook, inputs: ["MIRROR": "http://own"]),
             createdAt: .init(milliseconds: 0)
         ).plan()
         plan.waves = []
@@ -125,7 +125,7 @@ struct PlaybookInputSourceTests {
     @Test func `an edited playbook is reported, with instructions to use the new version`() async throws {
         try await ScratchFolder.with { scratch in
             try scratch.write(Self.text, to: "patch.yaml")
-            let attached = EmbeddedPlaybook(file: "patch.yaml", in: scratch.folder, text: Self.text)
+            let attached = PlaybookStoredInPlan(file: "patch.yaml", in: scratch.folder, text: Self.text)
             #expect(attached.changeWarning(abortCommand: "evenkeel abort") == nil)
             try scratch.write(Self.text + "# corrected\n", to: "patch.yaml")
             let note = try #require(attached.changeWarning(abortCommand: "evenkeel abort"))
@@ -139,7 +139,9 @@ struct PlaybookInputSourceTests {
 
     @Test func `an upload file that changes between two nodes is reported once`() {
         func hand(_ files: [String: String]?) -> RunEvent {
-            .sessionStarted(by: RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: files))
+            .sessionStarted(
+                by: RunStartOrResumeRecord(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: files)
+            )
         }
         let first = UploadedFileTracker([hand(["a.deb": "1", "b.deb": "1"])])
         let changes = first.changes(in: ["a.deb": "2", "b.deb": "1", "c.deb": "1"], abort: "evenkeel abort")
@@ -154,7 +156,14 @@ struct PlaybookInputSourceTests {
     }
 
     @Test func `out-of-service nodes that got the old file are reported with a fix`() throws {
-        let hand = RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: ["a.deb": "1"])
+        let hand = RunStartOrResumeRecord(
+            user: "ops@a",
+            process: 1,
+            release: "1",
+            plan: "",
+            steps: [],
+            files: ["a.deb": "1"]
+        )
         let report = PlaybookStepResult(name: "bring", outcome: .done)
         let events: [RunEvent] = [
             .sessionStarted(by: hand), .stepFinished(node: "w-1", step: 0, report: report), .uncordoned(node: "w-1"),

@@ -101,7 +101,7 @@ struct SSHAccessResolverTests {
     // MARK: Keys
 
     private func host(_ lines: String, home: String) throws -> ResolvedSSHHost {
-        var surroundings = SSHConfigSystemAccess(home: home, localUser: "ops")
+        var surroundings = SSHConfigLocalEnvironment(home: home, localUser: "ops")
         surroundings.contents = { _ in lines }
         return try SSHConfig(file: "config", surroundings).host("w1")
     }

@@ -19,7 +19,7 @@ struct ScriptedLoadBalancerTests {
     @Test func `a host is closed to traffic only once it is idle`() async throws {
         try await ScratchFolder.with { scratch in
             let shut = "touch '\(scratch.path("shut"))'"
-            let balancer = ShellControlledLoadBalancer(settings(in: scratch, shut: shut), machines: [], shell: nil)
+            let balancer = ScriptBasedLoadBalancerClient(settings(in: scratch, shut: shut), machines: [], shell: nil)
             try scratch.write("", to: "served-web-1")
             #expect(try await !balancer.finishDraining("web-1"))
             #expect(try scratch.contents()["shut"] == nil)
@@ -31,7 +31,7 @@ struct ScriptedLoadBalancerTests {
     @Test func `a connection that arrives just before the host is closed is waited for`() async throws {
         try await ScratchFolder.with { scratch async throws in
             let shut = "touch '\(scratch.path("served"))-'\"$HOST\""
-            let balancer = ShellControlledLoadBalancer(settings(in: scratch, shut: shut), machines: [], shell: nil)
+            let balancer = ScriptBasedLoadBalancerClient(settings(in: scratch, shut: shut), machines: [], shell: nil)
             #expect(try await !balancer.finishDraining("web-1"))
         }
     }

@@ -4,7 +4,7 @@ import Execution
 import Planning
 import Rollout
 
-extension RunSpec {
+extension RunStateMachineConfiguration {
     /// Creates a spec in which every node has the same steps.
     init(_ waves: [[String]], steps: [String] = ["patch"]) {
         self.init(
@@ -31,7 +31,7 @@ extension RunSpec {
 }
 
 extension RunStateMachine {
-    init(_ spec: RunSpec, after events: [RunEvent], at instant: Instant = RunSimulation.start) {
+    init(_ spec: RunStateMachineConfiguration, after events: [RunEvent], at instant: Instant = RunSimulation.start) {
         self.init(spec)
         for event in events { apply(event, at: instant) }
     }
@@ -68,7 +68,7 @@ extension Cluster {
     }
 }
 
-extension RunConclusion {
+extension RunFinalStatus {
     /// The reason for the halt. Nil if the run did not halt.
     var whyHalted: String? { if case .halted(let reason) = self { reason } else { nil } }
 }

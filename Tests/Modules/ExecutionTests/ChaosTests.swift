@@ -72,8 +72,9 @@ struct ChaosTests {
 
     /// Replays the journal as `status` does. Expects a status text for each node, and the correct set of cordoned
     /// nodes.
-    private func expectConsistentStatus(_ simulation: RunSimulation, _ conclusion: RunConclusion?, _ comment: Comment) {
-        let outline = RunSpec(waves: simulation.outline.waves, steps: [:])
+    private func expectConsistentStatus(_ simulation: RunSimulation, _ conclusion: RunFinalStatus?, _ comment: Comment)
+    {
+        let outline = RunStateMachineConfiguration(waves: simulation.outline.waves, steps: [:])
         let rollout = RunStateMachine(outline, after: simulation.events, at: simulation.stage.now)
         if conclusion != nil { #expect(rollout.conclusion == conclusion, comment) }
         if case .halted(let reason) = conclusion { #expect(!reason.isEmpty, comment) }

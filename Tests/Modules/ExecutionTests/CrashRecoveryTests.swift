@@ -73,10 +73,10 @@ struct CrashRecoveryTests {
         #expect(moved > 0)
     }
 
-    @Test(arguments: [(900, RunConclusion.finished), (7200, .halted(reason: "connection refused"))])
+    @Test(arguments: [(900, RunFinalStatus.finished), (7200, .halted(reason: "connection refused"))])
     func `a run survives a reboot of the only control-plane node, but halts if the node stays down`(
         seconds: Int,
-        end: RunConclusion
+        end: RunFinalStatus
     ) throws {
         var voyage = RunSimulation(seed: 2, workers: 1, apps: 2)
         voyage.stepDuration = .seconds(seconds + 300)

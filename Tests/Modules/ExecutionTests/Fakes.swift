@@ -11,7 +11,7 @@ struct RunExecutorFixture {
     let control: FakeControl
     let shell: FakeShell
     let journal: FakeJournal
-    var outline: RunSpec
+    var outline: RunStateMachineConfiguration
     var preparations: [PlaybookStep] = []
     var steps = [PlaybookStep(name: "patch", run: "true")]
     var judge: any WaveValidator = AlwaysAcceptValidator()
@@ -25,12 +25,12 @@ struct RunExecutorFixture {
         past: [RunEvent] = []
     ) {
         (self.control, self.shell, journal) = (control, shell, FakeJournal(past))
-        outline = RunSpec(nodes.map { [$0] })
+        outline = RunStateMachineConfiguration(nodes.map { [$0] })
     }
 
-    func makeExecutor(report: @escaping @Sendable (RunUpdate) -> Void = { _ in }) -> RunExecutor {
+    func makeExecutor(report: @escaping @Sendable (RunProgressUpdate) -> Void = { _ in }) -> RunExecutor {
         RunExecutor(
-            RunSetup(run: .first, spec: outline, jobs: outline.nodeJobs(steps, after: preparations)),
+            RunExecutorConfiguration(run: .first, spec: outline, jobs: outline.nodeJobs(steps, after: preparations)),
             control: control,
             shell: shell,
             journal: journal,
@@ -162,13 +162,13 @@ actor FakeShell: NodeShell {
     private let endsWhenTold: Bool
     private let hanging = AsyncStream.makeStream(of: Void.self)
     private let outcomes = AsyncStream.makeStream(of: PlaybookStepResult.Outcome.self)
-    private let beforeScript: @Sendable (StepGuard) async throws -> Void
+    private let beforeScript: @Sendable (PlaybookStepPermissionCallbacks) async throws -> Void
 
     init(
         _ outcome: PlaybookStepResult.Outcome = .done,
         hangingOn stuck: String? = nil,
         endsWhenTold: Bool = false,
-        beforeScript: @escaping @Sendable (StepGuard) async throws -> Void = { _ in }
+        beforeScript: @escaping @Sendable (PlaybookStepPermissionCallbacks) async throws -> Void = { _ in }
     ) {
         (self.outcome, self.stuck, self.endsWhenTold, self.beforeScript) = (outcome, stuck, endsWhenTold, beforeScript)
     }
@@ -190,7 +190,7 @@ actor FakeShell: NodeShell {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        stepGuard: StepGuard
+        stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         try await beforeScript(stepGuard)
         performed.append("\(node.node) \(step.name)")
@@ -203,31 +203,31 @@ actor FakeShell: NodeShell {
         throw CancellationError()
     }
 
-    func runningScript(like step: PlaybookStep, on target: NodeSSHTarget, terminate: Bool) -> RunningScript? {
+    func runningScript(like step: PlaybookStep, on target: NodeSSHTarget, terminate: Bool) -> RunningScriptProcess? {
         guard target.node == stuck, endsWhenTold else { return nil }
         if terminate { outcomes.continuation.yield(.failed) }
-        return RunningScript(process: 7)
+        return RunningScriptProcess(process: 7)
     }
 }
 
 /// An in-memory journal that keeps intents and events in one list.
 actor FakeJournal: RunJournal {
-    private var recorded: [RecordedEvent]
+    private var recorded: [TimestampedRunEvent]
     private var lines: [String] = []
 
     init(_ past: [RunEvent] = []) {
-        recorded = past.map { RecordedEvent(at: RunSimulation.start, event: $0) }
+        recorded = past.map { TimestampedRunEvent(at: RunSimulation.start, event: $0) }
     }
 
     func begin(_ run: RunMetadata) {}
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) { lines.append("intent \(effect)") }
     func record(_ event: RunEvent, run: String, at instant: Instant) {
-        recorded.append(RecordedEvent(at: instant, event: event))
+        recorded.append(TimestampedRunEvent(at: instant, event: event))
         lines.append("event \(event)")
     }
     func recordSamples(_ samples: [RunHealthSample], run: String) {}
     func runs() -> [RunMetadata] { [] }
-    func events(of run: String) -> [RecordedEvent] { recorded }
+    func events(of run: String) -> [TimestampedRunEvent] { recorded }
     func samples(of run: String) -> [RunHealthSample] { [] }
     var events: [RunEvent] { recorded.map(\.event) }
 

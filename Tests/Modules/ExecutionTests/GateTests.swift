@@ -24,7 +24,7 @@ struct GateTests {
     }
 
     private func makeSimulation(
-        _ names: HealthGateNames,
+        _ names: HealthGatesByTrigger,
         _ gates: ScriptedGates,
         stable: Duration = .zero
     ) -> RunSimulation {
@@ -38,7 +38,7 @@ struct GateTests {
 
     @Test func `a gate that opens before its timeout only delays the run`() throws {
         let gates = ScriptedGates { $0 % 3 == 0 }
-        let names = HealthGateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"], end: ["errors"])
+        let names = HealthGatesByTrigger(start: ["errors"], waves: ["errors"], nodes: ["errors"], end: ["errors"])
         let events = try makeSimulation(names, gates).finish().events
         let opened = events.compactMap { if case .gatePassed(_, let position) = $0 { position } else { nil } }
         #expect(Set(opened) == [.start, .wave(1), .node("n001"), .wave(2), .node("n002"), .end])
@@ -47,7 +47,7 @@ struct GateTests {
     }
 
     @Test func `a gate that stays closed halts the run before any cordon, and resume checks it again`() throws {
-        var voyage = makeSimulation(HealthGateNames(waves: ["errors"]), ScriptedGates { _ in false })
+        var voyage = makeSimulation(HealthGatesByTrigger(waves: ["errors"]), ScriptedGates { _ in false })
         #expect(try voyage.runProcess()?.whyHalted?.contains("too many errors") == true)
         #expect(voyage.events.allSatisfy { !$0.isCordon })
         voyage.gates = ScriptedGates { _ in true }
@@ -55,7 +55,7 @@ struct GateTests {
     }
 
     @Test func `a node stays cordoned until its gate opens`() throws {
-        var voyage = makeSimulation(HealthGateNames(nodes: ["errors"]), ScriptedGates { _ in false })
+        var voyage = makeSimulation(HealthGatesByTrigger(nodes: ["errors"]), ScriptedGates { _ in false })
         #expect(try voyage.runProcess()?.whyHalted != nil)
         #expect(voyage.cordoned.contains("n001"))
         voyage.gates = ScriptedGates { _ in true }
@@ -64,13 +64,13 @@ struct GateTests {
 
     @Test func `a gate must stay open without interruption for its stable time`() throws {
         let gates = ScriptedGates { $0 != 3 }
-        try makeSimulation(HealthGateNames(start: ["errors"]), gates, stable: .seconds(20)).finish()
+        try makeSimulation(HealthGatesByTrigger(start: ["errors"]), gates, stable: .seconds(20)).finish()
         // Two open checks, one closed check, then a check every 5 seconds for 20 seconds.
         #expect(gates.checkCount.withLock { $0 } == 8)
     }
 
     @Test func `a run recovers from a crash during a gate check`() throws {
-        let names = HealthGateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"])
+        let names = HealthGatesByTrigger(start: ["errors"], waves: ["errors"], nodes: ["errors"])
         for death in stride(from: 1, through: 120, by: 9) {
             try makeSimulation(names, ScriptedGates { $0 % 2 == 0 }).crash(at: death).finish("death at \(death)")
         }

@@ -14,7 +14,7 @@ struct HealthSamplerTests {
         #expect(meter.samples(after: [.podGone(web.id, uid: web.uid)], at: at(13)).map(\.healthy) == [0])
         let gaps = meter.beginGap(at: at(12))
         #expect(gaps.allSatisfy { !$0.observed })
-        #expect(gaps.first { $0.subject == web.workload.map(RunHealthSample.WorkloadOrPDB.workload) }?.at == at(13))
-        #expect(gaps.first { $0.subject == cart.workload.map(RunHealthSample.WorkloadOrPDB.workload) }?.at == at(12))
+        #expect(gaps.first { $0.subject == web.workload.map(RunHealthSample.SampledObjectID.workload) }?.at == at(13))
+        #expect(gaps.first { $0.subject == cart.workload.map(RunHealthSample.SampledObjectID.workload) }?.at == at(12))
     }
 }

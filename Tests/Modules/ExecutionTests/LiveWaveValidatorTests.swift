@@ -29,7 +29,7 @@ struct LiveWaveValidatorTests {
             time: ManualClock(),
             drainAhead: extra
         )
-        let request = EarlyStartInput(
+        let request = DrainAheadOfScheduleCandidates(
             candidates: next,
             cordoned: out,
             draining: out,
@@ -69,7 +69,7 @@ struct LiveWaveValidatorTests {
         }
         let workloads = pods.prefix(1).compactMap(\.workload).map { Workload(id: $0, replicas: 2) }
         let (policy, campaign) = (MaintenancePolicy(maxOut: .count(2)), PlanRequest(purpose: .maintenance))
-        let request = EarlyStartInput(
+        let request = DrainAheadOfScheduleCandidates(
             candidates: ["n-2"],
             cordoned: ["n-1"],
             draining: [],

@@ -11,10 +11,10 @@ struct MaintenanceConditionsTests {
     private struct RunWithConditions {
         private let now = Instant(milliseconds: 1_800_000_000_000)
         private var rollout: RunStateMachine
-        private var signs = MaintenanceConditions(of: "run-1")
+        private var signs = MaintenanceNodeConditionTracker(of: "run-1")
 
         init(past: [RunEvent] = [], leftovers: [String] = [], returns: Bool = true) {
-            var outline = RunSpec([["a"], ["b"]])
+            var outline = RunStateMachineConfiguration([["a"], ["b"]])
             outline.returnsNodes = returns
             outline.expected = ExpectedDurations(maintenance: .seconds(3540), round: .seconds(60))
             rollout = RunStateMachine(outline, after: past, at: now)
@@ -37,7 +37,7 @@ struct MaintenanceConditionsTests {
     }
 
     private static let start = RunEvent.sessionStarted(
-        by: RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [])
+        by: RunStartOrResumeRecord(user: "ops@a", process: 1, release: "1", plan: "", steps: [])
     )
     private let draining: [RunEvent] = [Self.start, .firstWave, .cordoned(node: "a")]
     private let drained = "drained: all pods that can move have left (run-1)"

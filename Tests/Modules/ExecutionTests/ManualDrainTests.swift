@@ -26,7 +26,7 @@ struct ManualDrainTests {
         try RunMetadata(drainOf: "a", plan, cluster: "lab", by: "kim@desk", process: 1, at: start)
     }
 
-    private func drain(_ control: FakeControl, wasCordoned: Bool) async throws -> RunConclusion {
+    private func drain(_ control: FakeControl, wasCordoned: Bool) async throws -> RunFinalStatus {
         let drain = NodeDrain("a", plan, as: try record(plan), timeout: .seconds(600), podTimeout: nil)
         let run = drain.makeExecutor(on: control, journal: FakeJournal(), time: ManualClock(), wasCordoned: wasCordoned)
         { _ in }
@@ -52,6 +52,6 @@ struct ManualDrainTests {
         var plan = plan
         // The planner returns no waves while the PDB allows no eviction.
         plan.waves = []
-        #expect(try PlanWithFileText(of: record(plan)).plan.nodes == ["a"])
+        #expect(try ParsedPlanWithRawJSON(of: record(plan)).plan.nodes == ["a"])
     }
 }

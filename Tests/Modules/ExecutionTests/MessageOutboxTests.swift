@@ -13,7 +13,7 @@ struct MessageOutboxTests {
 
     @Test func `messages that are not delivered in time remain in the outbox, in order`() async throws {
         let time = ManualClock()
-        let box = MessageOutbox<Int>(time: time) { message in
+        let box = BackgroundNotificationSender<Int>(time: time) { message in
             guard message == 2 else { return }
             await time.advance(.seconds(15), whileWaiting: 1)
             await Self.hang()
@@ -24,11 +24,11 @@ struct MessageOutboxTests {
 
     @Test func `a receiver that hangs does not hold up another one`() async throws {
         let time = ManualClock()
-        let hung = MessageOutbox<Int>(time: time) { _ in await Self.hang() }
-        let well = MessageOutbox<Int>(time: time) { message in
+        let hung = BackgroundNotificationSender<Int>(time: time) { _ in await Self.hang() }
+        let well = BackgroundNotificationSender<Int>(time: time) { message in
             if message == 3 { await time.advance(.seconds(60), whileWaiting: 1) }
         }
-        try await MessageOutbox.during([hung, well], time: time, limit: .seconds(60), waitForStop: nil) {
+        try await BackgroundNotificationSender.during([hung, well], time: time, limit: .seconds(60), waitForStop: nil) {
             for message in 1...3 {
                 hung.put(message)
                 well.put(message)

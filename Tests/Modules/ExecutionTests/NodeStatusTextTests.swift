@@ -5,7 +5,7 @@ import Testing
 /// Tests the status text of a node in `status` and in the progress table.
 struct NodeStatusTextTests {
     private func statusText(_ node: String, _ waves: [[String]], _ events: [RunEvent]) -> String {
-        let rollout = RunStateMachine(RunSpec(waves, steps: ["patch", "restart"]), after: events)
+        let rollout = RunStateMachine(RunStateMachineConfiguration(waves, steps: ["patch", "restart"]), after: events)
         return NodeStatusText(rollout, reason: rollout.conclusion?.whyHalted, isRunning: false).text(of: node)
     }
 

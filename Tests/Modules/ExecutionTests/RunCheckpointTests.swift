@@ -8,18 +8,24 @@ import Testing
 /// Tests that the run state stored in the cluster for a takeover is equivalent to the journal, and stays small.
 struct RunCheckpointTests {
     /// Returns the state as it is stored in the cluster after these events.
-    private static func kept(_ events: [RecordedEvent], of outline: RunSpec) throws -> SharedRunState {
+    private static func kept(
+        _ events: [TimestampedRunEvent],
+        of outline: RunStateMachineConfiguration
+    ) throws -> RunStateStoredInCluster {
         var (rollout, digest) = (RunStateMachine(outline), RunCheckpoint())
         for entry in events {
             digest.add(entry, in: rollout.currentWave)
             rollout.apply(entry.event, at: entry.at)
         }
-        let state = SharedRunState(run: .first, holder: "a", user: "ops@a", savedAt: RunSimulation.start)
+        let state = RunStateStoredInCluster(run: .first, holder: "a", user: "ops@a", savedAt: RunSimulation.start)
             .withWaves(of: rollout, planned: outline.waves)
-        return try SharedRunState(text: try state.withCheckpoint(digest).text())
+        return try RunStateStoredInCluster(text: try state.withCheckpoint(digest).text())
     }
 
-    private static func fold(_ events: [RecordedEvent], _ outline: RunSpec) -> RunStateMachine {
+    private static func fold(
+        _ events: [TimestampedRunEvent],
+        _ outline: RunStateMachineConfiguration
+    ) -> RunStateMachine {
         var rollout = RunStateMachine(outline)
         for entry in events { rollout.apply(entry.event, at: entry.at) }
         rollout.apply(.resumed, at: RunSimulation.start)
@@ -37,7 +43,7 @@ struct RunCheckpointTests {
         holder: String,
         isOwn: Bool
     ) {
-        let state = SharedRunState(run: .first, holder: written, user: "ops@a", savedAt: RunSimulation.start)
+        let state = RunStateStoredInCluster(run: .first, holder: written, user: "ops@a", savedAt: RunSimulation.start)
         #expect(state.isWritten(by: holder) == isOwn)
     }
 
@@ -54,7 +60,7 @@ struct RunCheckpointTests {
         for attempt in 1... {
             let conclusion = try voyage.runProcess(dyingAt: voyage.crashPoints + 1 + random.below(60))
             let events = voyage.state.journal.compactMap { line in
-                line.event.map { RecordedEvent(at: line.at, event: $0) }
+                line.event.map { TimestampedRunEvent(at: line.at, event: $0) }
             }
             let kept = try Self.kept(events, of: voyage.outline)
             let whole = Self.fold(events, voyage.outline)
@@ -94,13 +100,13 @@ struct RunCheckpointTests {
 
     @Test func `a machine that takes over during a canary's soak time also watches the workloads`() throws {
         let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
-        var outline = RunSpec([["a"], ["b"]], steps: [])
+        var outline = RunStateMachineConfiguration([["a"], ["b"]], steps: [])
         (outline.waves[0].isCanary, outline.soak) = (true, .seconds(60))
         let events: [RunEvent] = [
             .waveAdmitted(wave: 1, healthy: [WorkloadHealth(workload: web, healthy: 3)]), .cordoned(node: "a"),
             .drained(node: "a"), .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1),
         ]
-        let kept = try Self.kept(events.map { RecordedEvent(at: RunSimulation.start, event: $0) }, of: outline)
+        let kept = try Self.kept(events.map { TimestampedRunEvent(at: RunSimulation.start, event: $0) }, of: outline)
         let taken = Self.fold(kept.replayEvents, outline)
         #expect(taken.soakEnd == RunSimulation.start + .seconds(60))
         #expect(taken.healthyPodsAtWaveStart == [web: 3])
@@ -108,21 +114,21 @@ struct RunCheckpointTests {
 
     @Test(arguments: [false, true])
     func `a machine that takes over knows which nodes have not started a pod yet`(hasStarted: Bool) throws {
-        let outline = RunSpec([["a"], ["b"]], steps: [])
+        let outline = RunStateMachineConfiguration([["a"], ["b"]], steps: [])
         var events: [RunEvent] = [
             .waveAdmitted(wave: 1, healthy: []), .cordoned(node: "a"), .drained(node: "a"),
             .probeUnavailable(node: "a", reason: "no right"), .verified(node: "a"), .uncordoned(node: "a"),
             .waveFinished(wave: 1),
         ]
         if hasStarted { events.append(.podStarted(node: "a", pod: PodID(namespace: "shop", name: "web-1"))) }
-        let kept = try Self.kept(events.map { RecordedEvent(at: RunSimulation.start, event: $0) }, of: outline)
+        let kept = try Self.kept(events.map { TimestampedRunEvent(at: RunSimulation.start, event: $0) }, of: outline)
         #expect((Self.fold(kept.replayEvents, outline).nodes["a"]?.podStartCheck == .awaitsFirstPod) == !hasStarted)
     }
 
     @Test func `the state of 5,000 nodes and 4,000 workloads fits into a ConfigMap during the whole run`() throws {
         let names = (1...5000).map { "rack-12-machine-\(10_000 + $0)" }
         let waves = stride(from: 0, to: 5000, by: 250).map { Array(names[$0..<$0 + 250]) }
-        let outline = RunSpec(waves, steps: ["drain", "upgrade", "reboot"])
+        let outline = RunStateMachineConfiguration(waves, steps: ["drain", "upgrade", "reboot"])
         let health = (1...4000).map { number in
             let id = WorkloadID(kind: "Deployment", namespace: "team-\(number % 200)", name: "service-\(number)-api")
             return WorkloadHealth(workload: id, healthy: 12)
@@ -131,11 +137,15 @@ struct RunCheckpointTests {
         var now = RunSimulation.start
         func add(_ event: RunEvent) {
             now = now + .seconds(3)
-            digest.add(RecordedEvent(at: now, event: event), in: rollout.currentWave)
+            digest.add(TimestampedRunEvent(at: now, event: event), in: rollout.currentWave)
             rollout.apply(event, at: now)
         }
-        let lists = StepNamesForNodes.lists(of: outline.steps)
-        add(.sessionStarted(by: RunSession(user: "ops@laptop", process: 1, release: "1", plan: "abc", steps: lists)))
+        let lists = PlaybookStepsForNodeGroup.lists(of: outline.steps)
+        add(
+            .sessionStarted(
+                by: RunStartOrResumeRecord(user: "ops@laptop", process: 1, release: "1", plan: "abc", steps: lists)
+            )
+        )
         var largest = 0
         for (index, nodes) in waves.enumerated() {
             let coming = waves[(index + 1)...].flatMap { $0 }
@@ -155,7 +165,7 @@ struct RunCheckpointTests {
             }
             // Measure only every sixth wave.
             if index % 6 == 0 {
-                let state = SharedRunState(run: .first, holder: "a", user: "ops@laptop", savedAt: now)
+                let state = RunStateStoredInCluster(run: .first, holder: "a", user: "ops@laptop", savedAt: now)
                 let text = try state.withWaves(of: rollout, planned: outline.waves).withCheckpoint(digest).text()
                 largest = max(largest, text.utf8.count)
             }

@@ -35,7 +35,7 @@ struct RunExecutorTests {
         }
         var rig = RunExecutorFixture(shell: shell)
         (rig.preparations, rig.steps) = ([PlaybookStep(name: "pull", run: "true")], [])
-        rig.outline = RunSpec([["a"]], steps: [])
+        rig.outline = RunStateMachineConfiguration([["a"]], steps: [])
         rig.outline.nodesToPrepare = ["a"]
         #expect(try await rig.makeExecutor().run().whyHalted != nil)
         #expect(await rig.journal.hasInOrder("event stepNotice", "event stepRetried", "event nodeFailed"))

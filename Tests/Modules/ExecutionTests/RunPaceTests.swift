@@ -20,8 +20,13 @@ struct RunPaceTests {
             .safe()
         }
 
-        func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
-            request.candidates.prefix(max(0, maxOut - request.cordoned.count)).map { EarlyStart(node: $0) }
+        func earlyStarts(
+            for request: DrainAheadOfScheduleCandidates,
+            in cluster: Cluster
+        ) -> [NodeDrainableAheadOfSchedule] {
+            request.candidates.prefix(max(0, maxOut - request.cordoned.count)).map {
+                NodeDrainableAheadOfSchedule(node: $0)
+            }
         }
     }
 

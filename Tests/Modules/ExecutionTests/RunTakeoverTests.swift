@@ -157,7 +157,7 @@ struct RunTakeoverTests {
                 ClusterRunLock(holder: $0, acquired: nil, renewed: nil, expires: nil, isExpired: false)
             }
             let copy = keeper.map {
-                SharedRunState(run: .first, holder: $0, user: "kim@b", savedAt: RunSimulation.start)
+                RunStateStoredInCluster(run: .first, holder: $0, user: "kim@b", savedAt: RunSimulation.start)
             }
             let stored = try copy.map { StoredRunState(text: try $0.text(), version: "7") }
             return RunTakeover.newHolder(in: "run-1", after: "run-1 ops@a 0a", lock: lock, stored: stored)
@@ -171,8 +171,10 @@ struct RunTakeoverTests {
 
 extension SimulatedWorld {
     /// Overwrites the shared run state once, as another machine would.
-    fileprivate mutating func overwriteCopy(_ change: (inout SharedRunState) -> Void) {
-        guard let old = stored, old.version != "b", var copy = try? SharedRunState(text: old.text) else { return }
+    fileprivate mutating func overwriteCopy(_ change: (inout RunStateStoredInCluster) -> Void) {
+        guard let old = stored, old.version != "b", var copy = try? RunStateStoredInCluster(text: old.text) else {
+            return
+        }
         change(&copy)
         if let text = try? copy.text() { stored = StoredRunState(text: text, version: "b") }
     }

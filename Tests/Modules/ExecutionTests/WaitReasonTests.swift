@@ -19,7 +19,7 @@ struct WaitReasonTests {
         /// A pause that is longer than this must have a visible reason.
         static let maxUnexplainedPause: Duration = .seconds(10)
 
-        mutating func take(_ news: RunUpdate) {
+        mutating func take(_ news: RunProgressUpdate) {
             switch news {
             case .event(let event, let instant):
                 if case .nodeStartsPaused = event { return }

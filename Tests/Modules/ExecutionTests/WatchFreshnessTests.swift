@@ -6,13 +6,13 @@ import Testing
 struct WatchFreshnessTests {
     private static func at(_ seconds: Int) -> Instant { Instant(milliseconds: Int64(seconds) * 1000) }
 
-    private static func seen() -> WatchFreshness {
-        var freshness = WatchFreshness()
+    private static func seen() -> WatchStalenessTracker {
+        var freshness = WatchStalenessTracker()
         freshness.begin(at: at(0))
         return freshness
     }
 
-    private static func isDoubtful(_ freshness: inout WatchFreshness, at now: Instant) -> Bool {
+    private static func isDoubtful(_ freshness: inout WatchStalenessTracker, at now: Instant) -> Bool {
         freshness.isStale(at: now)
     }
 

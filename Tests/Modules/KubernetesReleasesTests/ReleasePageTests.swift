@@ -8,14 +8,14 @@ import Testing
 struct ReleasePageTests {
     @Test func `the releases page matches the release tables`() throws {
         let page = Project.file("docs/releases.md")
-        let text = Self.page(ReleaseChangeTable.kubernetes.facts, AddOnTable.standard.addOns)
+        let text = Self.page(KubernetesBreakingChangeTable.kubernetes.facts, AddOnTable.standard.addOns)
         if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil {
             try text.write(to: page, atomically: true, encoding: .utf8)
         }
         #expect(try String(contentsOf: page, encoding: .utf8) == text)
     }
 
-    private static func page(_ facts: [ReleaseChange], _ addOns: [AddOn]) -> String {
+    private static func page(_ facts: [KubernetesBreakingChange], _ addOns: [AddOn]) -> String {
         let minors = Dictionary(grouping: facts, by: \.minor).sorted { $0.key > $1.key }
         return """
             # What each Kubernetes release takes away
@@ -23,7 +23,7 @@ struct ReleasePageTests {
             `evenkeel plan upgrade` looks for all of this in your cluster, for each release on the way. What would not start is an
             obstacle, and the rest is a warning. `evenkeel doctor` does the same for the next two releases.
 
-            Evenkeel knows releases up to 1.\(ReleaseChangeTable.kubernetes.lastKnownMinor), whose facts come from a preview. For later ones it has only some announced
+            Evenkeel knows releases up to 1.\(KubernetesBreakingChangeTable.kubernetes.lastKnownMinor), whose facts come from a preview. For later ones it has only some announced
             removals, so a plan to such a release gets the warning `not-checked`.
 
             \(minors.map(section).joined(separator: "\n\n"))
@@ -46,8 +46,8 @@ struct ReleasePageTests {
             """
     }
 
-    private static func section(_ minor: Int, _ facts: [ReleaseChange]) -> String {
-        func code(_ facts: [ReleaseChange]) -> String {
+    private static func section(_ minor: Int, _ facts: [KubernetesBreakingChange]) -> String {
+        func code(_ facts: [KubernetesBreakingChange]) -> String {
             facts.isEmpty ? "" : "`\(facts.map(\.name).joined(separator: ", "))`"
         }
         let gates = facts.filter { $0.kind == .gate && $0.when == nil }

@@ -38,7 +38,7 @@ struct StorageReadingTests {
         #expect(try read(bound, "},\"spec\":{}")?.binding == .unbound)
     }
 
-    private static let deletions: [(String, String, Volume.PendingDeletion?)] = [
+    private static let deletions: [(String, String, Volume.TerminatingObjectKind?)] = [
         ("PersistentVolumeClaim", "csi", .claim), ("PersistentVolume", "csi", .volume),
         ("PersistentVolume", "nfs", nil), ("PersistentVolume", "local", nil), ("StorageClass", "csi", nil),
     ]
@@ -47,7 +47,7 @@ struct StorageReadingTests {
     func `a claim or volume that is deleted while in use stays bound`(
         kind: String,
         source: String,
-        deletion: Volume.PendingDeletion?
+        deletion: Volume.TerminatingObjectKind?
     ) throws {
         func part(_ other: String, _ name: String, _ spec: String) -> String {
             let end = other == kind ? #""deletionTimestamp":"2026-12-21T10:00:00Z""# : #""uid":"u""#

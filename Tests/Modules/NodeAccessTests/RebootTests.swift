@@ -175,7 +175,7 @@ import Testing
             try node.write("", to: "trace")
             try scenario.given(node, &step)
             let time = AutoAdvancingClock { try scenario.during[$0]?(node) }
-            let pass = StepGuard(
+            let pass = PlaybookStepPermissionCallbacks(
                 willReboot: { try node.write(node.text("trace") + "\($0)\n", to: "trace") },
                 mayRetry: { scenario.mayRetry }
             )
@@ -197,7 +197,7 @@ import Testing
     {
         struct JournalFull: Error {}
         try await SSHTestNode.run { node async throws in
-            let pass = StepGuard(willReboot: { _ in throw JournalFull() })
+            let pass = PlaybookStepPermissionCallbacks(willReboot: { _ in throw JournalFull() })
             await #expect(throws: JournalFull.self) { try await node.perform(Self.step, stepGuard: pass) }
             #expect(try node.text("boot") == "old\n")
             node.options.hostKeys = .strict(KnownHosts(text: "* \(try node.host.publicKey("stranger"))"))

@@ -116,7 +116,7 @@ final class SSHTestNode: Sendable {
         time: any WallClock = AutoAdvancingClock(),
         rebootTimeout: Duration = .seconds(600),
         rebootedFrom: String? = nil,
-        stepGuard: StepGuard = StepGuard()
+        stepGuard: PlaybookStepPermissionCallbacks = PlaybookStepPermissionCallbacks()
     ) async throws -> PlaybookStepResult {
         try await shell(time: time)
             .perform(

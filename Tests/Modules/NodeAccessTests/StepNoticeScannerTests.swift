@@ -7,7 +7,7 @@ import Testing
 struct StepNoticeScannerTests {
     private func notices(_ pieces: [SSHOutputChunk], secrets: [String] = []) -> [String] {
         let found = Mutex<[String]>([])
-        let scanner = ScriptNoticeScanner(secrets: secrets) { notice in found.withLock { $0.append(notice) } }
+        let scanner = ScriptOutputNoticeParser(secrets: secrets) { notice in found.withLock { $0.append(notice) } }
         for piece in pieces { scanner.append(piece) }
         scanner.endScript()
         return found.withLock { $0 }
@@ -31,7 +31,7 @@ struct StepNoticeScannerTests {
     }
 
     @Test func `secrets are masked, also at the truncation point and across lines`() {
-        let padding = String(repeating: "x", count: ScriptNoticeScanner.maxLength - 3)
+        let padding = String(repeating: "x", count: ScriptOutputNoticeParser.maxLength - 3)
         #expect(notices("evenkeel-notice: \(padding)hunter2", secrets: ["hunter2"]) == ["\(padding)•••…"])
         #expect(notices("evenkeel-notice: key first\nsecond", secrets: ["first\nsecond"]) == ["key •••"])
     }

@@ -111,7 +111,7 @@ import Testing
                 retries: 2
             )
             let reported = Mutex<[String]>([])
-            let pass = StepGuard(onActivity: { activity in
+            let pass = PlaybookStepPermissionCallbacks(onActivity: { activity in
                 switch activity {
                 case .notice(let step, let text): reported.withLock { $0.append("\(step): \(text)") }
                 case .retry(let step, let attempt, let attempts, let reason):

@@ -22,7 +22,7 @@ struct TalosPlaybookTests {
             #expect(!machine.playbook.needsSSH)
             machine.playbook.inputs.append(PlaybookInput(name: "NODE_ADDRESS"))
             machine.playbook.stages = machine.playbook.stages.map {
-                StepsForNodeRoles(
+                RoleSpecificPlaybookSteps(
                     roles: $0.roles,
                     preflight: $0.preflight.map(Self.onTestMachine),
                     prepare: $0.prepare.map(Self.onTestMachine),
@@ -45,7 +45,7 @@ struct TalosPlaybookTests {
     private func performOnce(_ index: Int, on machine: DisposableMachine) async throws -> [PlaybookStepResult] {
         var machine = machine
         machine.playbook.stages = [
-            StepsForNodeRoles(steps: [Self.onTestMachine(machine.playbook.onceSteps[index].step)])
+            RoleSpecificPlaybookSteps(steps: [Self.onTestMachine(machine.playbook.onceSteps[index].step)])
         ]
         machine.inputs["NODE_ADDRESS"] = ""
         return try await machine.perform()

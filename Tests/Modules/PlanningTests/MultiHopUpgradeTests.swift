@@ -46,7 +46,7 @@ import Testing
                 purpose: .upgrade(to: try #require(Version(target))),
                 intermediateVersions: stops
             )
-            let file = playbook ? EmbeddedPlaybook(file: "up.yaml", text: "", inputs: [:]) : nil
+            let file = playbook ? PlaybookStoredInPlan(file: "up.yaml", text: "", inputs: [:]) : nil
             let plan = fullPlan(cluster(), MaintenancePolicy(maxOut: .count(2)), request, playbook: file)
             #expect(plan.violations(on: cluster()).isEmpty)
             return plan.findings.filter { $0.rule == .unnamedPatch }.map(\.fix)
@@ -67,7 +67,7 @@ import Testing
             ]
         )
         #expect(plan.findings.map(\.rule) == [.addOn, .missingKind])
-        #expect(plan.bounds == PlanLowerBounds(waves: 11, rounds: 11, evictions: 0))
+        #expect(plan.bounds == WaveAndEvictionLowerBounds(waves: 11, rounds: 11, evictions: 0))
         #expect(plan.totals.nodes == 6)
     }
 
@@ -97,7 +97,7 @@ import Testing
     @Test func `a blocked control-plane node blocks all nodes, and each gets a finding`() throws {
         let plan = try upgrade(to: "1.30") { $0.addPod("debug", on: "cp-2") }
         #expect(plan.waves.isEmpty)
-        #expect(plan.bounds == PlanLowerBounds(waves: 0, rounds: 0, evictions: 0))
+        #expect(plan.bounds == WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0))
         #expect(plan.nodes(.barePod) == ["cp-2"])
         #expect(plan.nodes(.controlPlaneFirst) == ["cp-1", "cp-3", "w-1", "w-2", "w-3"])
         #expect(plan.nodes(.versionSkew).isEmpty)

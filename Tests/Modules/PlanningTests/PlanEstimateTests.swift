@@ -75,7 +75,7 @@ import Testing
     @Test func `a replaced node adds maintenance time only if there is a playbook`() {
         var plan = plan(.replace(node: "w-1", with: nil), nodes: ["w-1"])
         #expect(estimates.estimate(of: plan, in: cluster) == EstimatedDurationRange(low: 1, high: 2))
-        plan.playbook = EmbeddedPlaybook(file: "wipe.yaml", text: "")
+        plan.playbook = PlaybookStoredInPlan(file: "wipe.yaml", text: "")
         #expect(estimates.estimate(of: plan, in: cluster) == EstimatedDurationRange(low: 101, high: 202))
     }
 }

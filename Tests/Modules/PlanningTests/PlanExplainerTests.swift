@@ -16,15 +16,21 @@ import Testing
         return Plan(waves, PlanRequest(purpose: .maintenance), policy)
     }
 
-    private func alternatives(_ plan: Plan, _ cluster: Cluster, _ node: String) -> [NodeExplanation.EarlierWave] {
+    private func alternatives(
+        _ plan: Plan,
+        _ cluster: Cluster,
+        _ node: String
+    ) -> [NodeWaveAssignmentExplanation.AlternativeWave] {
         PlanExplainer(plan, on: cluster).explain(node)?.assignments.flatMap(\.earlier) ?? []
     }
 
-    private func possible(_ alternative: NodeExplanation.EarlierWave?) -> NodeExplanation.PlanCostIncrease? {
+    private func possible(
+        _ alternative: NodeWaveAssignmentExplanation.AlternativeWave?
+    ) -> NodeWaveAssignmentExplanation.ExtraWavesAndEvictions? {
         if case .possible(let cost) = alternative?.verdict { cost } else { nil }
     }
 
-    private func reason(_ alternative: NodeExplanation.EarlierWave?) -> String {
+    private func reason(_ alternative: NodeWaveAssignmentExplanation.AlternativeWave?) -> String {
         guard case .forbidden(let cause, let why) = alternative?.verdict else { return "possible" }
         return "\(cause.rawValue): \(why)"
     }
@@ -95,7 +101,15 @@ import Testing
         let cluster = Cluster.with(nodes: 4) { $0.addWorkload("a", on: ["w-1"]) }
         let plan = plan([["w-1"], ["w-2"]], [move("a-1", "w-1", "w-2"), move("a-1", "w-2", "w-1")])
         let cost = possible(alternatives(plan, cluster, "w-2").first)
-        #expect(cost == NodeExplanation.PlanCostIncrease(waves: -1, rounds: -1, evictions: -1, nodesLeftOut: 0))
+        #expect(
+            cost
+                == NodeWaveAssignmentExplanation.ExtraWavesAndEvictions(
+                    waves: -1,
+                    rounds: -1,
+                    evictions: -1,
+                    nodesLeftOut: 0
+                )
+        )
     }
 
     @Test func `no node may join a full canary wave`() {

@@ -18,7 +18,7 @@ import Testing
             intermediateVersions: [v(35, 6)]
         ),
         policy: MaintenancePolicy(maxOut: .percent(10), oneZoneAtATime: true, defaultBudget: .count(2)),
-        playbook: EmbeddedPlaybook(file: "upgrade.yaml", text: "steps:\n- run: true\n", inputs: ["a": "b"]),
+        playbook: PlaybookStoredInPlan(file: "upgrade.yaml", text: "steps:\n- run: true\n", inputs: ["a": "b"]),
         createdAt: Instant(milliseconds: 1_764_000_000_123),
         waves: [
             Wave(
@@ -42,7 +42,7 @@ import Testing
             ),
             Finding(rule: .nothingToDo, severity: .note, message: "nothing", fix: "nothing"),
         ],
-        bounds: PlanLowerBounds(waves: 1, rounds: 1, evictions: 1)
+        bounds: WaveAndEvictionLowerBounds(waves: 1, rounds: 1, evictions: 1)
     )
 
     private static let plainest = Plan([], PlanRequest(purpose: .maintenance), MaintenancePolicy(defaultBudget: nil))
@@ -78,7 +78,7 @@ import Testing
             Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [], version: v(29), isCanary: true)
         ],
         findings: [],
-        bounds: PlanLowerBounds(waves: 1, rounds: 1, evictions: 0),
+        bounds: WaveAndEvictionLowerBounds(waves: 1, rounds: 1, evictions: 0),
         estimate: EstimatedDurationRange(low: 90.5, high: 900)
     )
 

@@ -275,7 +275,7 @@ import Testing
         let plan = plan(of: 1, nodes: ["w-9"]) { $0.addBudget("stray", app: "nothing", .minAvailable(.count(1))) }
         #expect(plan.finding(.emptyBudget)?.budget == shop("stray"))
         #expect(plan.finding(.nothingToDo)?.severity == .warning)
-        #expect(plan.bounds == PlanLowerBounds(waves: 0, rounds: 0, evictions: 0))
+        #expect(plan.bounds == WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0))
     }
 
     @Test func `findings are sorted with obstacles first, then by rule, node and pod`() {

@@ -20,15 +20,20 @@ func plan(
     return hop(cluster, policy, PlanRequest(purpose: purpose, nodeNames: nodes), effort: effort)
 }
 
-/// Plans with `HopPlanner` alone, without the steps that `Planner` adds.
+/// Plans with `SinglePassWavePlanner` alone, without the steps that `Planner` adds.
 func hop(
     _ cluster: Cluster,
     _ policy: MaintenancePolicy,
     _ campaign: PlanRequest,
     at now: Int64 = 0,
-    effort: Int = HopPlanner.defaultEffort
+    effort: Int = SinglePassWavePlanner.defaultEffort
 ) -> Plan {
-    var planner = HopPlanner(cluster: cluster, policy: policy, request: campaign, createdAt: Instant(milliseconds: now))
+    var planner = SinglePassWavePlanner(
+        cluster: cluster,
+        policy: policy,
+        request: campaign,
+        createdAt: Instant(milliseconds: now)
+    )
     planner.effort = effort
     return planner.plan()
 }
@@ -41,7 +46,7 @@ extension Plan {
         _ policy: MaintenancePolicy = MaintenancePolicy(),
         at now: Instant = Instant(milliseconds: 0)
     ) {
-        let bounds = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
+        let bounds = WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0)
         self.init(request: request, policy: policy, createdAt: now, waves: waves, findings: [], bounds: bounds)
     }
 
@@ -103,7 +108,7 @@ func fullPlan(
     _ cluster: Cluster,
     _ policy: MaintenancePolicy = MaintenancePolicy(),
     _ campaign: PlanRequest = PlanRequest(purpose: .maintenance),
-    playbook: EmbeddedPlaybook? = nil,
+    playbook: PlaybookStoredInPlan? = nil,
     at now: Int64 = 0,
     run: String? = nil
 ) -> Plan {

@@ -37,7 +37,7 @@ import Testing
         }
         #expect(plan.waves.map(\.rounds) == [2])
         #expect(plan.waves.first?.budgets == [DisruptionBudgetUsage(budget: "shop/web", evictions: 2, allowed: 1)])
-        #expect(plan.bounds == PlanLowerBounds(waves: 1, rounds: 2, evictions: 2))
+        #expect(plan.bounds == WaveAndEvictionLowerBounds(waves: 1, rounds: 2, evictions: 2))
     }
 
     @Test func `a workload without a PDB is limited only by the default budget, if there is one`() {
@@ -121,11 +121,11 @@ import Testing
     }
 
     @Test func `the plan stores its request, policy, playbook and creation time`() {
-        let playbook = EmbeddedPlaybook(file: "service.yaml", text: "steps: []", inputs: ["kernel": "6.1"])
+        let playbook = PlaybookStoredInPlan(file: "service.yaml", text: "steps: []", inputs: ["kernel": "6.1"])
         let policy = MaintenancePolicy(maxOut: .percent(50), oneZoneAtATime: true, defaultBudget: nil)
         let request = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
         let (cluster, now) = (Cluster.with(nodes: 2), Instant(milliseconds: 1_764_000_000_000))
-        let planner = HopPlanner(
+        let planner = SinglePassWavePlanner(
             cluster: cluster,
             policy: policy,
             request: request,

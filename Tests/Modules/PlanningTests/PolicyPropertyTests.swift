@@ -45,7 +45,7 @@ struct PolicyPropertyTests {
     }
 
     @Test func `every key of the policy has sample values`() {
-        #expect(Set(Self.values.keys) == Set(PolicyOption.table.map(\.key)))
+        #expect(Set(Self.values.keys) == Set(PolicySettingDefinition.table.map(\.key)))
     }
 
     @Test(arguments: 1...TestThoroughness.cases(12, of: 100))

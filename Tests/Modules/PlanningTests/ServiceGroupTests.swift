@@ -69,7 +69,8 @@ struct ServiceGroupTests {
         let whole = quorum(on: ["w-1", "w-2", "w-3"])
         let cluster = whole.withPods(whole.pods.filter { $0.id.name != "b-1" })
         #expect(
-            PlanVerifier.DisruptionsAllowed(cluster: cluster, defaultBudget: .count(1)).limits.map(\.allowed) == [0]
+            PlanVerifier.DisruptionBudgetCalculator(cluster: cluster, defaultBudget: .count(1)).limits.map(\.allowed)
+                == [0]
         )
         #expect(Set(plan(cluster).nodes) == ["w-2", "w-4"])
     }

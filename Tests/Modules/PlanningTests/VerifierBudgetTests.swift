@@ -11,13 +11,13 @@ struct VerifierBudgetTests {
         unhealthy: DisruptionBudget.UnhealthyPodEvictionPolicy = .ifHealthyBudget,
         replicas: Int = 5,
         default defaultBudget: CountOrPercent? = nil
-    ) -> PlanVerifier.DisruptionsAllowed {
+    ) -> PlanVerifier.DisruptionBudgetCalculator {
         let cluster = Cluster.with(nodes: 2) { builder in
             builder.addWorkload("web", on: Array(repeating: "w-1", count: 5), replicas: replicas)
             if let rule { builder.addBudget("web", app: "web", rule, unhealthy: unhealthy) }
             for number in 0..<down { builder["web-\(number + 1)"].ready = false }
         }
-        return PlanVerifier.DisruptionsAllowed(cluster: cluster, defaultBudget: defaultBudget)
+        return PlanVerifier.DisruptionBudgetCalculator(cluster: cluster, defaultBudget: defaultBudget)
     }
 
     @Test(arguments: [
@@ -79,7 +79,7 @@ struct VerifierBudgetTests {
             let api = LabelSelector(text: "app in (api)")
             builder.budgets = [budget(LabelSelector()), budget(nil), budget(LabelSelector(), in: "other"), budget(api)]
         }
-        let limits = PlanVerifier.DisruptionsAllowed(cluster: cluster, defaultBudget: .count(1)).limits
+        let limits = PlanVerifier.DisruptionBudgetCalculator(cluster: cluster, defaultBudget: .count(1)).limits
         #expect(limits.map(\.allowed) == [0, 3, 0, 2])
     }
 }

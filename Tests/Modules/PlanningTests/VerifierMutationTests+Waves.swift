@@ -46,7 +46,7 @@ extension VerifierMutationTests {
         one("a canary too big", .wave(.canaryTooBig(2, limit: 1), wave: 4)) { $0.waves[3].nodes.append("w-2") },
     ]
 
-    private static let reboot = ExternalMaintenance(by: "kured", marker: "its lock")
+    private static let reboot = NodeMaintenanceByOthers(by: "kured", marker: "its lock")
     private static let noMajority = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
 
     static let controlPlane: [Mutation] = [

@@ -15,7 +15,7 @@ struct SiteMaintenanceTests {
     /// The report of a site with the maintenance entry `x1`. Each element of `windows` is the result of a window and
     /// its number of finished nodes.
     private static func report(
-        _ windows: [(MaintenanceWindowOutcome.Result, Int)] = [(.done, 4)],
+        _ windows: [(MaintenanceWindowOutcome.CompletionStatus, Int)] = [(.done, 4)],
         change: (inout UnattendedMaintenanceState) -> Void = { _ in }
     ) -> RemoteSiteReport {
         var record = UnattendedMaintenanceState()
@@ -33,7 +33,7 @@ struct SiteMaintenanceTests {
             identity: "i",
             serial: 3
         )
-        (report.standingOrderSerial, report.maintenance) = (3, MaintenanceStatusReport(record))
+        (report.standingOrderSerial, report.maintenance) = (3, AgentScheduledMaintenanceStatus(record))
         return report
     }
 

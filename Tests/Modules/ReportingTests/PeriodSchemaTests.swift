@@ -36,7 +36,7 @@ struct PeriodSchemaTests {
             #expect(schemaErrors(try TestJSON(of: AvailabilityReport([journal])), schema, at: "report") == [])
         }
         let states = schema["$defs"]["task"]["properties"]["state"]["enum"].strings
-        #expect(states == TaskSummary.State.allCases.map(\.rawValue))
+        #expect(states == BetweenWavesTaskSummary.State.allCases.map(\.rawValue))
     }
 
     @Test func `the schema check finds missing keys, unknown keys and wrong types`() {

@@ -102,16 +102,16 @@ struct RunReportTests {
     }
 
     @Test(arguments: [
-        (TrialPhase.Kind.trial, "Trial of v1.34.3 on the control plane finished"),
+        (EmulatedVersionUpgradePhase.UpgradeAction.trial, "Trial of v1.34.3 on the control plane finished"),
         (.back, "Way back to v1.34.3 finished"),
     ])
     func `a trial and a rollback are named so, and keep their purpose for scripts`(
-        kind: TrialPhase.Kind,
+        kind: EmulatedVersionUpgradePhase.UpgradeAction,
         title: String
     ) {
         var journal = TestJournal([1: .finished])
         let version = Version(major: 1, minor: 34, patch: 3)
-        journal.plan.request.trialPhase = TrialPhase(kind, from: version, to: version)
+        journal.plan.request.trialPhase = EmulatedVersionUpgradePhase(kind, from: version, to: version)
         #expect(journal.text().hasPrefix(title))
         #expect(AvailabilityReport([journal]).runs.map(\.purpose) == ["service"])
     }

@@ -8,15 +8,15 @@ import Testing
 
 /// Tests how reports show steps that run once, and machines that are no Nodes.
 struct TaskReportTests {
-    private static let etcd = RunTask(
+    private static let etcd = BetweenWavesTask(
         name: "etcd-1",
         point: .beforeFirstNode,
         version: Version("v1.36.2"),
-        machine: ExternalMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
+        machine: NonNodeControlPlaneMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
     )
-    private static let network = RunTask(name: "network", point: .afterLastNode)
+    private static let network = BetweenWavesTask(name: "network", point: .afterLastNode)
 
-    private static func step(of task: RunTask, _ outcome: PlaybookStepResult.Outcome = .done) -> RunEvent {
+    private static func step(of task: BetweenWavesTask, _ outcome: PlaybookStepResult.Outcome = .done) -> RunEvent {
         .taskStepFinished(task: task, step: 0, report: PlaybookStepResult(name: "install", outcome: outcome))
     }
 

@@ -20,7 +20,7 @@ struct TestJournal {
         plan: ""
     )
     var plan: Plan
-    var events: [RecordedEvent] = []
+    var events: [TimestampedRunEvent] = []
     var samples: [RunHealthSample] = []
     var evictionRequests: [EvictionRequest] = []
     var isRunning = true
@@ -34,7 +34,9 @@ struct TestJournal {
         Instant(milliseconds: 1_764_000_000_000 + Int64((seconds * 1000).rounded()))
     }
 
-    mutating func add(_ script: TimedEvents) { events += script.map { RecordedEvent(at: Self.at($0), event: $1) } }
+    mutating func add(_ script: TimedEvents) {
+        events += script.map { TimestampedRunEvent(at: Self.at($0), event: $1) }
+    }
 
     mutating func workload(_ id: WorkloadID, of wanted: Int, _ health: HealthyPodCounts) {
         var last = 0
@@ -59,8 +61,8 @@ struct TestJournal {
         add([start + 40: .verified(node: node), start + 42: .uncordoned(node: node)])
     }
 
-    var entry: AvailabilityHistory.JournaledRun {
-        var entry = AvailabilityHistory.JournaledRun(run: run, plan: plan, events: events, samples: samples)
+    var entry: AvailabilityHistory.RunLoadedFromJournal {
+        var entry = AvailabilityHistory.RunLoadedFromJournal(run: run, plan: plan, events: events, samples: samples)
         entry.isActive = isRunning
         entry.evictionRequests = evictionRequests
         return entry
@@ -145,7 +147,7 @@ extension PlanRequest {
 
 extension Plan {
     init(_ waves: [Wave], of request: PlanRequest = PlanRequest(purpose: .maintenance)) {
-        let (start, bounds) = (TestJournal.at(-60), PlanLowerBounds(waves: 1, rounds: 1, evictions: 0))
+        let (start, bounds) = (TestJournal.at(-60), WaveAndEvictionLowerBounds(waves: 1, rounds: 1, evictions: 0))
         self.init(
             request: request,
             policy: MaintenancePolicy(),

@@ -92,7 +92,7 @@ struct WorkloadReportTests {
         #expect(try sums([10: .halt, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
         // A resuming process records its session before any other event.
         let kim = RunEvent.sessionStarted(
-            by: RunSession(user: "kim@bastion", process: 7, release: "1", plan: "", steps: [])
+            by: RunStartOrResumeRecord(user: "kim@bastion", process: 7, release: "1", plan: "", steps: [])
         )
         #expect(try sums([10: .halt, 500: kim, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
     }

@@ -5,7 +5,7 @@ import Testing
 /// Tests which nodes the eager pace proposes for an early start while other nodes are in maintenance.
 struct EarlyStartTests {
     /// A run with four waves, of which the first is about to begin.
-    private func ready(_ change: (inout RunSpec) -> Void = { _ in }) -> StateMachineHarness {
+    private func ready(_ change: (inout RunStateMachineConfiguration) -> Void = { _ in }) -> StateMachineHarness {
         var machine = StateMachineHarness([["a"], ["b"], ["c"], ["d"]], pods: .web(on: "c", "c")) { outline in
             outline.pace = .eager
             change(&outline)

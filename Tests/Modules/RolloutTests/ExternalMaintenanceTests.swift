@@ -20,9 +20,9 @@ struct ExternalMaintenanceTests {
     @Test func `a hold lasts until its wall-clock end, even after the clock was set back`() {
         let end = StateMachineHarness.start + .seconds(60 - 600)
         var early = StateMachineHarness { $0 = $0.convertedToRunClock(aheadBy: .seconds(600)) }
-        early.nodes[0].externalMaintenance = ExternalMaintenance(
+        early.nodes[0].externalMaintenance = NodeMaintenanceByOthers(
             by: "Kim",
-            marker: MaintenanceHoldAnnotation.annotation,
+            marker: KeepNodeInServiceAnnotation.annotation,
             state: .holding
         )
         early.nodes[0].externalMaintenance?.until = end

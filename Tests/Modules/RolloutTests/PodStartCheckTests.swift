@@ -12,7 +12,7 @@ struct PodStartCheckTests {
     /// A run whose step has just ended on `a`. The node `b` is next.
     private func maintained(
         pods: [Pod] = .web(on: "b", "c"),
-        _ change: (inout RunSpec) -> Void = { _ in }
+        _ change: (inout RunStateMachineConfiguration) -> Void = { _ in }
     ) -> StateMachineHarness {
         var machine = StateMachineHarness([["a"], ["b"]], pods: pods) {
             $0.podCheck = PodStartCheckOptions(notReadyDelay: .seconds(60))

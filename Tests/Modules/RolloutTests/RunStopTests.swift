@@ -9,7 +9,7 @@ struct RunStopTests {
 
     /// The maintenance of node `a` is finished, and its gate has not opened yet.
     private func maintained(_ last: RunEvent...) -> StateMachineHarness {
-        StateMachineHarness { $0.gates = HealthGateNames(nodes: ["driver"]) }.begun(.afterFirstStep + last)
+        StateMachineHarness { $0.gates = HealthGatesByTrigger(nodes: ["driver"]) }.begun(.afterFirstStep + last)
     }
 
     @Test func `a stopping run does not uncordon a node before its gate has opened`() {

@@ -5,12 +5,15 @@ import Testing
 
 /// Tests when the state machine runs the work between the waves.
 struct RunTaskTests {
-    private static let first = RunTask(name: "facts", point: .beforeFirstNode)
-    private static let middle = RunTask(name: "network", point: .afterControlPlane)
-    private static let last = RunTask(name: "applications", point: .afterLastNode)
+    private static let first = BetweenWavesTask(name: "facts", point: .beforeFirstNode)
+    private static let middle = BetweenWavesTask(name: "network", point: .afterControlPlane)
+    private static let last = BetweenWavesTask(name: "applications", point: .afterLastNode)
 
     /// A run of the control-plane node `a`, and then of the worker `b`.
-    private func harness(_ tasks: RunTask..., change: (inout RunSpec) -> Void = { _ in }) -> StateMachineHarness {
+    private func harness(
+        _ tasks: BetweenWavesTask...,
+        change: (inout RunStateMachineConfiguration) -> Void = { _ in }
+    ) -> StateMachineHarness {
         StateMachineHarness([["a"], ["b"]]) { spec in
             (spec.tasks, spec.controlPlaneNodes) = (tasks, ["a"])
             change(&spec)
@@ -50,7 +53,7 @@ struct RunTaskTests {
     }
 
     @Test func `outside a window no task starts, but an interrupted one is finished`() {
-        let closed: (inout RunSpec) -> Void = { $0.onlyFinishesStartedNodes = true }
+        let closed: (inout RunStateMachineConfiguration) -> Void = { $0.onlyFinishesStartedNodes = true }
         var waiting = harness(Self.first, change: closed)
         let reason = "\u{201C}facts\u{201D} does not start now"
         #expect(waiting.observe() == [.record(.halted(reason: reason, code: .awaitsWindow))])
@@ -74,7 +77,7 @@ struct RunTaskTests {
     }
 
     @Test func `a node that stays cordoned after one version is finished before the tasks of the next`() {
-        let task = RunTask(name: "network", point: .beforeFirstNode, version: Version("1.34"))
+        let task = BetweenWavesTask(name: "network", point: .beforeFirstNode, version: Version("1.34"))
         var run = StateMachineHarness([["a"], ["a"]]) { spec in
             (spec.waves[0].version, spec.waves[1].version) = (Version("1.33"), Version("1.34"))
             (spec.tasks, spec.maxFailures) = ([task], 2)
@@ -93,8 +96,8 @@ struct RunTaskTests {
     }
 
     @Test func `a controller is upgraded only after all nodes of the version before, and cannot be skipped`() {
-        let machine = ExternalMachine(name: "k0s-1", address: "10.0.0.5", role: .controller)
-        let task = RunTask(name: "k0s-1", point: .beforeFirstNode, version: Version("1.34"), machine: machine)
+        let machine = NonNodeControlPlaneMachine(name: "k0s-1", address: "10.0.0.5", role: .controller)
+        let task = BetweenWavesTask(name: "k0s-1", point: .beforeFirstNode, version: Version("1.34"), machine: machine)
         var run = StateMachineHarness([["a"], ["a"]]) { spec in
             (spec.waves[0].version, spec.waves[1].version, spec.tasks) = (Version("1.33"), Version("1.34"), [task])
         }.begun([.skipRequested(node: "k0s-1", by: "ops")])
@@ -103,9 +106,9 @@ struct RunTaskTests {
     }
 
     @Test func `a skipped machine is skipped for all versions`() {
-        let machine = ExternalMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
+        let machine = NonNodeControlPlaneMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
         let tasks = ["1.33", "1.34"].map {
-            RunTask(name: "etcd-1", point: .beforeFirstNode, version: Version($0), machine: machine)
+            BetweenWavesTask(name: "etcd-1", point: .beforeFirstNode, version: Version($0), machine: machine)
         }
         var run = harness(tasks[0], tasks[1])
         run.replay([.skipRequested(node: "etcd-1", by: "ops")])

@@ -25,9 +25,9 @@ struct StateMachineHarness {
         _ waves: [[String]] = [["a"]],
         steps: [String] = ["patch"],
         pods: [Pod] = [],
-        _ change: (inout RunSpec) -> Void = { _ in }
+        _ change: (inout RunStateMachineConfiguration) -> Void = { _ in }
     ) {
-        var outline = RunSpec(
+        var outline = RunStateMachineConfiguration(
             waves: zip(1..., waves).map { Wave(number: $0, rounds: 1, nodes: $1, moves: []) },
             steps: Dictionary(uniqueKeysWithValues: Set(waves.joined()).map { ($0, steps) })
         )

@@ -50,10 +50,10 @@ struct SteeringTaintTests {
         let hops = zip(waves, ["1.31", "1.31", "1.32"]).enumerated().map { number, hop in
             Wave(number: number + 1, rounds: 1, nodes: hop.0, moves: [], version: Version(hop.1))
         }
-        #expect(NodesToTaint.nodes(of: hops, at: 0) == ["b"])
+        #expect(PreferNoScheduleTaintPlanner.nodes(of: hops, at: 0) == ["b"])
         #expect(
-            NodesToTaint.nodes(of: hops, at: 1).isEmpty
-                && NodesToTaint.nodes(of: hops, at: 3).isEmpty
+            PreferNoScheduleTaintPlanner.nodes(of: hops, at: 1).isEmpty
+                && PreferNoScheduleTaintPlanner.nodes(of: hops, at: 3).isEmpty
         )
     }
 }

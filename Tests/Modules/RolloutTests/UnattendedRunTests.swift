@@ -14,7 +14,7 @@ struct UnattendedRunTests {
 
     private func machine(
         steps: [String] = ["patch"],
-        _ change: (inout RunSpec) -> Void = { _ in }
+        _ change: (inout RunStateMachineConfiguration) -> Void = { _ in }
     ) -> StateMachineHarness {
         StateMachineHarness([["a"], ["b"]], steps: steps) {
             ($0.isUnattended, $0.windows) = (true, Self.thursdays)

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct OpenSSHCompatibilityTests {
     /// OpenSSH takes the home folder from the user database and ignores `HOME`.
-    private static let environment = SSHConfigSystemAccess.current(
+    private static let environment = SSHConfigLocalEnvironment.current(
         home: getpwuid(getuid()).map { String(cString: $0.pointee.pw_dir) } ?? "/"
     )
 

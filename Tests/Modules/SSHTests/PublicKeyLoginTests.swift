@@ -65,7 +65,7 @@ import Testing
         let key = try #require(
             SSHPublicKey(blob: SSHWireReader.encodeString(Array("ssh-rsa".utf8)) + [UInt8](repeating: 1, count: 99))
         )
-        let draft = try #require(LibSSH2AuthWorkaround(offering: key, serverBanner: "SSH-2.0-\(software)"))
+        let draft = try #require(LibSSH2AlgorithmNameWorkaround(offering: key, serverBanner: "SSH-2.0-\(software)"))
         var reader = SSHWireReader(Array(draft.keyForLibSSH2))
         let name = reader.string().map { String(decoding: $0, as: UTF8.self) }
         #expect(name == algorithm)

@@ -10,8 +10,8 @@ import Testing
         _ files: [String: String],
         _ variables: [String: String] = [:],
         names: [String: String] = [:]
-    ) -> SSHConfigSystemAccess {
-        SSHConfigSystemAccess(
+    ) -> SSHConfigLocalEnvironment {
+        SSHConfigLocalEnvironment(
             home: "/home/ops",
             localUser: "ops",
             variable: { variables[$0] },

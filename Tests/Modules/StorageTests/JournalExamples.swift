@@ -16,11 +16,11 @@ enum JournalExamples {
     static let database = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "db")
     private static let failure =
         PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, output: "\u{1B}[1m\"é\"", failure: "exit 1")
-    private static let steps = [StepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
+    private static let steps = [PlaybookStepsForNodeGroup(nodes: ["w-1"], steps: ["kernel"])]
     private static let budget = BudgetID(namespace: "shop", name: "all")
 
-    private static var unattendedSession: RunSession {
-        var session = RunSession(user: "evenkeel@pod", process: 1, release: "0.1.0", plan: "abc", steps: [])
+    private static var unattendedSession: RunStartOrResumeRecord {
+        var session = RunStartOrResumeRecord(user: "evenkeel@pod", process: 1, release: "0.1.0", plan: "abc", steps: [])
         session.conditions = RunStartSettings(windows: ["sat 01:00-05:00 UTC"], maintenance: "os-patch", order: 3)
         return session
     }
@@ -45,7 +45,7 @@ enum JournalExamples {
         .resumed,
         .finished,
         .sessionStarted(
-            by: RunSession(
+            by: RunStartOrResumeRecord(
                 user: "ops@bastion",
                 process: 7,
                 release: "0.1.0",
@@ -75,7 +75,11 @@ enum JournalExamples {
         .stepRetried(node: "w-1", step: "kernel", failedAttempt: 1, attempts: 3, reason: "exit 1"),
     ]
 
-    private static let task = RunTask(name: "the \"network\"", point: .afterLastNode, version: Version("v1.36.2"))
+    private static let task = BetweenWavesTask(
+        name: "the \"network\"",
+        point: .afterLastNode,
+        version: Version("v1.36.2")
+    )
 
     static let taskEvents: [RunEvent] = [
         .taskStarted(task: task),

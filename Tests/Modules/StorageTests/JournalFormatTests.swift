@@ -26,12 +26,12 @@ struct JournalFormatTests {
     private static let (pod, web) = (JournalExamples.pod, JournalExamples.web)
     private static let health = WorkloadHealth(workload: web, healthy: 3, waiting: 1)
 
-    private static let task = RunTask(
+    private static let task = BetweenWavesTask(
         name: "etcd-1",
         point: .beforeFirstNode,
         version: Version("v1.36.2"),
         fromVersion: Version("v1.35.6"),
-        machine: ExternalMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
+        machine: NonNodeControlPlaneMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
     )
     private static let taskJSON =
         #""task":{"fromVersion":"v1.35.6","machine":{"address":"10.0.0.5","name":"etcd-1","role":"etcd"},"#
@@ -43,9 +43,9 @@ struct JournalFormatTests {
         return report
     }
 
-    private static var session: RunSession {
-        let steps = [StepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
-        var session = RunSession(
+    private static var session: RunStartOrResumeRecord {
+        let steps = [PlaybookStepsForNodeGroup(nodes: ["w-1"], steps: ["kernel"])]
+        var session = RunStartOrResumeRecord(
             user: "ops",
             process: 7,
             release: "0.1.0",

@@ -11,7 +11,9 @@ struct JournalTests {
         #expect(Set(JournalExamples.events.map { event in "\(event)".prefix { $0 != "(" } }).count == 36)
         let journal = try await site.begun()
         // The timestamps decrease, to show that entries are ordered by writing and not by time.
-        let entries = JournalExamples.events.enumerated().map { RecordedEvent(at: at(Int64(100 - $0)), event: $1) }
+        let entries = JournalExamples.events.enumerated().map {
+            TimestampedRunEvent(at: at(Int64(100 - $0)), event: $1)
+        }
         for entry in entries { try await journal.record(entry.event, run: "r-1", at: entry.at) }
         #expect(try await journal.events(of: "r-1") == entries)
     }

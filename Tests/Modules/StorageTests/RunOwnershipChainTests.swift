@@ -104,8 +104,8 @@ struct RunOwnershipChainTests {
     }
 }
 
-private func entry(_ number: Int) -> RecordedEvent {
-    RecordedEvent(at: at(Int64(number)), event: .nodeStartsPaused(reason: "\(number)"))
+private func entry(_ number: Int) -> TimestampedRunEvent {
+    TimestampedRunEvent(at: at(Int64(number)), event: .nodeStartsPaused(reason: "\(number)"))
 }
 
 /// Helpers in which a number identifies each entry.

@@ -9,7 +9,7 @@ final class LeaseExpiryTracker: Sendable {
     enum LeaseStatus: Hashable, Sendable {
         /// The Lease has no holder, or its holder is gone.
         case free
-        /// The Lease looks expired, but the holder's clock may be wrong. Evenkeel must watch for renewals a little
+        /// The Lease looks expired, but the holder's clock might be wrong. Evenkeel must watch for renewals a little
         /// longer.
         case possiblyExpired
         /// The holder still renews the Lease.
@@ -28,7 +28,7 @@ final class LeaseExpiryTracker: Sendable {
 
     private let lastRenewal = Mutex<ObservedRenewal?>(nil)
 
-    /// The interval between two reads of a Lease that may have expired.
+    /// The interval between two reads of a Lease that might have expired.
     static let pollInterval: Duration = .seconds(2)
 
     init() {}

@@ -6,7 +6,7 @@ package final class LeaseManager: Sendable {
     package let writeGuard: LeaseWriteGuard
     private let time: any WallClock
     private let expiryTracker = LeaseExpiryTracker()
-    private let renewal = SharedLeaseRenewal()
+    private let renewal = LeaseRenewalCoalescer()
 
     /// - Parameter recheckInterval: how long the client may write before it reads the Lease again. If nil, it reads the
     ///   Lease before each write.
@@ -44,8 +44,8 @@ package final class LeaseManager: Sendable {
             writeGuard.holder == holder, LeaseAcquisitionResult.heldBy(current?.holder ?? "", renewed: current?.renewed)
         )
         if wasOurs, current?.holder != holder {
-            // This run has lost the Lease. Do not acquire the Lease again even if it is free now: another run may have
-            // changed the cluster in the meantime.
+            // This run has lost the Lease. Do not acquire the Lease again even if it is free now: another run might
+            // have changed the cluster in the meantime.
             writeGuard.recordLost(to: current?.holder ?? "")
             return refusal
         }
@@ -108,7 +108,7 @@ package final class LeaseManager: Sendable {
 }
 
 /// Concurrent writes share one renewal of the Lease, because parallel renewals would conflict.
-private actor SharedLeaseRenewal {
+private actor LeaseRenewalCoalescer {
     private var running: Task<LeaseAcquisitionResult, any Error>?
 
     func once(

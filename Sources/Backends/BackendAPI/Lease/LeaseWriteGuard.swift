@@ -4,11 +4,11 @@ import Synchronization
 /// Blocks this client's writes to the cluster after it has lost the Lease. A client that never acquired the Lease may
 /// always write.
 package final class LeaseWriteGuard: Sendable {
-    package enum State: Hashable {
+    package enum LeaseOwnershipStatus: Hashable {
         /// Writes are allowed. Either this client has just confirmed that it holds the Lease, or it does not use the
         /// Lease at all.
         case confirmed
-        /// Another run may have taken the Lease by now. The client must read the Lease again before it writes.
+        /// Another run might have taken the Lease by now. The client must read the Lease again before it writes.
         case unconfirmed(holder: String)
         /// The Lease has expired, and must be renewed before any write.
         case expired(holder: String, duration: Duration)
@@ -66,7 +66,7 @@ package final class LeaseWriteGuard: Sendable {
         heldLease.withLock { $0?.newHolder = holder }
     }
 
-    /// Records the Lease holder from a watch event. The event may be outdated, so a different holder only triggers a
+    /// Records the Lease holder from a watch event. The event might be outdated, so a different holder only triggers a
     /// new read of the Lease.
     package func recordWatchedHolder(_ holder: String) {
         heldLease.withLock { hold in
@@ -80,7 +80,7 @@ package final class LeaseWriteGuard: Sendable {
         heldLease.withLock { $0?.holder == holder ? $0?.newHolder : nil }
     }
 
-    package func state(at now: Instant) -> State {
+    package func state(at now: Instant) -> LeaseOwnershipStatus {
         heldLease.withLock { hold in
             guard let hold else { return .confirmed }
             if let newHolder = hold.newHolder { return .lost(to: newHolder) }

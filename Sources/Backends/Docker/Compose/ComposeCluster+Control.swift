@@ -7,12 +7,12 @@ import Synchronization
 extension ComposeCluster: ClusterBackend {
     package var orchestratorName: String { "Docker Compose" }
     package var clusterName: String { "compose" }
-    /// How long a host may still appear Ready after its Docker engine has stopped. Short, because Evenkeel polls each
+    /// How long a host might still appear Ready after its Docker engine has stopped. Short, because Evenkeel polls each
     /// engine twice a second.
     package var notReadyDelay: Duration { .seconds(2) }
 
     /// Returns the cluster's ID, which is the smallest ID among its Docker engines. Nil while any host does not answer,
-    /// because that host may have the smallest ID.
+    /// because that host might have the smallest ID.
     package func identity() async throws -> String? {
         let ids = await refreshAll().map { $0.info["ID"].text }
         return ids.contains("") ? nil : ids.min()
@@ -87,21 +87,23 @@ extension ComposeCluster: ClusterBackend {
         }
         let running = state.containers.filter(\.isRunning)
         let labels = [
-            HostMaintenanceMarkers.ownerLabel: owner,
-            HostMaintenanceMarkers.containersLabel: running.map(\.id).sorted().joined(separator: ","),
-            HostMaintenanceMarkers.unhealthyLabel: running.filter { $0.health == .unhealthy }.map(\.id).sorted()
+            ComposeHostMaintenanceState.ownerLabel: owner,
+            ComposeHostMaintenanceState.containersLabel: running.map(\.id).sorted().joined(separator: ","),
+            ComposeHostMaintenanceState.unhealthyLabel: running.filter { $0.health == .unhealthy }.map(\.id).sorted()
                 .joined(separator: ","),
         ]
-        let note = HostMaintenanceMarkers(labels: try await link.createMarker(HostMaintenanceMarkers.name, labels))
+        let note = ComposeHostMaintenanceState(
+            labels: try await link.createMarker(ComposeHostMaintenanceState.name, labels)
+        )
         guard note.owner == owner else { return .cordonedByOther(owner: note.owner) }
-        try await link.write(.DELETE, "/volumes/\(HostMaintenanceMarkers.returningVolumeName)", allowing: [404])
+        try await link.write(.DELETE, "/volumes/\(ComposeHostMaintenanceState.returningVolumeName)", allowing: [404])
         _ = timedOutHosts.withLock { $0.remove(link.name) }
         restartedContainers.withLock { $0.subtract(state.containers.map(\.id)) }
         try await drainInBalancer(link.name, for: owner)
         let wasOurs = state.maintenance?.owner == owner
         // Finish removing the host from the load balancer, once it is idle. Normally the first eviction does this, but
-        // two cases need it here. An empty host gets no eviction. A repeated cordon reruns `balancer.out`, and that may
-        // let sticky sessions in again.
+        // two cases need it here. An empty host gets no eviction. A repeated cordon reruns `balancer.out`, and that
+        // might let sticky sessions in again.
         if wasOurs || running.isEmpty { _ = try await balancer?.finishDraining(link.name) }
         await refresh(link)
         return wasOurs ? .alreadyOurs : .cordoned
@@ -179,7 +181,7 @@ extension ComposeCluster: ClusterBackend {
         // Only the run or user that cordoned the host may start the uncordon. Any run or user may complete it.
         if !note.isReturning, note.owner != owner { return .cordonedByOther(owner: note.owner) }
         try await requireLease(on: link)
-        _ = try await link.createMarker(HostMaintenanceMarkers.returningVolumeName, [:])
+        _ = try await link.createMarker(ComposeHostMaintenanceState.returningVolumeName, [:])
         try await restoreContainers(await refresh(link), by: link)
         return .uncordoned
     }
@@ -196,8 +198,8 @@ extension ComposeCluster: ClusterBackend {
         guard missing.all.isEmpty else { return }
         try await balancer?.enable(state.name)
         // Delete the marker volumes last. If Evenkeel is killed earlier, they tell the next run to restore the host.
-        let names = note.stopped.sorted().map { HostMaintenanceMarkers.stoppedVolumePrefix + $0 }
-        for name in names + [HostMaintenanceMarkers.name, HostMaintenanceMarkers.returningVolumeName] {
+        let names = note.stopped.sorted().map { ComposeHostMaintenanceState.stoppedVolumePrefix + $0 }
+        for name in names + [ComposeHostMaintenanceState.name, ComposeHostMaintenanceState.returningVolumeName] {
             try await link.write(.DELETE, "/volumes/\(name)", allowing: [404])
         }
         await refresh(link)

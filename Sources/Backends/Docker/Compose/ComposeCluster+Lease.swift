@@ -74,7 +74,7 @@ extension ComposeCluster {
 
     /// Each host stores the name of the lock holder. If no host has `holder` any more, marks the cluster lock as lost.
     ///
-    /// The run must not take the lock again, because a user may have run `evenkeel lock break`.
+    /// The run must not take the lock again, because a user might have run `evenkeel lock break`.
     private func detectLeaseLoss(of holder: String) async {
         var others: [String] = []
         for link in reachableClients {

@@ -24,7 +24,7 @@ package final class ComposeCluster: Sendable {
     ///   - routes: one connection route to each host's Docker engine, named after the host.
     ///   - addresses: the known addresses, by host name.
     package static func connect(
-        by routes: [any DockerConnectionRoute],
+        by routes: [any DockerEngineConnector],
         addresses: [String: String],
         balancer: (any ComposeLoadBalancer)?,
         time: some WallClock
@@ -46,7 +46,7 @@ package final class ComposeCluster: Sendable {
     }
 
     private init(
-        _ routes: [any DockerConnectionRoute],
+        _ routes: [any DockerEngineConnector],
         _ addresses: [String: String],
         _ balancer: (any ComposeLoadBalancer)?,
         _ time: some WallClock
@@ -84,19 +84,21 @@ package final class ComposeCluster: Sendable {
             state.info = try await link.read("/info")
             let containers = try await link.read("/containers/json?all=1").elements
             state.containers = containers.compactMap { ComposeContainer(json: $0) }
-            // Exit code 137 (SIGKILL) may come from `docker stop` or from the OOM killer. The container list does not
+            // Exit code 137 (SIGKILL) can come from `docker stop` or from the OOM killer. The container list does not
             // show which, so inspect the container.
             for index in state.containers.indices where state.containers[index].exitCode == 137 {
                 let container = try await link.read("/containers/\(state.containers[index].id)/json")
                 state.containers[index].ranOutOfMemory = container["State"]["OOMKilled"].isTrue
             }
             state.unmanagedContainers = containers.compactMap(ComposeContainer.unmanagedName).sorted()
-            state.maintenance = HostMaintenanceMarkers(volumes: try await link.read("/volumes")["Volumes"].elements)
+            state.maintenance = ComposeHostMaintenanceState(
+                volumes: try await link.read("/volumes")["Volumes"].elements
+            )
             state.isReachable = true
         } catch {
             DebugLog.dropped(error)
-            // Mark the host as unreachable, but keep its last known containers. They may still be running, and only the
-            // Docker engine can report that they have stopped.
+            // Mark the host as unreachable, but keep its last known containers. They might still be running, and only
+            // the Docker engine can report that they have stopped.
             state.isReachable = false
         }
         state.restartedContainers = restartedContainers.withLock { $0 }

@@ -6,18 +6,18 @@ import Support
 /// The client for one Compose host's Docker engine. Reconnects when the connection is lost.
 actor ComposeHostClient {
     nonisolated let name: String
-    private let route: any DockerConnectionRoute
+    private let route: any DockerEngineConnector
     /// The Docker client for quick reads. The other client, `slowClient`, has a long timeout, for calls that wait until
     /// a container has stopped.
     private var quickClient: Task<DockerClient, any Error>?
     private var slowClient: Task<DockerClient, any Error>?
-    /// The stops in progress, by container ID. Several callers may wait for the same task.
+    /// The stops in progress, by container ID. Several callers can wait for the same task.
     private var stopTasks: [String: Task<Void, any Error>] = [:]
 
     /// The timeout for stopping a container. Longer than any sensible `stop_grace_period`.
     private static let stopTimeout: Duration = .seconds(300)
 
-    init(_ route: any DockerConnectionRoute) {
+    init(_ route: any DockerEngineConnector) {
         self.route = route
         name = route.name
     }
@@ -100,8 +100,8 @@ actor ComposeHostClient {
 
     private func markAndStop(_ container: String) async throws {
         defer { stopTasks[container] = nil }
-        let marker = HostMaintenanceMarkers.stoppedVolumePrefix + container
-        // An earlier call may have stopped the container, but lost the response. The container's marker volume then
+        let marker = ComposeHostMaintenanceState.stoppedVolumePrefix + container
+        // An earlier call might have stopped the container, but lost the response. The container's marker volume then
         // exists already.
         let wasMarked = try await read("/volumes/\(marker)") != .null
         if !wasMarked { _ = try await createMarker(marker, [:]) }

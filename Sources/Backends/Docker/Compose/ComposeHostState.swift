@@ -9,7 +9,7 @@ struct ComposeHostState: Hashable, Sendable {
     var containers: [ComposeContainer] = []
     /// The names of running containers that belong to no Compose service.
     var unmanagedContainers: [String] = []
-    var maintenance: HostMaintenanceMarkers?
+    var maintenance: ComposeHostMaintenanceState?
     /// The containers that this Evenkeel process has restarted after the host's maintenance.
     var restartedContainers: Set<String> = []
 
@@ -22,7 +22,7 @@ struct ComposeHostState: Hashable, Sendable {
                 return
                     "\(host.name) is there twice: remove one, or give each machine a name of its own in ~/.ssh/config"
             }
-            // Cloned machines may share an engine ID, so compare their host names too.
+            // Cloned machines might share an engine ID, so compare their host names too.
             let engine = [host.info["ID"].text, host.info["Name"].text]
             if engine[0].isEmpty { continue }
             if let other = engines.updateValue(host.name, forKey: engine) {
@@ -92,7 +92,7 @@ struct ComposeHostState: Hashable, Sendable {
 
 /// The maintenance state of a host. Stored in the labels of empty Docker volumes, because a Docker engine offers
 /// clients no other place for their data.
-struct HostMaintenanceMarkers: Hashable, Sendable {
+struct ComposeHostMaintenanceState: Hashable, Sendable {
     static let name = "evenkeel-maintenance"
     /// While this volume exists, the host's containers are restarting after the maintenance.
     static let returningVolumeName = "evenkeel-returning"

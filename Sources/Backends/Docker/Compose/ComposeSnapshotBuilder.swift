@@ -20,7 +20,7 @@ struct ComposeSnapshotBuilder {
         let present = Dictionary(grouping: wanted) { $0.container.workload }
         let risks = unreachableHostRisks(about: present.mapValues { Set($0.map(\.host.name)) })
         // An exited container counts as a missing replica only if its service still runs on another host. If the
-        // service runs nowhere, the container may be a one-time job that has finished.
+        // service runs nowhere, the container might be a one-time job that has finished.
         let all = hosts.flatMap { host in host.exitedContainers.map { (host: host, container: $0) } }
         let ended = all.filter { present[$0.container.workload] != nil }
         let gone = Dictionary(grouping: all.filter { present[$0.container.workload] == nil }) { $0.container.workload }
@@ -42,8 +42,8 @@ struct ComposeSnapshotBuilder {
     }
 
     /// The wording of messages for Docker Compose.
-    private static let wording: OrchestratorWording = {
-        var terms = OrchestratorWording()
+    private static let wording: PlatformSpecificTerminology = {
+        var terms = PlatformSpecificTerminology()
         terms.pod = "container"
         terms.budget = "limit"
         terms.cordoned = "taken out of service"
@@ -82,7 +82,7 @@ struct ComposeSnapshotBuilder {
     private static let maxContainers: Int64 = 10_000
 
     /// Returns eviction risks if a host has never answered. A service with containers on only one known host gets a
-    /// risk. Its only other container may be on the silent host.
+    /// risk. Its only other container might be on the silent host.
     private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
         guard let unreachable = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
         let risk = EvictionRisk.forbidden(
@@ -170,7 +170,7 @@ struct ComposeSnapshotBuilder {
         )
     }
 
-    /// Reports a service without a running container. If all containers exited with 0, it may be a finished job. The
+    /// Reports a service without a running container. If all containers exited with 0, it might be a finished job. The
     /// result is then a note, not a warning.
     private static func remark(onService containers: [(host: String, container: ComposeContainer)]) -> SnapshotWarning?
     {

@@ -18,7 +18,7 @@ package struct DockerClient: Sendable {
     ///
     /// - Parameter timeout: the time within which a healthy engine starts to respond.
     package static func open(
-        _ route: any DockerConnectionRoute,
+        _ route: any DockerEngineConnector,
         timeout: Duration = .seconds(4)
     ) async throws -> DockerClient {
         let connection = try await route.open()
@@ -64,7 +64,7 @@ package struct DockerClient: Sendable {
                 headers: headers,
                 body: body.map { Array($0) },
                 timeout: Self.requestTimeout,
-                logLabel: HTTPLogLabel("docker", path: path, purpose: "engine \(name)")
+                logLabel: HTTPRequestLogDescription("docker", path: path, purpose: "engine \(name)")
             )
         )
     }

@@ -33,7 +33,7 @@ extension SwarmCluster {
     /// Sets the host to `drain`, so that Docker stops its remaining tasks, such as those of global services.
     package func closeForMaintenance(node: String, owner: String) async throws {
         guard let host = try await host(named: node) else { return }
-        try await removeTemporaryConstraints(TemporaryServiceChange.excludeLabelPrefix, host.id)
+        try await removeTemporaryConstraints(TemporarySwarmServiceDrainEdits.excludeLabelPrefix, host.id)
         var isOurs = false
         try await changeHost(host.id) { host in
             isOurs = host.availability != .active && host.labels[SwarmNode.ownerLabel] == owner
@@ -49,7 +49,7 @@ extension SwarmCluster {
         }
     }
 
-    /// Uncordons the host. Some services may have a constraint that excludes this host. These constraints are removed
+    /// Uncordons the host. Some services might have a constraint that excludes this host. These constraints are removed
     /// first, or Docker would reject the services' tasks on the host.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let host = try await host(named: node) else { return .nothingToDo }
@@ -57,7 +57,7 @@ extension SwarmCluster {
             try await removeExcludingConstraints(host)
             return .cordonedByOther(owner: host.labels[SwarmNode.ownerLabel])
         }
-        try await removeTemporaryConstraints(TemporaryServiceChange.excludeLabelPrefix, host.id)
+        try await removeTemporaryConstraints(TemporarySwarmServiceDrainEdits.excludeLabelPrefix, host.id)
         let hasUnscheduledTask = try await state().hasUnscheduledTask
         var outcome = UncordonOutcome.nothingToDo
         try await changeHost(host.id) { host in
@@ -81,7 +81,7 @@ extension SwarmCluster {
                 ? host.spec(.active, owner: nil, opensAt: end) : host.spec(.pause, owner: owner, opensAt: end)
         }
         if lease.writeGuard.holder == nil {
-            try await removeTemporaryConstraints(TemporaryServiceChange.pinLabelPrefix, host.id)
+            try await removeTemporaryConstraints(TemporarySwarmServiceDrainEdits.pinLabelPrefix, host.id)
         }
         return outcome
     }
@@ -90,11 +90,11 @@ extension SwarmCluster {
         if let host = try await host(named: node) { try await removeExcludingConstraints(host) }
     }
 
-    /// Lets services use this host again. If a run has cordoned the host, that run's constraints stay. The run may
+    /// Lets services use this host again. If a run has cordoned the host, that run's constraints stay. The run might
     /// still be resumed.
     private func removeExcludingConstraints(_ host: SwarmNode) async throws {
         try await removeTemporaryConstraints(
-            TemporaryServiceChange.excludeLabelPrefix,
+            TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
             host.id,
             exceptOf: host.labels[SwarmNode.ownerLabel]
         )
@@ -148,11 +148,14 @@ extension SwarmState {
 
     /// Explains why the uncordoned host is not yet fully back in service, and what the user can do.
     fileprivate func reasonNotBackInService(of host: SwarmNode) -> String {
-        if let moving = services.first(where: { $0.labels[TemporaryServiceChange.excludeLabelPrefix + host.id] != nil }
+        if let moving = services.first(where: {
+            $0.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host.id] != nil
+        }
         )?.name {
             return "\(name(of: host)): \(moving) still starts a new task: look at `docker service ps \(moving)`"
         }
-        let missing = services.first { $0.labels[TemporaryServiceChange.pinLabelPrefix + host.id] != nil }?.name
+        let missing = services.first { $0.labels[TemporarySwarmServiceDrainEdits.pinLabelPrefix + host.id] != nil }?
+            .name
         guard host.availability == .active, let missing else {
             return "\(name(of: host)): bring it up, or remove it with `docker node rm --force`"
         }

@@ -33,12 +33,13 @@ extension SwarmCluster: NodeReplacementAPI {
         return copied
     }
 
-    package func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
+    package func metadataToCopy(from node: String, for replacementNode: String) async throws -> UserDefinedNodeMetadata
+    {
         let new = try await requireHost(replacementNode)
         let old = try await requireHost(node)
         var labels = Self.labels(of: old, missingOn: new)
         if old.isManager, !new.isManager { labels["role"] = "manager" }
-        return CustomNodeMetadata(labels: labels, taints: [], of: [])
+        return UserDefinedNodeMetadata(labels: labels, taints: [], of: [])
     }
 
     /// Removes the host from the swarm. If Docker still runs on the host, the user must also run `docker swarm leave`
@@ -49,8 +50,8 @@ extension SwarmCluster: NodeReplacementAPI {
         if host.isManager { try await setRole(.worker, of: host, in: name) }
         // First remove Evenkeel's placement constraints for this host. A task pinned to a deleted host could never
         // start. The constraints are still there if the plan has no playbook steps.
-        try await removeTemporaryConstraints(TemporaryServiceChange.excludeLabelPrefix, host.id)
-        try await removeTemporaryConstraints(TemporaryServiceChange.pinLabelPrefix, host.id)
+        try await removeTemporaryConstraints(TemporarySwarmServiceDrainEdits.excludeLabelPrefix, host.id)
+        try await removeTemporaryConstraints(TemporarySwarmServiceDrainEdits.pinLabelPrefix, host.id)
         try await requireLease()
         let answer = try await api.exchange(.DELETE, "/nodes/\(host.id)?force=true")
         guard answer.isSuccess || answer.status == 404 else {

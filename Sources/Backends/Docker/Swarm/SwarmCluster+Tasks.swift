@@ -29,8 +29,8 @@ extension SwarmCluster {
         if let denial = service.denialDuringUpdate { return denial }
         var strategy = moveStrategy(of: service, uid)
         if strategy == .stay {
-            // The last snapshot says that the task cannot move, but the snapshot may be outdated. Read the swarm again:
-            // another host may be back from maintenance, and have room for the task.
+            // The last snapshot says that the task cannot move, but the snapshot might be outdated. Read the swarm
+            // again: another host might be back from maintenance, and have room for the task.
             let present = SwarmSnapshotBuilder(try await state()).cluster()
             lastSnapshot.withLock { $0 = present }
             strategy = self.moveStrategy(of: service, uid)
@@ -61,7 +61,7 @@ extension SwarmCluster {
         than host: String,
         for owner: String
     ) async throws -> Bool {
-        if service.labels[TemporaryServiceChange.excludeLabelPrefix + host] == owner { return false }
+        if service.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host] == owner { return false }
         if TaskReplacementProgress.isStarting(try await tasks(of: service.id), besides: host) { return true }
         let now = time.now
         return lastMoves.withLock { sent in
@@ -92,9 +92,9 @@ extension SwarmCluster {
         // runs there. Otherwise Swarm would move that task too.
         let avoided = justReopenedHosts.filter { id in !present.contains { $0.node == id } }
         try await changeService(service.id) { service in
-            if service.labels[TemporaryServiceChange.excludeLabelPrefix + host] == owner { return nil }
+            if service.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host] == owner { return nil }
             return try (avoided + [host]).reduce(service.spec) { spec, host in
-                try TemporaryServiceChange.excluding(
+                try TemporarySwarmServiceDrainEdits.excluding(
                     spec,
                     host: host,
                     for: owner,
@@ -122,7 +122,7 @@ extension SwarmCluster {
             else { continue }
             // Wait only for the services that can move. Two services that cannot move would wait for each other
             // forever.
-            if other.labels[TemporaryServiceChange.excludeLabelPrefix + host.id] != nil
+            if other.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host.id] != nil
                 || moveStrategy(of: other, task.id) != .stay
             {
                 return .blockedByBudget(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
@@ -145,8 +145,8 @@ extension SwarmCluster {
     private func pin(_ service: SwarmService, on host: String, for owner: String) async throws {
         guard case .replicated(1) = service.mode, TaskMoveStrategy(of: service) == .stay else { return }
         try await changeService(service.id) { service in
-            if service.labels[TemporaryServiceChange.pinLabelPrefix + host] != nil { return nil }
-            return try TemporaryServiceChange.pinning(service.spec, on: host, for: owner)
+            if service.labels[TemporarySwarmServiceDrainEdits.pinLabelPrefix + host] != nil { return nil }
+            return try TemporarySwarmServiceDrainEdits.pinning(service.spec, on: host, for: owner)
         }
     }
 
@@ -181,7 +181,7 @@ extension SwarmCluster {
     ) async throws {
         var isReverted = false
         try await changeService(id, timeout: timeout) { service in
-            let spec = try TemporaryServiceChange.reverting(service.spec, label, host)
+            let spec = try TemporarySwarmServiceDrainEdits.reverting(service.spec, label, host)
             isReverted = spec != nil
             return spec
         }
@@ -200,7 +200,7 @@ extension SwarmCluster {
     /// How long a service update waits for a new task to start. Updating sooner could stop the old task, which still
     /// serves. So after this timeout, the update is given up.
     private static let newTaskTimeout: Duration = .seconds(120)
-    /// A longer form of `newTaskTimeout`, used if another host's drain has started the new tasks. That drain may have
+    /// A longer form of `newTaskTimeout`, used if another host's drain has started the new tasks. That drain might have
     /// only just begun.
     private static let otherDrainTimeout: Duration = .seconds(600)
 

@@ -60,8 +60,9 @@ extension SwarmCluster {
         // Keep the host's `opensAtLabel` while any service still excludes the host. After a label change, Docker checks
         // all constraints again. It would then reject that service's tasks.
         for host in reopened
-        where !state.services.contains(where: { $0.labels[TemporaryServiceChange.excludeLabelPrefix + host.id] != nil })
-        {
+        where !state.services.contains(where: {
+            $0.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host.id] != nil
+        }) {
             try await changeHost(host.id, timeout: timeout) { $0.isJustReopened ? $0.spec(.active, owner: nil) : nil }
         }
         for service in state.services {
@@ -79,8 +80,11 @@ extension SwarmCluster {
     /// True if Swarm has paused the service's update, and no new task is starting. Two polls in a row must show this,
     /// because Swarm also retries by itself.
     private func hasStalled(_ service: SwarmService, _ state: SwarmState) -> Bool {
-        let hosts = TemporaryServiceChange.ownersByHost(TemporaryServiceChange.excludeLabelPrefix, on: service.spec)
-            .keys
+        let hosts = TemporarySwarmServiceDrainEdits.ownersByHost(
+            TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
+            on: service.spec
+        )
+        .keys
         let tasks = state.tasks.filter { $0.service == service.id }
         let isStalled =
             service.updateState == "paused" && !hosts.isEmpty
@@ -107,22 +111,26 @@ extension SwarmState {
         reopened: Set<String> = []
     ) -> [(label: String, host: String)] {
         let own = tasks.filter { $0.service == service.id }
-        if !TemporaryServiceChange.isApplied(on: service.spec) || TaskReplacementProgress.isUnsafeToUpdate(own) {
+        if !TemporarySwarmServiceDrainEdits.isApplied(on: service.spec) || TaskReplacementProgress.isUnsafeToUpdate(own)
+        {
             return []
         }
         var due: [(label: String, host: String)] = []
-        for (id, owner) in TemporaryServiceChange.ownersByHost(
-            TemporaryServiceChange.excludeLabelPrefix,
+        for (id, owner) in TemporarySwarmServiceDrainEdits.ownersByHost(
+            TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
             on: service.spec
         )
         where !hasHost(id) || reopened.contains(id) || isConstraintAbandoned(id, by: owner, run) {
-            due.append((label: TemporaryServiceChange.excludeLabelPrefix, host: id))
+            due.append((label: TemporarySwarmServiceDrainEdits.excludeLabelPrefix, host: id))
         }
-        for id in TemporaryServiceChange.ownersByHost(TemporaryServiceChange.pinLabelPrefix, on: service.spec).keys {
+        for id in TemporarySwarmServiceDrainEdits.ownersByHost(
+            TemporarySwarmServiceDrainEdits.pinLabelPrefix,
+            on: service.spec
+        ).keys {
             let hasReturned = own.contains { $0.node == id && !$0.isStopping }
             let isOpen = nodes.contains { $0.id == id && $0.availability == .active }
             if !hasHost(id) || hasReturned && isOpen {
-                due.append((label: TemporaryServiceChange.pinLabelPrefix, host: id))
+                due.append((label: TemporarySwarmServiceDrainEdits.pinLabelPrefix, host: id))
             }
         }
         return due
@@ -131,7 +139,7 @@ extension SwarmState {
     private func hasHost(_ id: String) -> Bool { nodes.contains { $0.id == id } }
 
     /// True if the constraint that keeps tasks off this host is a leftover of the earlier run `owner`. It is no
-    /// leftover while that run still has the host cordoned, because the run may be resumed.
+    /// leftover while that run still has the host cordoned, because the run might be resumed.
     private func isConstraintAbandoned(_ host: String, by owner: String, _ run: String?) -> Bool {
         guard let run, owner != run else { return false }
         return !nodes.contains { $0.id == host && $0.labels[SwarmNode.ownerLabel] == owner }

@@ -8,7 +8,7 @@ import Synchronization
 /// The backend for a Docker Swarm, which it controls through any of its managers.
 ///
 /// Swarm's own drain stops all tasks of a host at once. This backend moves one service at a time; see
-/// ``TemporaryServiceChange``.
+/// ``TemporarySwarmServiceDrainEdits``.
 package final class SwarmCluster: Sendable {
     let api: any SwarmAPI
     let time: any WallClock
@@ -33,7 +33,7 @@ package final class SwarmCluster: Sendable {
     /// - Parameter hosts: supplies a route to any host's Docker engine. Nil if only the managers can be reached.
     /// - Throws: `ClusterAPIError`.
     package static func connect(
-        by routes: [any DockerConnectionRoute],
+        by routes: [any DockerEngineConnector],
         hosts: HostRouteProvider? = nil,
         time: any WallClock,
         onFailover: @escaping @Sendable (String) -> Void = { _ in }
@@ -45,7 +45,7 @@ package final class SwarmCluster: Sendable {
             _ = try await api.exchange(.GET, "/swarm", timeout: .seconds(5))
             return SwarmCluster(
                 api,
-                containerStopper: hosts.map(LazilyConnectingContainerStopper.init(route:)),
+                containerStopper: hosts.map(DockerEngineContainerStopper.init(route:)),
                 time: time
             )
         } catch {
@@ -116,7 +116,7 @@ extension SwarmCluster {
 
     func host(named name: String) async throws -> SwarmNode? {
         let nodes = try await list("/nodes").map { SwarmNode(json: $0) }
-        guard let id = SwarmHostNames(nodes).id(of: name) else { return nil }
+        guard let id = SwarmNodeNameLookup(nodes).id(of: name) else { return nil }
         return nodes.first { $0.id == id }
     }
 

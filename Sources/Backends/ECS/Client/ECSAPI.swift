@@ -117,7 +117,7 @@ struct ECSRequest: Encodable, Sendable {
 /// An error response of the ECS API.
 struct ECSErrorResponse {
     var error: ClusterAPIError
-    /// True if the same request may succeed later.
+    /// True if the same request might succeed later.
     var isRetryable: Bool
     var isCredentialError: Bool
 

@@ -9,7 +9,7 @@ struct ECSServiceMapper {
 
     static let nameLabel = "ecs-service"
 
-    init(_ service: ECSService, _ state: ECSState) {
+    init(_ service: ECSService, _ state: ECSClusterSnapshot) {
         self.service = service
         namespace = state.cluster.clusterName
         let definition = service.taskDefinition.flatMap { state.definitions[$0] }

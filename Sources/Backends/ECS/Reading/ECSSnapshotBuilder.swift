@@ -3,7 +3,7 @@ import ClusterModel
 /// Converts the state of an ECS cluster into a `Cluster` snapshot: container instances become nodes, services become
 /// workloads, and tasks become pods.
 struct ECSSnapshotBuilder {
-    let state: ECSState
+    let state: ECSClusterSnapshot
 
     static let hostLabel = "kubernetes.io/hostname"
     private static let zoneLabel = "topology.kubernetes.io/zone"
@@ -30,8 +30,8 @@ struct ECSSnapshotBuilder {
     }
 
     /// The wording of messages for ECS.
-    private static let wording: OrchestratorWording = {
-        var terms = OrchestratorWording()
+    private static let wording: PlatformSpecificTerminology = {
+        var terms = PlatformSpecificTerminology()
         terms.pod = "task"
         terms.budget = "limit"
         terms.cordoned = "set to DRAINING"
@@ -89,7 +89,7 @@ struct ECSSnapshotBuilder {
         node.containerRuntime =
             host.versionInfo?.dockerVersion.map { $0.replacing("DockerVersion: ", with: "docker://") } ?? ""
         if let provider = host.capacityProviderName, state.managedProviders.contains(provider) {
-            node.externalMaintenance = ExternalMaintenance(
+            node.externalMaintenance = NodeMaintenanceByOthers(
                 by: "AWS",
                 marker: "the capacity provider \(provider) maintains its hosts itself"
             )
@@ -166,7 +166,7 @@ struct ECSSnapshotBuilder {
         }
     }
 
-    /// Managed scaling may terminate a drained host as unused.
+    /// Managed scaling might terminate a drained host as unused.
     private var managedScalingWarnings: [SnapshotWarning] {
         Set(state.instances.compactMap(\.capacityProviderName)).intersection(state.scalingProviders).map { provider in
             .remark(

@@ -15,7 +15,7 @@ struct ENILimitsPerHost {
             ?? max(Self.knownLimit(host) ?? 0, maxTasksSeen[Self.kind(of: host), default: 0])
     }
 
-    /// True if the host may be able to run more `awsvpc` tasks than ``limit(of:)`` says.
+    /// True if the host might be able to run more `awsvpc` tasks than ``limit(of:)`` says.
     func hasUnknownLimit(_ host: ContainerInstance) -> Bool {
         !host.isExternal && configuredLimit(on: host) == nil && Self.knownLimit(host) == nil
     }
@@ -72,7 +72,7 @@ struct ENILimitsPerHost {
     }
 }
 
-extension ECSState {
+extension ECSClusterSnapshot {
     /// The highest number of `awsvpc` tasks that one host runs now, by kind of host.
     var maxAwsvpcTasksNow: [String: Int64] {
         let tasks = tasks.filter { !$0.isOnFargate && definitions[$0.taskDefinitionArn]?.hasOwnInterface == true }

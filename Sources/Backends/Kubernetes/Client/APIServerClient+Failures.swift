@@ -115,8 +115,8 @@ extension APIServerClient {
         }
     }
 
-    /// The error for a TLS handshake that the server broke off. The server may be stopping or starting, or may not use
-    /// TLS.
+    /// The error for a TLS handshake that the server broke off. The server might be stopping or starting, or might not
+    /// use TLS.
     private var abortedHandshakeFailure: RequestFailure {
         let line = "\(server): it broke off the TLS handshake: is it coming up just now, and is the port right?"
         return RequestFailure(error: .unreachable(line), isRetryable: true, isUnsent: true)

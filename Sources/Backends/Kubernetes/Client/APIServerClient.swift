@@ -124,7 +124,11 @@ final class APIServerClient: Sendable {
             body: request.json.map { Array($0.utf8) },
             timeout: request.timeout,
             acceptsGzip: request.acceptsGzip,
-            logLabel: HTTPLogLabel("kubernetes", path: request.path, isWatch: request.path.contains("watch="))
+            logLabel: HTTPRequestLogDescription(
+                "kubernetes",
+                path: request.path,
+                isWatch: request.path.contains("watch=")
+            )
         )
         var options = options
         if let identity = credential?.identity { options.identity = identity }

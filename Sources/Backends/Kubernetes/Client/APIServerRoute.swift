@@ -7,7 +7,7 @@ package protocol APIServerRoute: Sendable {
 
     /// Opens a connection to the API server. Called again if the previous connection is broken.
     ///
-    /// - Throws: `ClusterAPIError`; `.unreachable` if a retry may succeed.
+    /// - Throws: `ClusterAPIError`; `.unreachable` if a retry might succeed.
     func open() async throws -> any APIConnection
 
     /// Permanently closes everything that the route keeps open between connections, such as an SSH connection.

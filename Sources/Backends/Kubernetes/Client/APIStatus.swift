@@ -69,7 +69,7 @@ struct APIStatus: Sendable {
 }
 
 extension APIStatus {
-    /// True if an admission webhook or a ValidatingAdmissionPolicy denied the request. Both may use any status code, so
+    /// True if an admission webhook or a ValidatingAdmissionPolicy denied the request. Both can use any status code, so
     /// the message decides.
     var isDenial: Bool {
         message.contains("denied the request") || message.contains("denied request")
@@ -93,7 +93,7 @@ extension APIStatus {
         extraRBACFiles.first { purpose.hasPrefix($0.0) }?.1
     }
 
-    /// Converts the status to a failure: the message for the user, and whether a retry may help.
+    /// Converts the status to a failure: the message for the user, and whether a retry might help.
     func failure(_ request: APITransport.Request, at server: String) -> RequestFailure {
         let line = "\(server): \(code) for \u{201C}\(request.purpose)\u{201D}: \(message)"
         if isDenial { return RequestFailure(error: .denied("\(server): may not \(request.purpose) now: \(message)")) }

@@ -101,14 +101,14 @@ final class APITransport: Sendable {
             compareClocks(response)
             try response.recordAccess(request, in: access, at: serverName, time.now)
             // A 5xx status means that a backend of this API server, such as etcd, has failed. Send the next request to
-            // another API server, where it may succeed.
+            // another API server, where it might succeed.
             if response.status >= 500, failover.count > 1 { await failover.markFailed(client) }
             return response
         }
     }
 
     /// Checks whether a 401 or 403 is permanent: sends the request again if the server is ready. A starting API server
-    /// may deny requests temporarily.
+    /// might deny requests temporarily.
     private func confirmDenial(
         _ errorResponse: Response,
         to request: Request,
@@ -118,8 +118,8 @@ final class APITransport: Sendable {
             access.recordUnavailable(at: time.now)
             return errorResponse
         }
-        // Send the request again. The server is ready now, but it may still have been starting when it answered 401 or
-        // 403.
+        // Send the request again. The server is ready now, but it might still have been starting when it answered 401
+        // or 403.
         let response = try await client.exchange(request)
         if response.isAllowed == false { access.recordDenied(response.permission(for: request)) }
         return response
@@ -138,7 +138,7 @@ final class APITransport: Sendable {
         return true
     }
 
-    /// Checks `/readyz`. A 404 counts as ready, because a proxy in front of the API may not forward that path.
+    /// Checks `/readyz`. A 404 counts as ready, because a proxy in front of the API might not forward that path.
     private static func isReady(_ client: APIServerClient) async throws -> Bool {
         let response = try await client.exchange(Request(path: "/readyz", purpose: "get /readyz", timeout: .seconds(5)))
         return response.isSuccess || response.status == 404

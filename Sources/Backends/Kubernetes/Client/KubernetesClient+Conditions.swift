@@ -11,7 +11,7 @@ extension KubernetesClient {
     private static let firstRelease = Version(major: 1, minor: 37)
 
     /// True if the API server's version supports the node conditions for maintenance. Asks for the version each time,
-    /// because the API server may be upgraded during a run.
+    /// because the API server might be upgraded during a run.
     package func supportsConditions() async throws -> Bool {
         let version = try await Self.serverVersion(requester)
         return (version.emulated ?? version.release).map { $0 >= Self.firstRelease } ?? false

@@ -6,7 +6,7 @@ extension KubernetesClient {
         let served = try await discover("resource.k8s.io", list: "versions", field: "groupVersion")
         func versions(_ known: String...) -> [String] { known.map { "resource.k8s.io/\($0)" }.filter(served.contains) }
         guard let newest = versions("v1", "v1beta2", "v1beta1").first else { return [] }
-        // DeviceTaintRule became stable later than the other kinds of Dynamic Resource Allocation. So the server may
+        // DeviceTaintRule became stable later than the other kinds of Dynamic Resource Allocation. So the server might
         // serve it only in an older API version.
         for version in versions("v1", "v1beta2", "v1alpha3") {
             let rules = WatchedResourceKind.deviceTaintRules(version)

@@ -6,7 +6,7 @@ import Synchronization
 
 /// The result of listing all kinds of objects. Contains a snapshot of the cluster, and the starting state for the
 /// watches.
-struct AllKindsListResult: Sendable {
+struct ClusterSnapshotWithResourceVersions: Sendable {
     var cluster: Cluster
     var eventMapper: WatchEventMapper
     /// Each kind's watch starts from this `resourceVersion`.
@@ -14,7 +14,7 @@ struct AllKindsListResult: Sendable {
 }
 
 /// All objects of one kind, from all pages of its list.
-struct SingleKindListResult: Sendable {
+struct ListedObjectsOfOneKind: Sendable {
     var collector = KubernetesObjectCollector()
     /// Nil if the kind cannot be listed.
     var resourceVersion: String?
@@ -25,12 +25,16 @@ extension KubernetesClient {
         try await listEverything().cluster
     }
 
-    func listEverything() async throws -> AllKindsListResult {
+    func listEverything() async throws -> ClusterSnapshotWithResourceVersions {
         let (all, versions) = try await collectAllKinds()
         let eventMapper = WatchEventMapper(all, writeGuard: lease.writeGuard)
         let cluster = all.cluster()
         startFirstDeployments.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
-        return AllKindsListResult(cluster: cluster, eventMapper: eventMapper, resourceVersions: versions)
+        return ClusterSnapshotWithResourceVersions(
+            cluster: cluster,
+            eventMapper: eventMapper,
+            resourceVersions: versions
+        )
     }
 
     /// Lists all kinds concurrently, so that one page is parsed while others are in transit.
@@ -38,7 +42,7 @@ extension KubernetesClient {
         keepsObjects: Bool = false
     ) async throws -> (KubernetesObjectCollector, [WatchedResourceKind: String]) {
         let kinds = WatchedResourceKind.all(policyVersion: policyVersion) + (try await deviceKinds())
-        return try await withThrowingTaskGroup(of: (WatchedResourceKind, SingleKindListResult).self) { group in
+        return try await withThrowingTaskGroup(of: (WatchedResourceKind, ListedObjectsOfOneKind).self) { group in
             for kind in kinds {
                 group.addTask { (kind, try await self.list(kind, self.retryPolicy, keepsObjects: keepsObjects)) }
             }
@@ -62,7 +66,7 @@ extension KubernetesClient {
         _ kind: WatchedResourceKind,
         _ retryPolicy: RetryPolicy,
         keepsObjects: Bool = false
-    ) async throws -> SingleKindListResult {
+    ) async throws -> ListedObjectsOfOneKind {
         for attempt in 1...3 {
             if let listing = try await listOnce(kind, retryPolicy, keepsObjects) { return listing }
             DebugLog.retry("list", attempt: attempt, reason: "the continue token expired", ["kind": kind.plural])
@@ -78,14 +82,14 @@ extension KubernetesClient {
         _ kind: WatchedResourceKind,
         _ retryPolicy: RetryPolicy,
         _ keepsObjects: Bool
-    ) async throws -> SingleKindListResult? {
-        var listed = SingleKindListResult(collector: KubernetesObjectCollector(keepsObjects: keepsObjects))
+    ) async throws -> ListedObjectsOfOneKind? {
+        var listed = ListedObjectsOfOneKind(collector: KubernetesObjectCollector(keepsObjects: keepsObjects))
         var token: String? = ""
         while let next = token {
             switch try await page(of: kind, continuing: next, retryPolicy, keepsObjects) {
             case .expired: return nil
             case .unavailable(let note):
-                var empty = SingleKindListResult()
+                var empty = ListedObjectsOfOneKind()
                 if try await isWorthReporting(note, about: kind) { empty.collector.notes.insert(note) }
                 return empty
             case .page(let collector, let version, let next):

@@ -183,7 +183,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
 
     /// Sends one write request to the API server, and throws if it fails.
     ///
-    /// - Parameter ignoringNotFound: treats a 404 as success, for an object that may be deleted already.
+    /// - Parameter ignoringNotFound: treats a 404 as success, for an object that might be deleted already.
     /// - Throws: `WriteConflictError` if another client changed the object since it was read; otherwise
     ///   `RequestFailure`.
     func write(_ request: APITransport.Request, ignoringNotFound: Bool = false) async throws {

@@ -56,7 +56,7 @@ extension KubernetesClient: ProbePodAPI {
         switch status.code {
         case 404: return nil
         case 409:
-            // An old probe pod exists. It may have started before the maintenance ended, so it proves nothing. Delete
+            // An old probe pod exists. It might have started before the maintenance ended, so it proves nothing. Delete
             // it, and try again.
             try await deleteOnce(pod)
             throw WriteConflictError(error: failure.error)

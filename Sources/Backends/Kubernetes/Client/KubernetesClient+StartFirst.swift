@@ -34,7 +34,7 @@ extension KubernetesClient {
         return try await writeRetryPolicy.run {
             guard let owner = try await self.replicaSet(of: pod, uid),
                 let deployment = candidates.first(where: { "\($0.name)-\(owner.hash)" == owner.name }),
-                // Check again that the Deployment has only one replica. A user or an autoscaler may have scaled it up
+                // Check again that the Deployment has only one replica. A user or an autoscaler might have scaled it up
                 // since it was last listed.
                 let rollout = try await self.rollout(of: deployment), rollout.replicas == 1, !rollout.isPaused
             else { return nil }

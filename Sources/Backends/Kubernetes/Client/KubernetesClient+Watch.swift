@@ -21,9 +21,11 @@ extension KubernetesClient {
     /// Lists all objects again after a watch has ended, and retries until the server answers. Calls `interrupted` at
     /// most once.
     ///
-    /// A 401 or 403 is retried for a while, because a restarted server may deny all requests for some seconds.
-    private func listAgain(after end: WatchEndReason, interrupted: (String) -> Void) async throws -> AllKindsListResult
-    {
+    /// A 401 or 403 is retried for a while, because a restarted server might deny all requests for some seconds.
+    private func listAgain(
+        after end: WatchEndReason,
+        interrupted: (String) -> Void
+    ) async throws -> ClusterSnapshotWithResourceVersions {
         var isReported = false
         func reportInterruptionOnce(_ reason: String) {
             if !isReported { interrupted(reason) }
@@ -59,7 +61,7 @@ extension KubernetesClient {
 
     /// Watches all kinds until one watch ends and cannot be resumed.
     private func watchAll(
-        _ listing: AllKindsListResult,
+        _ listing: ClusterSnapshotWithResourceVersions,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> WatchEndReason {
         let eventMapper = listing.eventMapper
@@ -134,7 +136,7 @@ extension KubernetesClient {
 
     /// Reads one watch stream to its end.
     ///
-    /// - Returns: the reason why changes may have been missed, or nil if none were missed.
+    /// - Returns: the reason why changes might have been missed, or nil if none were missed.
     private func follow(
         _ kind: WatchedResourceKind,
         _ version: inout String,

@@ -1,9 +1,9 @@
 import BackendAPI
 
-/// An API request that got no response or an error response, and whether a retry may help.
+/// An API request that got no response or an error response, and whether a retry might help.
 struct RequestFailure: Error {
     var error: ClusterAPIError
-    /// True if the same request may succeed later.
+    /// True if the same request might succeed later.
     var isRetryable = false
     /// True if nothing answers at the server's address.
     var isUnreachable = false
@@ -16,7 +16,7 @@ struct RequestFailure: Error {
     /// The delay that the server requests before a retry.
     var retryAfter: Duration?
 
-    /// True if another API server of the cluster may succeed.
+    /// True if another API server of the cluster might succeed.
     var shouldFailOver: Bool { isUnsent || isUnanswered }
 }
 

@@ -8,7 +8,7 @@ struct RetryPolicy: Sendable {
     let jitter: @Sendable () -> Double
     /// Counted from the first attempt.
     var timeLimit: Duration = .seconds(30)
-    /// True if requests are retried while the server is unreachable. The server may only be restarting.
+    /// True if requests are retried while the server is unreachable. The server might only be restarting.
     var waitsForServer = true
     /// Pauses the retries while the API server is down, if the command resumes a run. The pauses do not count toward
     /// `timeLimit`.

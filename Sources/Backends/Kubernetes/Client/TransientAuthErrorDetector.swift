@@ -4,20 +4,21 @@ import Synchronization
 
 /// Remembers which requests the API server has allowed, to distinguish a temporary 401 or 403 from a permanent one.
 ///
-/// A starting API server knows no RBAC roles for some seconds, and answers 403. Its authentication may also fail for a
-/// moment.
+/// A starting API server knows no RBAC roles for some seconds, and answers 403. Its authentication might also fail for
+/// a moment.
 final class TransientAuthErrorDetector: Sendable {
-    private struct State {
+    private struct MutexProtectedState {
         /// Whether the server last allowed each kind of request, such as "list pods". The empty key records whether it
         /// accepted the user's credentials.
         var wasAllowed: [String: Bool] = [:]
-        /// For each kind of request, such as "list pods": the time of the first 401 or 403 that may still be temporary.
+        /// For each kind of request, such as "list pods": the time of the first 401 or 403 that might still be
+        /// temporary.
         var deniedSince: [String: Instant] = [:]
         /// The last time when the server was unavailable.
         var lastUnavailable: Instant?
     }
 
-    private let state = Mutex(State())
+    private let state = Mutex(MutexProtectedState())
 
     /// The maximum time that a restarted API server needs to load all RBAC roles.
     private static let startupTime: Duration = .seconds(120)
@@ -41,7 +42,7 @@ final class TransientAuthErrorDetector: Sendable {
     /// permanent.
     func recordDenied(_ purpose: String?) { state.withLock { $0.wasAllowed[purpose ?? ""] = false } }
 
-    /// True if a request that got a 401 or 403 may succeed on a retry.
+    /// True if a request that got a 401 or 403 might succeed on a retry.
     ///
     /// - Parameter purpose: the kind of request, such as "list pods". Nil for a 401, which affects all requests.
     func isDenialTemporary(_ purpose: String?, at now: Instant) -> Bool {
@@ -80,7 +81,7 @@ extension APITransport.Response {
 
     /// Records whether the request was allowed.
     ///
-    /// - Throws: `RequestFailure` if the denial may be temporary.
+    /// - Throws: `RequestFailure` if the denial might be temporary.
     func recordAccess(
         _ request: APITransport.Request,
         in record: TransientAuthErrorDetector,

@@ -14,7 +14,7 @@ extension WatchEventMapper.WatchedObjectCache {
             return []
         default: break
         }
-        // Report deletions first: a new pod may already have the name of a deleted pod.
+        // Report deletions first: a new pod might already have the name of a deleted pod.
         let deleted = deletions(of: type, unlike: listed)
         return deleted + listed.objects.flatMap { changes(by: $0, gone: false) }
             + changes(by: listed.serverPods)

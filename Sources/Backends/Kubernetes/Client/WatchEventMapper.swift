@@ -6,7 +6,7 @@ import Synchronization
 /// volumes.
 final class WatchEventMapper: Sendable {
     /// A pod as it was parsed, without the fields that are derived from its controller.
-    typealias ParsedPod = (pod: Pod, make: PodSpecAtCreation)
+    typealias ParsedPod = (pod: Pod, make: PartiallyParsedPodSpec)
 
     struct WatchedObjectCache {
         var owners: WorkloadControllerIndex

@@ -13,16 +13,16 @@ struct DeletedNodeMetadata {
 
     private struct Entry: Codable {
         var deletedAt: Instant
-        var traits: CustomNodeMetadata
+        var traits: UserDefinedNodeMetadata
     }
 
     private(set) var map: EvenkeelConfigMap
 
     init(_ map: EvenkeelConfigMap?) { self.map = map ?? EvenkeelConfigMap(name: Self.name) }
 
-    func traits(of node: String) -> CustomNodeMetadata? { map.data[node].flatMap(Self.entry)?.traits }
+    func traits(of node: String) -> UserDefinedNodeMetadata? { map.data[node].flatMap(Self.entry)?.traits }
 
-    mutating func store(_ traits: CustomNodeMetadata, of node: String, at now: Instant) throws {
+    mutating func store(_ traits: UserDefinedNodeMetadata, of node: String, at now: Instant) throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let entry = Entry(deletedAt: now, traits: traits)

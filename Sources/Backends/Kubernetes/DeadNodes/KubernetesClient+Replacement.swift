@@ -25,7 +25,8 @@ extension KubernetesClient: NodeReplacementAPI {
     }
 
     /// Returns the metadata that would be copied to the replacement node. Changes nothing in the cluster.
-    package func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
+    package func metadataToCopy(from node: String, for replacementNode: String) async throws -> UserDefinedNodeMetadata
+    {
         let traits = try await copyableMetadata(of: node, for: replacementNode)
         let seen = try await writeRetryPolicy.run { try await self.requireNode(replacementNode) }
         return traits.missing(on: seen.node, annotations: seen.annotations)
@@ -64,7 +65,7 @@ extension KubernetesClient: NodeReplacementAPI {
         }
     }
 
-    private func saveMetadata(_ seen: NodeWithAllAnnotations) async throws {
+    private func saveMetadata(_ seen: NodeWithCompleteMetadata) async throws {
         try await writeRetryPolicy.run {
             var saved = DeletedNodeMetadata(try await self.storedConfigMap(DeletedNodeMetadata.name))
             if saved.traits(of: seen.node.name) == seen.traits { return }
@@ -76,7 +77,8 @@ extension KubernetesClient: NodeReplacementAPI {
 
     /// Returns the metadata to copy, without the labels that volumes use for node affinity. A volume's data stays on
     /// the old node, so the volume must not match the new node.
-    private func copyableMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
+    private func copyableMetadata(of node: String, for replacementNode: String) async throws -> UserDefinedNodeMetadata
+    {
         var collector = KubernetesObjectCollector()
         for kind in WatchedResourceKind.storageKinds {
             collector.merge(try await list(kind, writeRetryPolicy).collector)
@@ -88,7 +90,7 @@ extension KubernetesClient: NodeReplacementAPI {
 
     /// Returns the old node's custom labels, taints and annotations. Uses the saved copy if the node is gone or has
     /// rejoined.
-    private func customMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
+    private func customMetadata(of node: String, for replacementNode: String) async throws -> UserDefinedNodeMetadata {
         try await writeRetryPolicy.run {
             if node != replacementNode, let seen = try await self.annotatedNode(node) { return seen.traits }
             let saved = DeletedNodeMetadata(try await self.storedConfigMap(DeletedNodeMetadata.name))
@@ -99,20 +101,20 @@ extension KubernetesClient: NodeReplacementAPI {
         }
     }
 
-    private func requireNode(_ name: String) async throws -> NodeWithAllAnnotations {
+    private func requireNode(_ name: String) async throws -> NodeWithCompleteMetadata {
         if let seen = try await annotatedNode(name) { return seen }
         throw ClusterAPIError.unexpected("\(name): is not in the cluster: wait until the machine has joined")
     }
 
-    private func annotatedNode(_ name: String) async throws -> NodeWithAllAnnotations? {
+    private func annotatedNode(_ name: String) async throws -> NodeWithCompleteMetadata? {
         try await getIfExists(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
-            try NodeWithAllAnnotations(json: &$0)
+            try NodeWithCompleteMetadata(json: &$0)
         }
     }
 }
 
 /// A node with all of its annotations. The nodes in a cluster snapshot lack most annotations.
-private struct NodeWithAllAnnotations {
+private struct NodeWithCompleteMetadata {
     var node: Node
     var annotations: Labels
 
@@ -124,8 +126,8 @@ private struct NodeWithAllAnnotations {
         node = try Node(json: &cursor)
     }
 
-    var traits: CustomNodeMetadata {
-        CustomNodeMetadata(
+    var traits: UserDefinedNodeMetadata {
+        UserDefinedNodeMetadata(
             labels: node.labels,
             taints: node.taints,
             annotations: annotations,
@@ -135,7 +137,7 @@ private struct NodeWithAllAnnotations {
 
     /// Returns the JSON Patch operations that add these labels, annotations and taints. The existing taints are not
     /// rewritten, because other controllers have set them and their timestamps must stay.
-    func changes(adding traits: CustomNodeMetadata) -> [String] {
+    func changes(adding traits: UserDefinedNodeMetadata) -> [String] {
         Self.additions(of: traits.labels, to: node.labels, at: "/metadata/labels")
             + Self.additions(of: traits.annotations, to: annotations, at: "/metadata/annotations")
             + additions(of: traits.taints)

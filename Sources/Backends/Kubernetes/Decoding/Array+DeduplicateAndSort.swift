@@ -24,7 +24,7 @@ extension Array where Element: Equatable {
 extension [Pod] {
     /// A small sort key: the namespace's rank, and the first 32 bytes of the pod's name. The pod names of one workload
     /// usually differ from about byte 20.
-    private struct PodSortKey {
+    private struct NamespaceAndNameSortKey {
         var namespace: UInt32
         var index: UInt32
         var name: (UInt64, UInt64, UInt64, UInt64)
@@ -36,7 +36,7 @@ extension [Pod] {
     mutating func sortAndDeduplicate() -> [PodID] {
         let ranks = ranksOfNamespaces
         var order = indices.map { index in
-            PodSortKey(
+            NamespaceAndNameSortKey(
                 namespace: ranks[index],
                 index: UInt32(index),
                 name: Self.sortablePrefix(of: self[index].id.name)

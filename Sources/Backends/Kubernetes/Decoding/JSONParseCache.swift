@@ -5,7 +5,7 @@ import ClusterModel
 /// The cache holds pointers into the buffer, and must not outlive it.
 final class JSONParseCache {
     /// Nil unless the buffer is a memory-mapped file.
-    private let pageReleaser: MemoryPageReleaser?
+    private let pageReleaser: MappedFileMemoryReleaser?
     private var texts = JSONValueCache<String?>()
     var labels = JSONValueCache<Labels>()
     var owners = JSONValueCache<OwnerReference?>()
@@ -20,15 +20,15 @@ final class JSONParseCache {
     /// True if at least one node has a Ready condition.
     var hasAnyReadyCondition = false
     /// The containers of the previous pod. Pods of one workload are usually adjacent.
-    private var previousContainers: SharedContainerSpecs?
+    private var previousContainers: ContainerSpecsSharedByReplicas?
 
-    func containers(_ footprint: PodResourceSpec, areAsAdmitted: Bool) -> SharedContainerSpecs {
+    func containers(_ footprint: PodResourceSpec, areAsAdmitted: Bool) -> ContainerSpecsSharedByReplicas {
         if let previousContainers, previousContainers.areAsAdmitted == areAsAdmitted,
             previousContainers.resourceSpec == footprint
         {
             return previousContainers
         }
-        let containers = SharedContainerSpecs(footprint, areAsAdmitted: areAsAdmitted)
+        let containers = ContainerSpecsSharedByReplicas(footprint, areAsAdmitted: areAsAdmitted)
         previousContainers = containers
         return containers
     }
@@ -38,11 +38,11 @@ final class JSONParseCache {
     /// The cache entry for the pod that is being parsed. It becomes `previousPod` when the next pod is parsed.
     private var currentPod: PodParseCache?
 
-    init(pageReleaser: MemoryPageReleaser? = nil) { self.pageReleaser = pageReleaser }
+    init(pageReleaser: MappedFileMemoryReleaser? = nil) { self.pageReleaser = pageReleaser }
 
     /// Parses a pod of a list. If it has the same template as the previous pod, only its name, node and times are
     /// parsed.
-    func pod(_ cursor: inout JSONCursor) throws -> (Pod, PodSpecAtCreation) {
+    func pod(_ cursor: inout JSONCursor) throws -> (Pod, PartiallyParsedPodSpec) {
         if let equivalent = try previousPod?.equivalentPod(at: &cursor, self) { return equivalent }
         currentPod = PodParseCache(cursor)
         defer { currentPod = nil }
@@ -60,21 +60,21 @@ final class JSONParseCache {
             pod.hasEmptyDir = folders.hasDataInEmptyDir
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
-        let make = PodSpecAtCreation(pod, reading, self)
+        let make = PartiallyParsedPodSpec(pod, reading, self)
         // If the next pod is nearly identical, the parser copies this pod. Three kinds of pods cannot be copied:
         // - A pod with ephemeral volumes: the claim names depend on the pod's name.
         // - A static pod: its commands must be read.
-        // - A pod with `hostPath` or `emptyDir` but no template: its mounts may differ, and are not compared.
+        // - A pod with `hostPath` or `emptyDir` but no template: its mounts might differ, and are not compared.
         let areFoldersAlike = !hasFolders || pod.owner?.recreatesPods == true
         let isReusable = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
         previousPod = isReusable ? currentPod?.finished(pod, make, at: cursor) : nil
         return (pod, make)
     }
 
-    /// Reads a field that may differ between pods of the same template, such as the name. Records the field's byte
+    /// Reads a field that can differ between pods of the same template, such as the name. Records the field's byte
     /// range for ``PodParseCache``.
     func variableField<Value>(
-        _ part: PodParseCache.VaryingField,
+        _ part: PodParseCache.ReplicaSpecificField,
         _ cursor: inout JSONCursor,
         _ read: (inout JSONCursor) throws -> Value
     ) rethrows -> Value {

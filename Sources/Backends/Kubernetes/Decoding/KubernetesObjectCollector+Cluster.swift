@@ -44,7 +44,7 @@ extension KubernetesObjectCollector {
         cluster.dependentsByAddress = all.dependentsByHost.filter { host, _ in
             cluster.nodes.contains { $0.namesAndAddresses.contains(host) }
         }
-        cluster.serviceGroups = SinglePodWorkloadGrouper.find(behind: all.serviceSelectors, in: cluster)
+        cluster.serviceGroups = ClusteredApplicationDetector.find(behind: all.serviceSelectors, in: cluster)
         OperatorManagedWorkloadGroups.groupWorkloads(in: &cluster)
         cluster.daemonSetsWithService = ServiceIndex(all.serviceSelectors).daemonSets(in: cluster)
         let open = all.externalServices
@@ -175,7 +175,7 @@ extension KubernetesObjectCollector {
 extension Pod {
     /// True if the controller would give both pods equal replacements.
     fileprivate func hasSameReplacement(_ podOfSameTemplate: Pod) -> Bool {
-        // Two pods of a StatefulSet may get different revisions, depending on their ordinals.
+        // Two pods of a StatefulSet might get different revisions, depending on their ordinals.
         !podOfSameTemplate.hasDifferentReplacement && owner?.kind != "StatefulSet"
             && isFinished == podOfSameTemplate.isFinished
             && terminating == podOfSameTemplate.terminating

@@ -13,7 +13,7 @@ struct KubernetesObjectCollector: Sendable {
     var missingImages: [String: Set<String>] = [:]
     var pods: [Pod] = []
     /// In the same order as `pods`, until the pods are sorted.
-    var podSpecsAtCreation: [PodSpecAtCreation] = []
+    var podSpecsAtCreation: [PartiallyParsedPodSpec] = []
     var owners = WorkloadControllerIndex()
     var budgets: [DisruptionBudget] = []
     var storage = PersistentVolumeIndex()
@@ -122,7 +122,7 @@ struct KubernetesObjectCollector: Sendable {
         }
         if written.apiVersion.isEmpty { return nil }
         let api = GroupVersionKind(written.apiVersion, written.kind)
-        if ReleaseChangeTable.kubernetes.removal(of: api) != nil {
+        if KubernetesBreakingChangeTable.kubernetes.removal(of: api) != nil {
             let qualifiedName = head.namespace.isEmpty ? head.name : "\(head.namespace)/\(head.name)"
             preUpgradeFacts.objectsByRemovedAPI[api, default: []].insert("\(written.kind) \(qualifiedName)")
         }

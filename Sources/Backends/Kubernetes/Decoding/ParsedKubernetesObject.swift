@@ -5,7 +5,7 @@ import Support
 enum ParsedKubernetesObject {
     /// A node, with the names of all its images if they are known.
     case node(Node, images: Set<String>?)
-    case pod(Pod, PodSpecAtCreation)
+    case pod(Pod, PartiallyParsedPodSpec)
     case budget(DisruptionBudget)
     case controller(WorkloadController)
     case claim(PersistentVolumeClaim)

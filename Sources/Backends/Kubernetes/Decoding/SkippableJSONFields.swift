@@ -20,7 +20,7 @@ struct SkippableJSONFields: Sendable {
 
 /// The pod fields of Kubernetes 1.37 that affect neither scheduling nor eviction.
 ///
-/// An unknown field may be a new scheduling rule. Evenkeel then cannot be sure that the pod fits on another node.
+/// An unknown field might be a new scheduling rule. Evenkeel then cannot be sure that the pod fits on another node.
 extension SkippableJSONFields {
     static let podSpec = SkippableJSONFields([
         "ephemeralContainers", "restartPolicy", "terminationGracePeriodSeconds", "activeDeadlineSeconds", "dnsPolicy",

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Counts the Dynamic Resource Allocation devices that nodes offer and pods claim, for each `DeviceRequestMatcher`.
 ///
-/// If two matchers accept the same device, a claim counts for both, because the scheduler may give the device to
+/// If two matchers accept the same device, a claim counts for both, because the scheduler might give the device to
 /// either.
 struct DRADeviceAccounting {
     private let objects: DRAObjectIndex

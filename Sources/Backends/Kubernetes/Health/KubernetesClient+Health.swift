@@ -76,7 +76,7 @@ extension KubernetesClient: ClusterHealthSource {
 
     /// Checks that the API server can reach etcd. Without etcd, watches stay open but send nothing.
     ///
-    /// A failed `/readyz` may have other causes, so Evenkeel then tries to list nodes. A list without a
+    /// A failed `/readyz` can have other causes, so Evenkeel then tries to list nodes. A list without a
     /// `resourceVersion` needs etcd (kubernetes.io, API concepts).
     package func confirmLiveState() async throws {
         let readiness = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
@@ -181,7 +181,7 @@ extension KubernetesClient: ClusterHealthSource {
         }
     }
 
-    /// Applies `read` to each object of a paged list, and joins the results. The list may change between pages.
+    /// Applies `read` to each object of a paged list, and joins the results. The list might change between pages.
     private func readAllPages<Found>(
         of path: String,
         _ purpose: String,

@@ -6,7 +6,7 @@ import Support
 
 /// Tests the pod templates of workloads by creating a pod in a server-side dry run.
 ///
-/// If the API server rejects a template, an evicted pod gets no replacement. The workload's controller may not report
+/// If the API server rejects a template, an evicted pod gets no replacement. The workload's controller might not report
 /// this problem.
 extension KubernetesClient {
     private static let templateKinds = [

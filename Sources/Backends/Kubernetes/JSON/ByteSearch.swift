@@ -95,14 +95,14 @@ extension UnsafeBufferPointer<UInt8> {
         return UInt64(littleEndian: UnsafeRawPointer(baseAddress).loadUnaligned(fromByteOffset: index, as: UInt64.self))
     }
 
-    /// Sets the high bit of the first byte in `word` that equals `byte`. Later bytes may be marked by mistake.
+    /// Sets the high bit of the first byte in `word` that equals `byte`. Later bytes might be marked by mistake.
     @inline(__always)
     private static func matchMask(of byte: UInt8, in word: UInt64) -> UInt64 {
         let difference = word ^ (UInt64(byte) &* lowBits)
         return (difference &- lowBits) & ~difference & highBits
     }
 
-    /// A fast hash that may collide. Callers must also compare the bytes.
+    /// A fast hash that can collide. Callers must also compare the bytes.
     var quickHash: UInt64 {
         var hash = UInt64(truncatingIfNeeded: count) &* 0x9E37_79B9_7F4A_7C15
         var index = 0

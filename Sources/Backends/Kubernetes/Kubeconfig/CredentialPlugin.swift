@@ -20,7 +20,7 @@ package struct CredentialPlugin: Sendable, Hashable {
     package var kubeconfigPath: String
     package var timeout: Duration = .seconds(60)
 
-    /// Runs the plugin without a terminal, because no user may be present. A plugin that asks for a login is killed.
+    /// Runs the plugin without a terminal, because no user might be present. A plugin that asks for a login is killed.
     ///
     /// - Throws: `RequestFailure`, with a one-line message.
     func run() async throws -> PluginCredential {

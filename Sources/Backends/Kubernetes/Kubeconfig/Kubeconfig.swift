@@ -14,7 +14,7 @@ package struct Kubeconfig: Sendable, Hashable {
     package var certificate: PEMData?
     package var key: PEMData?
     package var token: String?
-    /// A token file. Read again for each request, because the token may be rotated.
+    /// A token file. Read again for each request, because the token might be rotated.
     package var tokenFile: String?
     /// The `exec` plugin that supplies tokens or client certificates.
     package var plugin: CredentialPlugin?
@@ -84,7 +84,7 @@ package struct Kubeconfig: Sendable, Hashable {
     }
 
     private static func read(_ path: String) throws(KubeconfigError) -> KubeconfigFile {
-        guard let data = tryOrLog({ try UserInputFile.contents(of: path) }) else {
+        guard let data = tryOrLog({ try UserSpecifiedFileReader.contents(of: path) }) else {
             throw KubeconfigError.invalid(path, why: "it cannot be read")
         }
         guard let text = TextFileDecoder.decode(data) else {

@@ -15,7 +15,7 @@ package enum KubeconfigError: Error, Hashable, Sendable {
 
     static func summary(of error: any Error) -> String {
         if case DecodingError.keyNotFound(let key, _) = error { return "\(key.stringValue) is missing" }
-        // Do not quote the invalid line in the error message: the line may contain a token or a key.
+        // Do not quote the invalid line in the error message: the line might contain a token or a key.
         if case DecodingError.dataCorrupted(let context) = error, let cause = context.underlyingError as? YamlError {
             let yamlError = YAMLSyntaxError(cause)
             return yamlError.line.map { "line \($0): \(yamlError.problem)" } ?? yamlError.problem

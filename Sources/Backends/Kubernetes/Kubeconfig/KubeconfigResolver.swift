@@ -62,7 +62,7 @@ struct KubeconfigResolver {
         }
         if let file = user.tokenFile, !file.isEmpty {
             // Read the token file once, so that an unreadable file is reported early. A token file takes precedence
-            // over a fixed token, because the token in the file may be rotated.
+            // over a fixed token, because the token in the file might be rotated.
             _ = try text(file, configPath)
             config.tokenFile = absolute(file, configPath)
         } else if let token = user.token, !token.isEmpty {
@@ -112,7 +112,7 @@ struct KubeconfigResolver {
         }
     }
 
-    /// Validates a proxy URL. Error messages do not quote it, because it may contain a password.
+    /// Validates a proxy URL. Error messages do not quote it, because it might contain a password.
     private func check(proxy text: String, _ configPath: String) throws(KubeconfigError) {
         let url = URL(string: text)
         guard let scheme = url?.scheme, ["http", "socks5", "socks5h"].contains(scheme), url?.host() != nil else {

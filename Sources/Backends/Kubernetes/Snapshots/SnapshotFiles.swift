@@ -4,7 +4,7 @@ import Foundation
 enum SnapshotFiles {
     private static let extensions = [".json", ".yaml", ".yml"].flatMap { [$0, $0 + ".gz"] }
 
-    /// Lists the snapshot files at `path`. A folder is searched recursively for files that may contain Kubernetes
+    /// Lists the snapshot files at `path`. A folder is searched recursively for files that might contain Kubernetes
     /// objects.
     static func files(at path: String) throws(SnapshotError) -> [String] {
         if path == "-" { return [path] }

@@ -112,7 +112,7 @@ package enum SnapshotReader {
     static func read(
         _ bytes: UnsafeRawBufferPointer,
         _ file: String,
-        pages: MemoryPageReleaser? = nil,
+        pages: MappedFileMemoryReleaser? = nil,
         into collector: inout KubernetesObjectCollector,
         unpackDepth: Int = 0
     ) throws {
@@ -146,7 +146,7 @@ package enum SnapshotReader {
         _ bytes: UnsafeBufferPointer<UInt8>,
         from start: Int,
         _ file: String,
-        _ pages: MemoryPageReleaser?,
+        _ pages: MappedFileMemoryReleaser?,
         into collector: inout KubernetesObjectCollector
     ) throws {
         var cursor = JSONCursor(bytes)

@@ -26,7 +26,7 @@ enum ZipArchive {
     }
 
     /// Reads the number of entries and the offset of the central directory from the archive's end record. The record is
-    /// not always at the very end, because a comment may follow it.
+    /// not always at the very end, because a comment can follow it.
     private static func directory(of bytes: UnsafeRawBufferPointer) throws -> (count: Int, offset: Int) {
         let first = max(0, bytes.count - 22 - 65_535)
         for position in stride(from: bytes.count - 22, through: first, by: -1)

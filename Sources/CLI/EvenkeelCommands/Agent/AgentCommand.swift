@@ -39,7 +39,7 @@ struct AgentCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             // Switch to a newer Evenkeel executable if the agent has installed one. Do this first, because only that
-            // version may understand the settings.
+            // version might understand the settings.
             if !trial { selfUpdate.execSelected(arguments) }
             let settings = try clusterOptions.settings()
             let agent = try await agent(settings)
@@ -100,7 +100,10 @@ struct AgentCommand: AsyncParsableCommand {
     private var selfUpdate: SelfUpdate { service.selfUpdate(at: clusterOptions) }
 
     /// Creates the agent, which fetches and carries out signed remote instructions.
-    private func agent(_ settings: Settings, lastKnown: AgentClusterInfo? = nil) async throws -> RemoteSiteAgent {
+    private func agent(
+        _ settings: Settings,
+        lastKnown: ClusterStatusCachedByAgent? = nil
+    ) async throws -> RemoteSiteAgent {
         let orders = settings.remoteAgent
         guard let from = orders.source, orders.signersFile != nil else {
             throw CommandError(
@@ -115,7 +118,7 @@ struct AgentCommand: AsyncParsableCommand {
             from: from,
             cluster: cluster,
             program: try service.subprocessRunner(on: name, at: clusterOptions, arguments: arguments),
-            maintenance: RealScheduledMaintenanceContext(
+            maintenance: MaintainCommandDataStore(
                 clusterOptions,
                 settings,
                 cluster: name,
@@ -133,24 +136,32 @@ struct AgentCommand: AsyncParsableCommand {
     /// The agent can then still send reports and revoke instructions.
     ///
     /// There is no fallback while a self-update tests a new executable.
-    private func cluster(_ settings: Settings, lastKnown: AgentClusterInfo?) async throws -> AgentClusterInfo {
+    private func cluster(
+        _ settings: Settings,
+        lastKnown: ClusterStatusCachedByAgent?
+    ) async throws -> ClusterStatusCachedByAgent {
         do { return try await clusterOptions.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
             where !trial && !Task.isCancelled
         {
             let runs = clusterOptions.localClusterName(settings).flatMap { name in
                 tryOrLog { try service.stateFolder(on: ClusterIdentity(name)) }
             }
-            guard var last = try lastKnown ?? runs.flatMap(AgentClusterInfo.lastKnown(in:)) else { throw error }
+            guard var last = try lastKnown ?? runs.flatMap(ClusterStatusCachedByAgent.lastKnown(in:)) else {
+                throw error
+            }
             last.connectionError = "\(error)"
             return last
         }
     }
 
-    private static func cluster(of backend: any ClusterBackend, _ settings: Settings) async throws -> AgentClusterInfo {
+    private static func cluster(
+        of backend: any ClusterBackend,
+        _ settings: Settings
+    ) async throws -> ClusterStatusCachedByAgent {
         guard let identity = try await backend.identity() else {
             throw CommandError("the cluster does not tell its identity: allow `get` of the namespace kube-system")
         }
-        return AgentClusterInfo(
+        return ClusterStatusCachedByAgent(
             name: settings.cluster ?? backend.clusterName,
             identity: identity,
             hasSnapshots: backend.snapshotSource != nil,

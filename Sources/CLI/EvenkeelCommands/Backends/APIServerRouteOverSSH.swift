@@ -20,8 +20,8 @@ final class APIServerRouteOverSSH: APIServerRoute {
     private let files: [String]
     private let context: String?
     private let shell: SSHNodeShell
-    /// True once a connection through this SSH tunnel has succeeded. Later failures may be temporary, because the
-    /// tunnel's node may be in maintenance.
+    /// True once a connection through this SSH tunnel has succeeded. Later failures might be temporary, because the
+    /// tunnel's node might be in maintenance.
     private let hasConnected = Atomic<Bool>(false)
 
     var name: String { target.node }
@@ -34,7 +34,8 @@ final class APIServerRouteOverSSH: APIServerRoute {
         self.context = context
         files = file.map { [$0] } ?? Self.defaultKubeconfigPaths
         var options = options
-        // Try the SSH connection only a few times. If this node is busy, another control-plane node may answer sooner.
+        // Try the SSH connection only a few times. If this node is busy, another control-plane node might answer
+        // sooner.
         options.retry.maxAttempts = 3
         shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
@@ -72,7 +73,7 @@ final class APIServerRouteOverSSH: APIServerRoute {
     }
 
     /// Classifies an error as temporary or permanent. A refused login or a missing file can be temporary, because the
-    /// node may be rebooting or upgrading. A changed host key is always permanent.
+    /// node might be rebooting or upgrading. A changed host key is always permanent.
     private func classify(_ error: any Error) -> any Error {
         let line: String
         switch error {
@@ -142,7 +143,7 @@ extension SSHError {
         }
     }
 
-    /// True if the SSH error may be temporary, for example because the node is rebooting.
+    /// True if the SSH error might be temporary, for example because the node is rebooting.
     var isTransient: Bool {
         switch self {
         case .connectionRefused, .unreachable, .localSetupFailed, .timedOut, .noBanner, .handshakeFailed,

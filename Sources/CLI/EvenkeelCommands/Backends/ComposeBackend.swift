@@ -30,14 +30,16 @@ extension ClusterOptions {
         return try await ComposeCluster.connect(
             by: hosts.map { DockerOverSSHRoute($0, options) },
             addresses: Dictionary(hosts.map { ($0.node, $0.ssh.host) }, uniquingKeysWith: { first, _ in first }),
-            balancer: settings.loadBalancer.map { ShellControlledLoadBalancer($0, machines: balancers, shell: shell) },
+            balancer: settings.loadBalancer.map {
+                ScriptBasedLoadBalancerClient($0, machines: balancers, shell: shell)
+            },
             time: MonotonicWallClock()
         )
     }
 }
 
 /// Controls a load balancer through the shell commands in the settings.
-struct ShellControlledLoadBalancer: ComposeLoadBalancer {
+struct ScriptBasedLoadBalancerClient: ComposeLoadBalancer {
     private let settings: LoadBalancerSettings
     private let machines: [NodeSSHTarget]
     private let shell: SSHNodeShell?
@@ -54,7 +56,7 @@ struct ShellControlledLoadBalancer: ComposeLoadBalancer {
         guard try await isIdle(host) else { return false }
         guard let shut = settings.disableScript else { return true }
         try await require(shut, "out", host)
-        // Check again that the host has no open connection. A client with a sticky session may have connected just
+        // Check again that the host has no open connection. A client with a sticky session might have connected just
         // before the host was disabled.
         return try await isIdle(host)
     }
@@ -100,7 +102,7 @@ struct ShellControlledLoadBalancer: ComposeLoadBalancer {
         guard let machine, let shell else {
             return try await ShellCommandRunner.failure(of: script, variables: ["HOST": host], timeout: Self.timeout)
         }
-        let command = "HOST=\(ShellCommandText.quoted(host)) sh -c \(ShellCommandText.quoted(script))"
+        let command = "HOST=\(ShellCommandFormatter.quoted(host)) sh -c \(ShellCommandFormatter.quoted(script))"
         let result = try await shell.run(command, purpose: "load balancer command", on: machine, timeout: Self.timeout)
         if result.succeeded { return nil }
         let output = result.standardOutput.text + result.standardError.text

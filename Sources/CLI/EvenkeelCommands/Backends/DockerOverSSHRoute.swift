@@ -7,7 +7,7 @@ import SSH
 import Support
 
 /// A route to the Docker Engine of a Swarm manager or other host, through SSH. The engine needs no open port.
-final class DockerOverSSHRoute: DockerConnectionRoute {
+final class DockerOverSSHRoute: DockerEngineConnector {
     let target: NodeSSHTarget
     private let shell: SSHNodeShell
 
@@ -16,7 +16,7 @@ final class DockerOverSSHRoute: DockerConnectionRoute {
     init(_ target: NodeSSHTarget, _ options: SSHNodeShell.Options) {
         self.target = target
         var options = options
-        // Do not retry the SSH connection. If this Swarm manager is rebooting, another manager may answer sooner.
+        // Do not retry the SSH connection. If this Swarm manager is rebooting, another manager might answer sooner.
         options.retry.maxAttempts = 1
         shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
@@ -44,14 +44,14 @@ final class DockerOverSSHRoute: DockerConnectionRoute {
 }
 
 private struct DockerOverSSHConnection: DockerConnection {
-    let forwarding: RemoteCommandSocket
+    let forwarding: UnixSocketToRemoteCommand
     let shell: SSHNodeShell
     let target: NodeSSHTarget
 
     var socket: String { forwarding.socketPath }
 
     /// Closes the forwarded socket, and also the SSH connection. This method is called when the Docker engine did not
-    /// answer, so the SSH connection may be dead too.
+    /// answer, so the SSH connection might be dead too.
     func close() async {
         await forwarding.close()
         await shell.closeConnection(target)

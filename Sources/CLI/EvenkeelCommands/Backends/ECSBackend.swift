@@ -63,7 +63,7 @@ private struct AWSHTTPTransport: AWSTransport {
             headers: request.headers.map { ($0.key, $0.value) } + [("User-Agent", "evenkeel")],
             body: request.body.isEmpty ? nil : Array(request.body),
             timeout: request.timeout,
-            logLabel: HTTPLogLabel("ecs", purpose: request.headers["X-Amz-Target"] ?? "get credentials")
+            logLabel: HTTPRequestLogDescription("ecs", purpose: request.headers["X-Amz-Target"] ?? "get credentials")
         )
         let client = HTTPClient(.forQueries(extraCAFile: caFile, proxy: proxy))
         let answer = try await client.send(message, maxResponseBytes: Self.bodyLimit)

@@ -1,7 +1,7 @@
 import Foundation
 import Kubernetes
 
-/// Decompresses a file that may be gzipped, as snapshots often are.
+/// Decompresses a file that might be gzipped, as snapshots often are.
 enum GzipFileDecompressor {
     /// Returns the decompressed bytes of gzip data. Other data is returned unchanged.
     static func decompressed(_ data: Data) throws -> [UInt8] {

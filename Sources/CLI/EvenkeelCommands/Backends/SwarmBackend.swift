@@ -36,7 +36,7 @@ extension ClusterOptions {
         to swarm: SwarmSettings,
         _ settings: Settings,
         _ access: SSHAccessResolver?
-    ) async throws -> [any DockerConnectionRoute] {
+    ) async throws -> [any DockerEngineConnector] {
         if !swarm.isConfigured {
             throw CommandError("--swarm-via: names no manager: write it as m1,m2,m3", code: .usage)
         }

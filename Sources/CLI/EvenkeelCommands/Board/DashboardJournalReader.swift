@@ -26,7 +26,7 @@ actor DashboardJournalReader {
         var history: RunHistory
         var journalPosition = JournalReaderPosition()
         var bars: NodeGanttBars
-        var health: [RunHealthSample.WorkloadOrPDB: RunHealthSample] = [:]
+        var health: [RunHealthSample.SampledObjectID: RunHealthSample] = [:]
         var log: [DashboardState.LogLine] = []
         var lines = 0
         var refusals = EvictionErrorDeduplicator()
@@ -65,7 +65,7 @@ actor DashboardJournalReader {
     }
 
     private static func begin(_ record: RunMetadata) throws -> DisplayedRun {
-        let plan = try PlanWithFileText(of: record).plan
+        let plan = try ParsedPlanWithRawJSON(of: record).plan
         return DisplayedRun(history: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
     }
 
@@ -139,7 +139,7 @@ actor DashboardJournalReader {
         return next
     }
 
-    private static func appendLog(_ events: [RecordedEvent], in following: inout DisplayedRun) {
+    private static func appendLog(_ events: [TimestampedRunEvent], in following: inout DisplayedRun) {
         let lines = RunLogFormatter(scope: .nodes)
         for entry in events where !following.refusals.repeats(entry.event) {
             for text in lines.shortTexts(for: entry.event) {
@@ -240,7 +240,7 @@ actor DashboardJournalReader {
     }
 
     private static func workloads(
-        _ health: [RunHealthSample.WorkloadOrPDB: RunHealthSample]
+        _ health: [RunHealthSample.SampledObjectID: RunHealthSample]
     ) -> [DashboardState.Workload] {
         var keep: [WorkloadID: Int] = [:]
         for case (.budget, let sample) in health {

@@ -39,7 +39,7 @@ struct DashboardRequestHandler: Sendable {
 
     // MARK: Requests
 
-    func respond(to request: HTTPPageRequest) async -> HTTPPageResponse {
+    func respond(to request: IncomingHTTPRequest) async -> OutgoingHTTPResponse {
         guard request.path.hasPrefix(path) else {
             return .plain("404 Not Found", "open the whole link that the program has printed: it ends in a secret\n")
         }
@@ -49,7 +49,7 @@ struct DashboardRequestHandler: Sendable {
             case "board.js": page(DashboardPage.script, "text/javascript; charset=utf-8")
             case "status": page(try await statusJSON(), "application/json")
             case "events":
-                HTTPPageResponse(type: "text/event-stream", fields: Self.headers) { try await streamEvents($0) }
+                OutgoingHTTPResponse(type: "text/event-stream", fields: Self.headers) { try await streamEvents($0) }
             default: .plain("404 Not Found", "there is nothing here\n")
             }
         } catch {
@@ -57,8 +57,8 @@ struct DashboardRequestHandler: Sendable {
         }
     }
 
-    private func page(_ text: String, _ type: String) -> HTTPPageResponse {
-        HTTPPageResponse(text, type: type, fields: Self.headers)
+    private func page(_ text: String, _ type: String) -> OutgoingHTTPResponse {
+        OutgoingHTTPResponse(text, type: type, fields: Self.headers)
     }
 
     private static let headers = [
@@ -70,7 +70,7 @@ struct DashboardRequestHandler: Sendable {
     // MARK: Events
 
     /// Streams updates until the run ends, and then sends its report.
-    private func streamEvents(_ write: HTTPPageResponse.Write) async throws {
+    private func streamEvents(_ write: OutgoingHTTPResponse.Write) async throws {
         openStreams.add(1)
         defer { openStreams.add(-1) }
         // Tell the browser to reconnect after 1000 milliseconds if the connection is lost.

@@ -34,12 +34,14 @@ struct WorkOrderBundleCommand: AsyncParsableCommand {
             let order = try source.order()
             if source.text.signatures.isEmpty {
                 throw CommandError(
-                    "\(file): is not signed: run `evenkeel order sign \(ShellCommandText.quoted(file)) --key KEY` first"
+                    "\(file): is not signed: run `evenkeel order sign \(ShellCommandFormatter.quoted(file)) --key KEY` first"
                 )
             }
             let files = order.allFiles
             if files.isEmpty { Console.printNote("evenkeel: \(file): has no files, so you can also carry it as it is") }
-            let folder = try order.plan.map { try PlanWithFileText(text: $0, named: file).plan.playbook?.uploadFolder }
+            let folder = try order.plan.map {
+                try ParsedPlanWithRawJSON(text: $0, named: file).plan.playbook?.uploadFolder
+            }
             let sources = files.map {
                 ($0, $0.path.hasPrefix("/") ? $0.path : "\(folder.flatMap(\.self) ?? ".")/\($0.path)")
             }

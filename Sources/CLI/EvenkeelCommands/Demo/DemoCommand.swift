@@ -59,7 +59,7 @@ struct DemoCommand: AsyncParsableCommand {
             if swarm { return try await SwarmDemo(runOptions: runOptions + LogDestination.childArguments).run() }
             let record = keep.map { URL(fileURLWithPath: $0).path }
             if let record { try await Self.requireNoUnfinishedRun(in: record) }
-            let folder = try DemoFolder()
+            let folder = try DemoTemporaryDirectory()
             defer { folder.remove() }
             let sshd = try await DemoSSHServer.prepare(in: folder, addresses: (1...12).map { "127.0.77.\($0)" })
             let server = FakeAPIServer(
@@ -115,7 +115,7 @@ struct DemoCommand: AsyncParsableCommand {
 
 /// Runs the demo's commands (plan, run, report) as a user would type them, and shows their output.
 struct DemoWalkthrough: Sendable {
-    let folder: DemoFolder
+    let folder: DemoTemporaryDirectory
     /// The folder in which the run's journal is kept. Nil if it is deleted with the demo.
     let stateFolder: String?
     let runOptions: [String]
@@ -130,13 +130,13 @@ struct DemoWalkthrough: Sendable {
         try folder.verifyReport()
         if let stateFolder {
             Console.printNote(
-                "\nThe record is kept: \(ShellCommandText.command(["report", "--state-dir", stateFolder]))"
+                "\nThe record is kept: \(ShellCommandFormatter.command(["report", "--state-dir", stateFolder]))"
             )
         }
     }
 
     private func step(_ arguments: [String], into file: String? = nil) async throws {
-        if file == nil { Console.printNote("$ \(ShellCommandText.command(arguments))") }
+        if file == nil { Console.printNote("$ \(ShellCommandFormatter.command(arguments))") }
         let output = file.map(folder.path)
         let allArguments = LogDestination.childArguments + arguments
         let succeeded = try await DemoSubprocess.runEvenkeel(allArguments, in: folder.root, output: output)

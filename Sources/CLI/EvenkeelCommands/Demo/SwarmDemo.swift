@@ -11,7 +11,7 @@ struct SwarmDemo {
         if let obstacle = LocalSwarmCluster.reasonCannotRun(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
             throw CommandError("no swarm can run here: \(obstacle)")
         }
-        let folder = try DemoFolder()
+        let folder = try DemoTemporaryDirectory()
         defer { folder.remove() }
         try LocalSwarmCluster.write(to: folder.root)
         let tour = [folder.path("tour.sh"), DemoSubprocess.executablePath] + runOptions

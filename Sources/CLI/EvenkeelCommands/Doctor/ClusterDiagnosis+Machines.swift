@@ -62,7 +62,7 @@ extension ClusterDiagnosis {
                 days < 3 ? .broken : .warning,
                 node,
                 "\(certificate.path) ends at \(certificate.expires), in \(Self.count(days, "day"))",
-                CertificateAdvice.fix(forFile: certificate.path)
+                CertificateRenewalInstructions.fix(forFile: certificate.path)
             )
         }
     }

@@ -11,7 +11,7 @@ extension ClusterDiagnosis {
         var version: String
         /// The number of changes that are needed before the upgrade.
         var missing: Int
-        /// False if a check could not run, so more changes may be needed.
+        /// False if a check could not run, so more changes might be needed.
         var fullyChecked: Bool
     }
 
@@ -62,7 +62,7 @@ extension ClusterDiagnosis {
             for entry in entries.sorted(by: { $0.message < $1.message }) {
                 add(entry.check, entry.severity, entry.subject, entry.message, entry.fix)
             }
-            let beyondTable = ReleaseChangeTable.kubernetes.missedCheck(for: minor)
+            let beyondTable = KubernetesBreakingChangeTable.kubernetes.missedCheck(for: minor)
             let missed = addOns.missedChecks(for: minor) + [beyondTable].compactMap(\.self)
             if isNext { for check in missed { add(check) } }
             let isFullyChecked = isAllRead && missed.isEmpty

@@ -29,7 +29,7 @@ struct ClusterDiagnosis: Encodable {
     var nextReleases: [UpgradeReadiness] = []
     private(set) var findings: [Problem] = []
     /// The orchestrator's wording, such as "pod" or "task".
-    private let terms: OrchestratorWording
+    private let terms: PlatformSpecificTerminology
 
     private enum CodingKeys: CodingKey {
         case apiVersion, kind, system, version, nodes, pods, checksPassed, notes, nextReleases, findings
@@ -89,7 +89,7 @@ struct ClusterDiagnosis: Encodable {
         findings.append(Problem(check: check, severity: severity, subject: subject, message: message, fix: fix))
     }
 
-    mutating func add(_ missed: SkippedUpgradeCheck) {
+    mutating func add(_ missed: UpgradeCheckSkippedWarning) {
         add("not-looked-at", .warning, "", "\(missed.message)", "\(missed.fix)")
     }
 
@@ -127,7 +127,7 @@ struct ClusterDiagnosis: Encodable {
         let certificates = [
             (
                 "the API server's certificate", report.serverCertificateExpiry,
-                isKubeadm ? CertificateAdvice.kubeadm : "renew it, as `kubeadm certs renew apiserver` does"
+                isKubeadm ? CertificateRenewalInstructions.kubeadm : "renew it, as `kubeadm certs renew apiserver` does"
             ),
             ("your client certificate", report.clientCertificateExpiry, "renew it, and copy the new kubeconfig"),
         ]

@@ -28,7 +28,7 @@ struct MachineHealthReport: Sendable {
     static func read(
         _ runner: ParallelNodeRunner,
         of cluster: Cluster,
-        machines: [ExternalMachine] = []
+        machines: [NonNodeControlPlaneMachine] = []
     ) async throws -> MachineHealthReport {
         let members = cluster.datastore == Cluster.etcd ? Set(cluster.controlPlane.members.keys) : []
         let etcdNodes = members.union(cluster.possibleEtcdMembers).union(machines.map(\.name))

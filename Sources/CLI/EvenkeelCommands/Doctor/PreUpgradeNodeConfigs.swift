@@ -45,7 +45,7 @@ struct PreUpgradeNodeConfigs: Sendable {
         for file in files.files {
             arguments += ComponentConfigParser.arguments(in: file.text, on: node, source: file.path)
         }
-        // A flag may be found both in a file and on the command line. Keep the entry from the file, because it shows
+        // A flag might be found both in a file and on the command line. Keep the entry from the file, because it shows
         // the user where to edit.
         var seen: Set<[String]> = []
         evidence.arguments += (arguments.filter { $0.source != nil } + arguments.filter { $0.source == nil }).filter {

@@ -28,7 +28,7 @@ struct CopyNodeMetadataCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             try await clusterOptions.withBackend(try clusterOptions.settings()) { backend in
-                let result = try await NodeMetadataCopier(backend, dryRun: change.dryRun).copyMetadata(
+                let result = try await OldToNewNodeMetadataCopier(backend, dryRun: change.dryRun).copyMetadata(
                     from: from ?? node,
                     to: node
                 )

@@ -23,7 +23,7 @@ extension CordonCommandResult {
                     createdAt: now,
                     waves: [],
                     findings: [],
-                    bounds: PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
+                    bounds: WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0)
                 )
                 let record = try RunMetadata(
                     drainOf: node.node,

@@ -102,7 +102,7 @@ struct DrainCommand: AsyncParsableCommand {
             }
             switch outcome {
             case .drained(let result):
-                let uncordonCommand = ShellCommandText.command(["uncordon", node] + clusterOptions.arguments)
+                let uncordonCommand = ShellCommandFormatter.command(["uncordon", node] + clusterOptions.arguments)
                 try Console.printResult(result, as: output, text: result.summary(uncordonCommand: uncordonCommand))
             case .blocked(let forecast):
                 try Console.printResult(forecast, as: output, text: forecast.text)
@@ -114,7 +114,7 @@ struct DrainCommand: AsyncParsableCommand {
     /// Drains a node whose machine is powered off.
     private func drainPoweredOffNode(_ settings: Settings) async throws {
         let access = try SSHAccessResolver(settings, clusterOptions)
-        let drain = ManualDrainOfDeadNode(of: node, off.proof, deletesNode: deleteNode, access)
+        let drain = PoweredOffNodeDrainer(of: node, off.proof, deletesNode: deleteNode, access)
         try await clusterOptions.withBackend(settings) { backend in
             if dryRun { return Console.printResult(try await drain.forecast(on: backend)) }
             let limit = options.timeout ?? settings.timeouts.drain

@@ -12,7 +12,7 @@ struct DrainOptions: ParsableArguments {
     )
     var timeout: Duration?
 
-    @OptionGroup var allowed: PolicyOptions<DrainCommandFlagSet>
+    @OptionGroup var allowed: PolicyOptions<DrainCommandPolicyFlags>
 
     /// Returns the policy for a manual drain. It has no limit on the number of nodes out of service, because the user
     /// chose this node explicitly.

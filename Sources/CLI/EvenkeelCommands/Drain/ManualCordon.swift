@@ -98,7 +98,7 @@ struct ManualCordon {
             return try await removeStaleAnnotations(of: previousOwner, from: name, node, expectedOwner)
         }
         let outcome = try await backend.uncordon(node: name, cordonedBy: expectedOwner)
-        // Also remove the node conditions that a drain has set. Ignore errors: the user may lack the permission to
+        // Also remove the node conditions that a drain has set. Ignore errors: the user might lack the permission to
         // change node conditions.
         if case .uncordoned = outcome, node?.hasMaintenanceConditions == true {
             await tryOrLog { try await backend.eventRecorder?.setConditions([], on: name) }

@@ -58,7 +58,7 @@ struct ManualDrain: Sendable {
         state: String?,
         _ verbosity: Verbosity
     ) async throws -> Outcome {
-        let progressNotice = ProgressNotice.forTerminal(MonotonicWallClock())
+        let progressNotice = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
         let cluster = try await progressNotice.during("reading the cluster") { try await backend.snapshot() }
         let plan = try plan(on: cluster)
         if plan.obstacles.contains(where: { !$0.rule.isTemporary }) {
@@ -139,7 +139,7 @@ extension SQLiteJournal {
     }
 }
 
-extension RunUpdate {
+extension RunProgressUpdate {
     /// True for progress updates that only matter in a run with a plan. A manual drain hides them.
     fileprivate var isIrrelevantForDrain: Bool {
         switch self {
@@ -150,6 +150,6 @@ extension RunUpdate {
 }
 
 extension Finding.Rule {
-    /// True if a problem of this kind may go away by itself, such as a PDB that allows no eviction at the moment.
+    /// True if a problem of this kind might go away by itself, such as a PDB that allows no eviction at the moment.
     fileprivate var isTemporary: Bool { [.exhaustedBudget, .unhealthyPods, .uncountedBudget].contains(self) }
 }

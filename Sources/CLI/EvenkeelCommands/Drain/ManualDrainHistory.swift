@@ -6,7 +6,7 @@ import Rollout
 import Storage
 import Support
 
-/// Reads the history of the manual drains that were started on this computer. It shows nodes that a user may have
+/// Reads the history of the manual drains that were started on this computer. It shows nodes that a user might have
 /// forgotten to uncordon.
 enum ManualDrainHistory {
     /// A node that a user has drained, and that Evenkeel has not uncordoned since.

@@ -25,7 +25,7 @@ struct PlaybookStillRunningCheck: Sendable {
 
     /// Returns the playbook script that is executing on the node, if any. If SSH fails, prints the error and returns
     /// nil.
-    func script(on node: Node) async -> RunningScript? {
+    func script(on node: Node) async -> RunningScriptProcess? {
         var access = access
         let target = access.target(of: node)
         do {
@@ -44,9 +44,9 @@ struct PlaybookStillRunningCheck: Sendable {
     }
 
     private static func outcome(
-        _ body: @escaping @Sendable () async throws -> RunningScript?
-    ) async -> Result<RunningScript?, any Error> {
-        await withTaskGroup(of: Result<RunningScript?, any Error>.self) { group in
+        _ body: @escaping @Sendable () async throws -> RunningScriptProcess?
+    ) async -> Result<RunningScriptProcess?, any Error> {
+        await withTaskGroup(of: Result<RunningScriptProcess?, any Error>.self) { group in
             group.addTask { do { return .success(try await body()) } catch { return .failure(error) } }
             group.addTask {
                 let time = MonotonicWallClock()

@@ -39,7 +39,7 @@ struct PoweredOffNodeOptions: ParsableArguments {
         }
     }
 
-    var proof: PowerOffProof {
-        PowerOffProof(confirmedNode: confirmOff, check: offCheck, removesEtcdMember: removeEtcdMember)
+    var proof: NodePowerOffVerifier {
+        NodePowerOffVerifier(confirmedNode: confirmOff, check: offCheck, removesEtcdMember: removeEtcdMember)
     }
 }

@@ -66,7 +66,12 @@ struct ExecCommand: AsyncParsableCommand {
         if stdin == "-", hosts.hostsFile == "-" {
             throw CommandError("--stdin - and --hosts-file -: only one of them can read standard input", code: .usage)
         }
-        guard let data = try UserInputFile.contents(of: stdin, takesInput: true, limit: UserInputFile.largeMaxBytes)
+        guard
+            let data = try UserSpecifiedFileReader.contents(
+                of: stdin,
+                takesInput: true,
+                limit: UserSpecifiedFileReader.largeMaxBytes
+            )
         else {
             throw CommandError("\(stdin): cannot be read: give --stdin a file, or -")
         }

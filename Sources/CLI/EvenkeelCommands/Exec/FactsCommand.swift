@@ -25,7 +25,7 @@ struct FactsCommand: AsyncParsableCommand {
             let outcomes = try await runner.eachWithProgress { shell, target in
                 try await shell.facts(of: target, timeout: runner.timeout)
             }
-            let lines = outcomes.map(MachineFacts.init)
+            let lines = outcomes.map(NodeFactsOrError.init)
             switch output {
             case .json: Console.printResult(try Console.json(lines))
             case .text where lines.contains { $0.facts != nil }:

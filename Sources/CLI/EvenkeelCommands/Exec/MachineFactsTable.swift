@@ -3,7 +3,7 @@ import Execution
 import NodeAccess
 
 /// The facts collected from one node's machine, or the error that prevented collecting them.
-struct MachineFacts: Encodable, Sendable {
+struct NodeFactsOrError: Encodable, Sendable {
     var node: String
     var facts: NodeFacts?
     var error: String?
@@ -27,7 +27,7 @@ struct MachineFactsTable {
     /// Creates the table from the facts of each machine.
     ///
     /// - Parameter now: the current time, used to show how soon certificates expire.
-    init(_ lines: [MachineFacts], now: Instant) {
+    init(_ lines: [NodeFactsOrError], now: Instant) {
         let rows =
             [Self.heads]
             + lines.compactMap { line in line.facts.map { Self.row(line.node, $0, now) } }

@@ -11,7 +11,7 @@ extension ParallelNodeRunner {
         _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value
     ) async throws -> [PerNodeResult<Value>] {
         let ended = Atomic<Int>(0)
-        let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+        let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
         return try await progress.during("\(ended.load(ordering: .relaxed)) of \(targets.count) machines have ended") {
             await untilInterrupted {
                 await runOnEach(onResult: onOutcome) { shell, target in

@@ -31,14 +31,19 @@ struct HistoryImportCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            guard let data = try UserInputFile.contents(of: file, takesInput: true, limit: UserInputFile.largeMaxBytes)
+            guard
+                let data = try UserSpecifiedFileReader.contents(
+                    of: file,
+                    takesInput: true,
+                    limit: UserSpecifiedFileReader.largeMaxBytes
+                )
             else {
                 throw CommandError("\(file): there is no such file: name one that `evenkeel history export` wrote")
             }
             let path = try StateFolder.journalPath(state: state, cluster: ClusterIdentity(""))
             var cluster: String?
             let text = try GzipFileDecompressor.decompressed(data)
-            // Split only at LF and CRLF, because JSON strings may contain other Unicode line separators.
+            // Split only at LF and CRLF, because JSON strings can contain other Unicode line separators.
             let lines = String(decoding: text, as: UTF8.self).split { $0 == "\n" || $0 == "\r\n" }.lazy.map(String.init)
             let counts = try await HistoryImportExport.import(
                 lines,

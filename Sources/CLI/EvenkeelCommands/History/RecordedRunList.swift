@@ -11,7 +11,7 @@ struct RecordedRunList {
         var startedAt: String
         var startedBy: String
         var plan: String
-        var state: RunHistory.State
+        var state: RunHistory.RunLifecycleState
         var reason: String?
         var nodesDone: Int
         var nodesTotal: Int

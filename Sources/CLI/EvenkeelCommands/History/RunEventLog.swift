@@ -17,7 +17,7 @@ struct RunEventLog: Encodable, Sendable {
     var startedAt: String
     var startedBy: String
     var plan: String
-    var state: RunHistory.State
+    var state: RunHistory.RunLifecycleState
     var reason: String?
     var waivers: [String]
     /// The node's current state. Nil if the log covers the whole run.

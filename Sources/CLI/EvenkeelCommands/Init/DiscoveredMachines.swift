@@ -6,10 +6,10 @@ import NodeAccess
 /// Evenkeel maintains these machines without a drain. But a machine could really be a Node with a second address. In
 /// case of doubt, the user must confirm the machine.
 struct DiscoveredMachines {
-    private(set) var confirmed: [ExternalMachine] = []
-    private(set) var unconfirmed: [ExternalMachine] = []
+    private(set) var confirmed: [NonNodeControlPlaneMachine] = []
+    private(set) var unconfirmed: [NonNodeControlPlaneMachine] = []
 
-    init(in cluster: Cluster, _ match: InventoryMatch?) {
+    init(in cluster: Cluster, _ match: InventoryHostToNodeMapping?) {
         if let match, !match.machines.isEmpty {
             let lacksControlPlaneNode = match.missingNodes.contains(where: cluster.controlPlane.contains)
             if lacksControlPlaneNode { unconfirmed = match.machines } else { confirmed = match.machines }
@@ -20,7 +20,7 @@ struct DiscoveredMachines {
         if match?.hosts.values.contains(where: { $0.groups.contains("etcd") }) == true { return }
         unconfirmed = ExternalControlPlane(of: cluster, cluster.controlPlane, machines: []).unlistedHosts.enumerated()
             .map {
-                ExternalMachine(name: "external-etcd-\($0.offset + 1)", address: $0.element, role: .etcd)
+                NonNodeControlPlaneMachine(name: "external-etcd-\($0.offset + 1)", address: $0.element, role: .etcd)
             }
     }
 

@@ -55,7 +55,7 @@ struct InitCommand: AsyncParsableCommand {
 
     private func createSettings() async throws {
         let settings = try clusterOptions.settings()
-        let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+        let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
         let hosts = try await progress.during("reading the inventory") { [self] in try await readInventory() }
         let (cluster, name, system) = try await progress.during("reading the cluster") { [self] in
             try await clusterOptions.withBackend(settings) { backend in
@@ -82,7 +82,7 @@ struct InitCommand: AsyncParsableCommand {
         let hasUser = ssh.shared.user != nil || ssh.own.values.contains { $0.user != nil }
         let login = try await login(to: cluster, machines.confirmed, loginSettings, mayTryRoot: !hasUser)
 
-        var draft = InitialSettingsFile(
+        var draft = SettingsFileTemplate(
             name: settings.cluster ?? name,
             nodeZones: Set(cluster.nodes.compactMap(\.zone)).sorted(),
             timeZone: TimeZone.current.identifier
@@ -108,8 +108,8 @@ struct InitCommand: AsyncParsableCommand {
         return try await AnsibleInventory.read(inventory)
     }
 
-    private func matching(_ hosts: AnsibleInventory, to cluster: Cluster) throws -> InventoryMatch {
-        let match = InventoryMatch(hosts, cluster)
+    private func matching(_ hosts: AnsibleInventory, to cluster: Cluster) throws -> InventoryHostToNodeMapping {
+        let match = InventoryHostToNodeMapping(hosts, cluster)
         guard let node = cluster.nodes.first, match.missingNodes.count == cluster.nodes.count else { return match }
         throw CommandError(
             "\(inventory ?? ""): has no node of this cluster, such as \(node.name), by name or address: "
@@ -127,11 +127,11 @@ struct InitCommand: AsyncParsableCommand {
     ) throws -> [String] {
         let config = output == "evenkeel.yaml" ? [] : ["--config", output]
         guard isKubernetes else {
-            return ["", "Next:  " + ShellCommandText.command(["plan", "maintenance"] + config)]
+            return ["", "Next:  " + ShellCommandFormatter.command(["plan", "maintenance"] + config)]
         }
         let advice = UpgradeAdvice(cluster, inventory: hosts, origins: login.kubeletOrigins, configArguments: config)
         let doctor = ["doctor"] + (login.nodes == 0 ? [] : ["--ssh"]) + config
-        return [""] + (try advice.lines()) + ["", "Next:  " + ShellCommandText.command(doctor)]
+        return [""] + (try advice.lines()) + ["", "Next:  " + ShellCommandFormatter.command(doctor)]
     }
 
     private func write(_ text: String) throws {
@@ -145,7 +145,7 @@ struct InitCommand: AsyncParsableCommand {
     /// - Parameter mayTryRoot: true to try again as root if every login fails.
     private func login(
         to cluster: Cluster,
-        _ machines: [ExternalMachine],
+        _ machines: [NonNodeControlPlaneMachine],
         _ settings: Settings,
         mayTryRoot: Bool
     ) async throws -> SSHLoginTestResult {
@@ -156,7 +156,7 @@ struct InitCommand: AsyncParsableCommand {
                 try SSHAccessResolver(settings, options),
                 user: options.user,
                 become: settings.ssh.become,
-                findsKubeletOrigins: SiteKind(of: cluster) == .kubeadm
+                findsKubeletOrigins: KubernetesInstallationType(of: cluster) == .kubeadm
             )
         }
         let first = try await attempt(clusterOptions)

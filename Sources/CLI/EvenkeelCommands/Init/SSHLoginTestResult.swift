@@ -13,14 +13,14 @@ struct SSHLoginTestResult: Sendable {
     var nodes = 0
     /// The nodes on which the login or root access failed, with the reason.
     var problems: [(node: String, reason: String)] = []
-    var kubeletOrigins: Set<KubeletOrigin> = []
+    var kubeletOrigins: Set<KubeletInstallMethod> = []
 
     /// Logs in to all nodes and machines, and tries to become root there.
     ///
     /// - Parameter user: the SSH user from the options.
     static func attempt(
         _ nodes: [Node],
-        _ machines: [ExternalMachine],
+        _ machines: [NonNodeControlPlaneMachine],
         _ access: SSHAccessResolver,
         user: String?,
         become: SSHSettings.PrivilegeEscalation,
@@ -30,7 +30,7 @@ struct SSHLoginTestResult: Sendable {
         runner.options.usesSudo = become == .sudo
         // Do not retry: a node that does not answer is only reported.
         runner.options.retry.maxAttempts = 1
-        let outcomes = try await runner.eachWithProgress { shell, target -> (String?, KubeletOrigin?) in
+        let outcomes = try await runner.eachWithProgress { shell, target -> (String?, KubeletInstallMethod?) in
             try await shell.checkConnection(target)
             let problem = try await shell.checkRootAccess(target)
             return (problem, findsKubeletOrigins ? try await shell.kubeletOrigin(on: target) : nil)

@@ -9,19 +9,24 @@ struct UpgradeAdvice {
     private let cluster: Cluster
     private let inventory: AnsibleInventory?
     /// The answers of the nodes on which the login has worked.
-    private let origins: Set<KubeletOrigin>
+    private let origins: Set<KubeletInstallMethod>
     /// The options that each command needs to find the settings file.
     private let configArguments: [String]
 
-    init(_ cluster: Cluster, inventory: AnsibleInventory?, origins: Set<KubeletOrigin>, configArguments: [String]) {
+    init(
+        _ cluster: Cluster,
+        inventory: AnsibleInventory?,
+        origins: Set<KubeletInstallMethod>,
+        configArguments: [String]
+    ) {
         (self.cluster, self.inventory, self.origins) = (cluster, inventory, origins)
         self.configArguments = configArguments
     }
 
     /// How the cluster was installed; nil if unknown. Different installers use kubeadm. To tell them apart, this also
     /// checks the machines and the Ansible inventory.
-    var kind: SiteKind? {
-        let shown = SiteKind(of: cluster)
+    var kind: KubernetesInstallationType? {
+        let shown = KubernetesInstallationType(of: cluster)
         guard shown == .kubeadm else { return shown }
         if origins == [.systemPackage] { return .kubeadm }
         if origins.count > 1 { return nil }
@@ -37,7 +42,7 @@ struct UpgradeAdvice {
         return lines
     }
 
-    private func advice(for kind: SiteKind) throws -> [String] {
+    private func advice(for kind: KubernetesInstallationType) throws -> [String] {
         let intro =
             switch kind.upgrade {
             case .playbook: "To plan an upgrade, with your own version and paths:"
@@ -49,7 +54,7 @@ struct UpgradeAdvice {
     }
 
     private func choices() throws -> [String] {
-        let isKubeadm = SiteKind(of: cluster) == .kubeadm
+        let isKubeadm = KubernetesInstallationType(of: cluster) == .kubeadm
         let reason =
             if !isKubeadm {
                 cluster.upgradeCheckData.failedQueries[.configuration].map {
@@ -62,7 +67,7 @@ struct UpgradeAdvice {
                 "it uses kubeadm, and only some nodes have their kubelet from a package"
             }
         var lines = ["Kind of site: not known: \(reason)."]
-        for kind in [SiteKind.kubeadm, .kubeadmFiles, .kubespray] {
+        for kind in [KubernetesInstallationType.kubeadm, .kubeadmFiles, .kubespray] {
             let name = kind == .kubeadm ? "kubeadm from packages" : kind.name
             lines.append("  For \(name):")
             lines += try commands(for: kind).map { "    \($0)" }
@@ -71,20 +76,20 @@ struct UpgradeAdvice {
     }
 
     /// Returns the commands that plan an upgrade of this kind of site.
-    func commands(for kind: SiteKind) throws -> [String] {
+    func commands(for kind: KubernetesInstallationType) throws -> [String] {
         var arguments = ["plan", "upgrade", "--to", exampleTarget]
         if kind.upgrade == .managed, cluster.controlPlane.servers.isEmpty {
             // Suggest planning on a snapshot. On the live cluster, the plan would only say that the provider must
             // upgrade the API servers first.
             let file = "site.json.gz"
             let check = arguments + ["--snapshot", file, "--server-version", exampleTarget]
-            return [["snapshot", "--file", file], check].map { ShellCommandText.command($0 + configArguments) }
+            return [["snapshot", "--file", file], check].map { ShellCommandFormatter.command($0 + configArguments) }
         }
         if let name = kind.playbook, let playbook = try PlaybookCatalog.playbook(named: name) {
             arguments += ["--playbook", name] + inputs(of: playbook).flatMap { ["--input", $0] }
             arguments += (playbook.needsSSH ? ["--ssh"] : []) + ["--save", "plan.json"]
         }
-        return [ShellCommandText.command(arguments + configArguments)]
+        return [ShellCommandFormatter.command(arguments + configArguments)]
     }
 
     /// The target version for the example command. Normally a release of the next minor version. During an unfinished

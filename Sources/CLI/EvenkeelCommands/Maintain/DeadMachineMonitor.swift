@@ -7,16 +7,19 @@ import Support
 /// Watches the cluster for nodes whose machines are dead. Used by `evenkeel maintain` and `evenkeel agent`.
 struct DeadMachineMonitor {
     private let clusterOptions: ClusterOptions
-    private let live: any ScheduledMaintenanceContext
-    private let tool: DefaultDeadMachineOperations
+    private let live: any ScheduledMaintenanceDataStore
+    private let tool: DeadMachineDrainLauncher
 
     /// The minimum time between two checks for dead machines. A check happens only when the watch on the cluster
     /// delivers an event.
     private static let checkInterval = Duration.seconds(30)
 
-    init(_ clusterOptions: ClusterOptions, _ program: EvenkeelSubprocessRunner, _ live: any ScheduledMaintenanceContext)
-    {
-        (self.clusterOptions, self.live, tool) = (clusterOptions, live, DefaultDeadMachineOperations(program, live))
+    init(
+        _ clusterOptions: ClusterOptions,
+        _ program: EvenkeelSubprocessRunner,
+        _ live: any ScheduledMaintenanceDataStore
+    ) {
+        (self.clusterOptions, self.live, tool) = (clusterOptions, live, DeadMachineDrainLauncher(program, live))
     }
 
     /// Watches the cluster for dead machines, without end. If the settings are unreadable or the cluster is

@@ -84,19 +84,22 @@ struct MaintainCommand: AsyncParsableCommand {
     /// problem.
     private func makeCommandRunner(
         _ settings: Settings
-    ) async throws -> (MaintenanceCommandRunner, MaintenanceStateFiles) {
+    ) async throws -> (ScheduledMaintenanceSubprocessRunner, MaintenanceStateFiles) {
         let name: ClusterIdentity
         do { name = try await clusterOptions.withBackend(settings) { await ClusterIdentity(of: $0, settings) } } catch {
             Console.printNote("evenkeel: \(error)")
             name = ClusterIdentity(clusterOptions.localClusterName(settings) ?? "cluster")
         }
-        let live = RealScheduledMaintenanceContext(
+        let live = MaintainCommandDataStore(
             clusterOptions,
             settings,
             cluster: name,
             state: try service.stateFolder(on: name)
         )
-        let tool = MaintenanceCommandRunner(try service.subprocessRunner(on: name, at: clusterOptions), live) {
+        let tool = ScheduledMaintenanceSubprocessRunner(
+            try service.subprocessRunner(on: name, at: clusterOptions),
+            live
+        ) {
             [file = clusterOptions.settingsFileName] in
             let settings = try live.settings()
             return try settings.schedule(settings.maintenance, of: file, from: SystemWallClock().now)
@@ -104,7 +107,7 @@ struct MaintainCommand: AsyncParsableCommand {
         return (tool, live.files)
     }
 
-    private func checkOnce(with tool: MaintenanceCommandRunner) async throws {
+    private func checkOnce(with tool: ScheduledMaintenanceSubprocessRunner) async throws {
         try await DeadMachineMonitor(clusterOptions, tool.program, tool.context).check(once: true)
         var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
         _ = try await maintenance.reconcile()
@@ -112,7 +115,7 @@ struct MaintainCommand: AsyncParsableCommand {
         if let failure = maintenance.failure { throw CommandError(failure) }
     }
 
-    private func maintain(with tool: MaintenanceCommandRunner) async throws {
+    private func maintain(with tool: ScheduledMaintenanceSubprocessRunner) async throws {
         var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
         var loggedOpening: Instant?
         while true {
@@ -135,7 +138,7 @@ struct MaintainCommand: AsyncParsableCommand {
     }
 
     private func sendHeartbeats(
-        through tool: MaintenanceCommandRunner,
+        through tool: ScheduledMaintenanceSubprocessRunner,
         _ health: MaintenanceMetricsEndpoint
     ) async throws {
         while true {
@@ -144,7 +147,7 @@ struct MaintainCommand: AsyncParsableCommand {
         }
     }
 
-    private func sendHeartbeat(through tool: MaintenanceCommandRunner) async {
+    private func sendHeartbeat(through tool: ScheduledMaintenanceSubprocessRunner) async {
         await tool.sendHeartbeat(of: "evenkeel maintain", at: SystemWallClock().now)
     }
 }

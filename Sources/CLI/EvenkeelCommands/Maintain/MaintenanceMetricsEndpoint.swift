@@ -7,7 +7,7 @@ struct MaintenanceMetricsEndpoint: Sendable {
     private let now: @Sendable () -> Instant
 
     /// The liveness endpoint fails if `evenkeel maintain` makes no check for this long. The limit is generous, because
-    /// one check may wait for many nodes.
+    /// one check might wait for many nodes.
     private static let livenessTimeout: Duration = .seconds(3600)
 
     init(_ files: MaintenanceStateFiles, now: @escaping @Sendable () -> Instant) {
@@ -40,7 +40,7 @@ struct MaintenanceMetricsEndpoint: Sendable {
         }
         let last = record.lastOutcomes
         let results = last.flatMap { outcome in
-            MaintenanceWindowOutcome.Result.allCases.map {
+            MaintenanceWindowOutcome.CompletionStatus.allCases.map {
                 ("\(label(outcome.maintenance)),outcome=\"\($0.rawValue)\"", Int64($0 == outcome.result ? 1 : 0))
             }
         }

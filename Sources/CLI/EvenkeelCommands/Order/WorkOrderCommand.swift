@@ -109,7 +109,7 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             if let note = order.note { lines.append(note) }
             lines.append("From \(order.notBefore.map { "\($0)" } ?? "now") on, \(order.validityText)")
             if let text = order.plan {
-                let plan = try PlanWithFileText(text: text, named: file).plan
+                let plan = try ParsedPlanWithRawJSON(text: text, named: file).plan
                 lines += Self.lines(plan)
             }
             if let standingOrder = order.standing {
@@ -129,7 +129,7 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
     private static func lines(_ plan: Plan) -> [String] {
         let size = "\(plan.nodeAndMachineCount)" + (plan.waves.isEmpty ? "" : " in \(plan.waves.count.counted("wave"))")
         var lines = ["\(plan.request.title), \(size)"]
-        for section in PlanSequence(plan).sections {
+        for section in PlanExecutionOutline(plan).sections {
             lines += section.work.map { "  \($0.textWithVersion)" }
             lines += section.waves.map { "  wave \($0.number): \($0.nodes.joined(separator: ", "))" }
         }
@@ -137,11 +137,11 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
         return lines + (plan.playbook.map(Self.lines(of:)) ?? [])
     }
 
-    private static func lines(of playbook: EmbeddedPlaybook) -> [String] {
+    private static func lines(of playbook: PlaybookStoredInPlan) -> [String] {
         let warning = playbook.operatorStepWarning.map {
             ["\($0)", "The site runs it only with `allowOperatorSteps: true` in its settings file."]
         }
-        return (warning ?? []) + PlaybookListing(playbook).lines
+        return (warning ?? []) + PlaybookSourceRenderer(playbook).lines
     }
 }
 

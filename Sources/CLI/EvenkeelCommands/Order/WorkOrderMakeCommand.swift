@@ -94,11 +94,12 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let order = try await order(at: MonotonicWallClock().now)
-            try UserOutputFile(output).write(SignedDocument(order).fileContents)
+            try UserSpecifiedOutputFile(output).write(SignedDocument(order).fileContents)
             let isAlone = order.allFiles.isEmpty
             Console.printResult(
-                "\(output): order \(order.serial), \(order.validityText).\n\nNext:  evenkeel order sign \(ShellCommandText.quoted(output)) --key KEY"
-                    + (isAlone ? "" : "\n       evenkeel bundle \(ShellCommandText.quoted(output)) --file FILE.bundle")
+                "\(output): order \(order.serial), \(order.validityText).\n\nNext:  evenkeel order sign \(ShellCommandFormatter.quoted(output)) --key KEY"
+                    + (isAlone
+                        ? "" : "\n       evenkeel bundle \(ShellCommandFormatter.quoted(output)) --file FILE.bundle")
             )
         }
     }
@@ -213,7 +214,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     /// Returns the files that the playbook uploads, to send them to the remote agent. A file that is missing here must
     /// already exist on the agent's computer.
-    private func attachments(of source: PlanWithFileText) throws -> [WorkOrderAttachment]? {
+    private func attachments(of source: ParsedPlanWithRawJSON) throws -> [WorkOrderAttachment]? {
         let carried = try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
         let files = try carried.paths.compactMap { path -> WorkOrderAttachment? in
             let location = carried.localPath(of: path)
@@ -260,13 +261,13 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         return plan
     }
 
-    private func planSource() throws -> PlanWithFileText? {
+    private func planSource() throws -> ParsedPlanWithRawJSON? {
         guard action == .run else {
             if plan != nil { throw CommandError("--action \(action.rawValue): takes no plan", code: .usage) }
             return nil
         }
         let plan = try inputFile("plan.json")
-        let source = try PlanWithFileText.read(plan)
+        let source = try ParsedPlanWithRawJSON.read(plan)
         if source.plan.playbook == nil {
             throw CommandError("\(plan): has no playbook: plan again with --playbook FILE")
         }

@@ -8,7 +8,7 @@ import Rollout
 import Support
 
 /// The results of a playbook's `needed` script, which checks on each node whether the node needs maintenance.
-struct UpToDateCheckResults: Sendable {
+struct MaintenanceNeededCheckResults: Sendable {
     /// The nodes that need no maintenance.
     var upToDate: [String] = []
     /// One finding for each node on which the `needed` script gave no answer.
@@ -28,7 +28,7 @@ extension ChosenPlaybook {
         _ access: SSHAccessResolver,
         become: SSHSettings.PrivilegeEscalation,
         sudoPassword: String?
-    ) async throws -> UpToDateCheckResults {
+    ) async throws -> MaintenanceNeededCheckResults {
         let nodes = cluster.nodes.filter(request.includes)
         var resolver = access
         var targets = nodes.map { resolver.target(of: $0) }
@@ -77,7 +77,7 @@ extension ChosenPlaybook {
             )
         }
         try answers.requireUninterrupted("nothing is planned")
-        var result = UpToDateCheckResults()
+        var result = MaintenanceNeededCheckResults()
         var failures: [(node: String, reason: String)] = []
         for (target, outcome) in answers {
             switch outcome {

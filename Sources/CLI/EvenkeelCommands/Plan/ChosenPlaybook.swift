@@ -9,7 +9,7 @@ import Support
 struct ChosenPlaybook: Sendable {
     let playbook: Playbook
     /// The playbook as the plan stores it, without secrets. They are supplied when the plan is run.
-    let embeddedPlaybook: EmbeddedPlaybook
+    let embeddedPlaybook: PlaybookStoredInPlan
     private var inputs: [String: String]
 
     /// Loads and validates the playbook file.
@@ -28,7 +28,7 @@ struct ChosenPlaybook: Sendable {
         var open = playbook
         open.inputs.removeAll(where: \.secret)
         self.inputs = try open.resolveInputs(provided: providedInputs)
-        embeddedPlaybook = EmbeddedPlaybook(file: file, in: folder, text: source.text, inputs: providedInputs)
+        embeddedPlaybook = PlaybookStoredInPlan(file: file, in: folder, text: source.text, inputs: providedInputs)
     }
 
     /// The script that checks whether a node needs maintenance.
@@ -79,7 +79,7 @@ struct ChosenPlaybook: Sendable {
     }
 
     /// Returns the nodes and machines on which the playbook may run. Nil means all.
-    func allowedNodes(in cluster: Cluster, machines: [ExternalMachine] = []) throws -> [String]? {
+    func allowedNodes(in cluster: Cluster, machines: [NonNodeControlPlaneMachine] = []) throws -> [String]? {
         if let unknown = playbook.unknownNodes(in: cluster.nodes.map(\.name) + machines.map(\.name)).first {
             throw UserError("\(unknown)")
         }
@@ -87,10 +87,10 @@ struct ChosenPlaybook: Sendable {
     }
 }
 
-extension EmbeddedPlaybook {
+extension PlaybookStoredInPlan {
     /// The folder of the playbook file. Relative upload paths start here.
     ///
-    /// The plan may come from another computer, so the file is also searched in the working folder.
+    /// The plan might come from another computer, so the file is also searched in the working folder.
     var uploadFolder: String {
         let planned = plannedFile
         let candidates = [planned, URL(fileURLWithPath: file), URL(fileURLWithPath: planned.lastPathComponent)]
@@ -109,7 +109,7 @@ extension EmbeddedPlaybook {
     /// - Parameter abortCommand: the command to suggest, if the run must be aborted before planning again.
     func changeWarning(abortCommand: String?) -> String? {
         let path = URL(fileURLWithPath: plannedFile.path).resolvingSymlinksInPath().path
-        // Only read regular files. The playbook may have come from a pipe, which must not be read again.
+        // Only read regular files. The playbook might have come from a pipe, which must not be read again.
         guard
             let type = tryOrLog({ try FileManager.default.attributesOfItem(atPath: path)[.type] as? FileAttributeType }
             ),

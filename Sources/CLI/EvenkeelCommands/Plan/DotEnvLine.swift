@@ -2,7 +2,7 @@ import Support
 
 /// One `NAME=VALUE` line of a `.env` file.
 ///
-/// A shell may read the same file, so a line is rejected if `sh` would get a different value. Unquoted values such as
+/// A shell might read the same file, so a line is rejected if `sh` would get a different value. Unquoted values such as
 /// `two words` or `a&b` are still accepted, because their meaning is clear.
 struct DotEnvLine {
     let name: String
@@ -10,7 +10,8 @@ struct DotEnvLine {
 
     private static let advice = "put the value between single quotes"
 
-    /// Parses a line. Nil for an empty line or a comment. Errors never quote the line, because it may contain a secret.
+    /// Parses a line. Nil for an empty line or a comment. Errors never quote the line, because it might contain a
+    /// secret.
     init?(line: Substring) throws {
         var rest = line.drop(while: Self.isBlank)
         if rest.allSatisfy(\.isWhitespace) || rest.hasPrefix("#") { return nil }
@@ -49,7 +50,7 @@ struct DotEnvLine {
         return String(value)
     }
 
-    /// Parses one shell word, which may have several parts, as in `'it'\''s'`.
+    /// Parses one shell word, which can have several parts, as in `'it'\''s'`.
     private static func word(_ text: Substring) throws -> String {
         var (rest, value) = (text, "")
         var quote: Character?

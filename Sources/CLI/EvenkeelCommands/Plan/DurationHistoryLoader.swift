@@ -8,7 +8,7 @@ import Support
 struct DurationHistoryLoader: Sendable {
     private let state: String?
     private let cluster: ClusterIdentity?
-    private let playbook: EmbeddedPlaybook?
+    private let playbook: PlaybookStoredInPlan?
 
     /// The maximum number of earlier runs whose durations are read, starting with the newest run.
     private static let maxRuns = 10
@@ -19,7 +19,7 @@ struct DurationHistoryLoader: Sendable {
     init(
         state: String? = nil,
         cluster: ClusterIdentity? = nil,
-        playbook: EmbeddedPlaybook?
+        playbook: PlaybookStoredInPlan?
     ) {
         (self.state, self.cluster, self.playbook) = (state, cluster, playbook)
     }
@@ -30,7 +30,7 @@ struct DurationHistoryLoader: Sendable {
         guard state != nil || cluster != nil else { return PastRunDurations([]) }
         return await load {
             let file = try StateFolder.journalPath(state: state, cluster: cluster ?? ClusterIdentity(""))
-            // Without `--state-dir`, a missing journal is normal: there may have been no run yet.
+            // Without `--state-dir`, a missing journal is normal: there might have been no run yet.
             guard state != nil || FileManager.default.fileExists(atPath: file) else { return nil }
             return try SQLiteJournal.openForReading(path: file)
         }
@@ -59,7 +59,7 @@ struct DurationHistoryLoader: Sendable {
         return nodes
     }
 
-    private func name(of playbook: EmbeddedPlaybook?) -> String? {
+    private func name(of playbook: PlaybookStoredInPlan?) -> String? {
         playbook.map { URL(fileURLWithPath: $0.file).deletingPathExtension().lastPathComponent }
     }
 }

@@ -3,7 +3,7 @@ import Planning
 import Support
 
 /// The intermediate versions of an upgrade over several minor versions, from the option `--through`. For example, an
-/// upgrade from 1.33 to 1.35 may install 1.34.2 first.
+/// upgrade from 1.33 to 1.35 might install 1.34.2 first.
 struct IntermediateUpgradeVersions {
     /// The versions as the user typed them.
     private let texts: [String]

@@ -21,8 +21,8 @@ struct NodeSkippingOptions: ParsableArguments {
         _ clusterOptions: ClusterOptions,
         sudoPassword: String?,
         in cluster: Cluster
-    ) async throws -> UpToDateCheckResults {
-        guard onlyNeeded else { return UpToDateCheckResults() }
+    ) async throws -> MaintenanceNeededCheckResults {
+        guard onlyNeeded else { return MaintenanceNeededCheckResults() }
         guard let playbook, let script = playbook.neededScript else {
             throw CommandError(
                 "--only-needed: the playbook has no `needed` to ask: write one, or remove this option",

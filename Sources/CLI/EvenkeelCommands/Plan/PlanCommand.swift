@@ -82,7 +82,7 @@ struct PlanUpgradeCommand: PlanningSubcommand {
 
     @OptionGroup(title: "Nodes") var selection: NodeSelectionOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandFlagSet>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandPolicyFlags>
 
     @OptionGroup(title: "Output") var detail: PlanOutputOptions
 
@@ -128,7 +128,7 @@ struct PlanUpgradeCommand: PlanningSubcommand {
             { PlanRequest(purpose: .maintenance, skippedNodes: $0.policy.skippedNodes) },
             refine: { request, cluster in
                 request.leaveOutMachines(named: Set(request.machines.map(\.name)))
-                try TrialUpgrade(to: version, on: cluster).apply(to: &request)
+                try EmulatedVersionUpgradeValidator(to: version, on: cluster).apply(to: &request)
             }
         )
     }
@@ -154,7 +154,7 @@ struct PlanMaintenance: PlanningSubcommand {
 
     @OptionGroup(title: "Nodes") var selection: NodeSelectionOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandFlagSet>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandPolicyFlags>
 
     @OptionGroup(title: "Output") var detail: PlanOutputOptions
 
@@ -213,7 +213,7 @@ struct PlanNodeReplacementCommand: PlanningSubcommand {
 
     @OptionGroup(title: "Plan") var options: PlanOptions
 
-    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandFlagSet>
+    @OptionGroup(title: "Policy") var policy: PolicyOptions<PlanCommandPolicyFlags>
 
     @OptionGroup(title: "Output") var detail: PlanOutputOptions
 

@@ -27,7 +27,7 @@ struct PlanShowCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let source = try PlanWithFileText.read(file)
+            let source = try ParsedPlanWithRawJSON.read(file)
             // A plan file also has notes for the user. If the notes cannot be decoded, ignore them, because the plan is
             // valid without them.
             let notes =
@@ -36,7 +36,7 @@ struct PlanShowCommand: AsyncParsableCommand {
             try detail.show(PlanFileContent(plan: source.plan, notes: notes), next)
             guard scripts, detail.output == .text else { return }
             let lines =
-                source.plan.playbook.map { PlaybookListing($0).lines } ?? [
+                source.plan.playbook.map { PlaybookSourceRenderer($0).lines } ?? [
                     "The plan has no playbook: it runs no script."
                 ]
             Console.printResult("\n" + lines.joined(separator: "\n"))

@@ -15,7 +15,7 @@ protocol PlanningSubcommand: AsyncParsableCommand, Sendable {
     var detail: PlanOutputOptions { get }
     var need: NodeSkippingOptions { get }
     var sudo: SudoOptions { get }
-    var policy: PolicyOptions<PlanCommandFlagSet> { get }
+    var policy: PolicyOptions<PlanCommandPolicyFlags> { get }
     var snapshot: SnapshotInputOptions { get }
     var clusterOptions: ClusterOptions { get }
 }
@@ -49,7 +49,7 @@ extension PlanningSubcommand {
         }
         let policy = try policy.policy(over: settings.policy, file: clusterOptions.settingsFileName, at: now)
         let isUpgrade = request.targetVersion != nil
-        let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+        let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
         var (cluster, name) = try await progress.during("reading the cluster") { [self] in
             try await snapshot.read(settings, at: clusterOptions, forUpgrade: isUpgrade)
         }
@@ -130,9 +130,11 @@ extension PlanningSubcommand {
         if let save = options.save { try document.write(to: save) }
         if let explain = options.explain, let explanation = PlanExplainer(document.plan, on: cluster).explain(explain) {
             switch detail.output {
-            case .json: Console.printResult(try Console.json(NodeExplanationDocument(explanation)))
+            case .json: Console.printResult(try Console.json(WaveAssignmentExplanationDocument(explanation)))
             case .text, .markdown, .html:
-                Console.printStyled(NodeExplanationRenderer(explanation).text(TextLayoutOptions.forTerminal()))
+                Console.printStyled(
+                    WaveAssignmentExplanationRenderer(explanation).text(TextLayoutOptions.forTerminal())
+                )
             }
             return
         }

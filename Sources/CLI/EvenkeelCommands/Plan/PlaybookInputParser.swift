@@ -23,7 +23,7 @@ enum PlaybookInputParser {
                     values[assignment.name] = assignment.value
                 }
             } catch {
-                // Do not show the line itself, because it may contain a secret.
+                // Do not show the line itself, because it might contain a secret.
                 throw UserError("\(file):\(line.offset + 1): \(error)")
             }
         }

@@ -4,12 +4,12 @@ import Config
 import Planning
 
 /// Command-line options for the policy. Each option overrides a key under `policy` in evenkeel.yaml.
-struct PolicyOptions<Scope: PolicyFlagSet>: ParsableArguments {
+struct PolicyOptions<Scope: PolicyFlagsAcceptedByCommand>: ParsableArguments {
     @OptionGroup var flags: PolicyFlagParser<Scope>
 
     /// The `--waive` options. Each accepts a finding that would block the plan.
     ///
-    /// This option is not in `PolicyOption.table`, because the table cannot access the planner's list of findings.
+    /// This option is not in `PolicySettingDefinition.table`, because the table cannot access the planner's list of findings.
     @Option(
         name: .customLong("waive"),
         help: ArgumentHelp(

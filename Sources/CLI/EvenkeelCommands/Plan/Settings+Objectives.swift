@@ -4,7 +4,7 @@ import Config
 import Reporting
 
 extension Settings {
-    /// Returns a warning for each SLO that matches no workload. This is not an error, because the workload may be
+    /// Returns a warning for each SLO that matches no workload. This is not an error, because the workload might be
     /// created later.
     func notesOnObjectives(in cluster: Cluster, file: String?) -> [String] {
         if objectives.isEmpty { return [] }

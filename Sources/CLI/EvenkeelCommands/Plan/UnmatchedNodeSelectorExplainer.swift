@@ -1,7 +1,7 @@
 import ClusterModel
 import Config
 
-/// Explains why a label selector matches no node. The selector may be misspelt, or its node pool may be empty.
+/// Explains why a label selector matches no node. The selector might be misspelt, or its node pool might be empty.
 struct UnmatchedNodeSelectorExplainer {
     private let text: String
     private let selector: LabelSelector

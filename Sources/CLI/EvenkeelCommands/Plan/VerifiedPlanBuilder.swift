@@ -49,7 +49,7 @@ struct VerifiedPlanBuilder: Sendable {
             createdAt: now,
             estimates: estimates
         )
-        let progressNotice = ProgressNotice.forTerminal(MonotonicWallClock())
+        let progressNotice = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
         let fit = PlaybookRequirementCheck(request, in: cluster)
         let unmet = try playbook.map { try fit.findings(of: $0.playbook) } ?? []
         planner.machineFindings = machineFindings + unmet

@@ -93,7 +93,7 @@ struct RehearseCommand: AsyncParsableCommand {
             if night != nil, output == .html {
                 throw CommandError("--output html shows all runs: remove --show-run", code: .usage)
             }
-            var plan = try PlanWithFileText.read(self.plan).plan
+            var plan = try ParsedPlanWithRawJSON.read(self.plan).plan
             if plan.waves.isEmpty {
                 throw CommandError("\(self.plan): has no node in it: there is nothing to simulate")
             }
@@ -106,7 +106,7 @@ struct RehearseCommand: AsyncParsableCommand {
             }
             let settings = try clusterOptions.settings()
             let length = try windowLength(settings)
-            let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+            let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
             let (cluster, name) = try await progress.during("reading the cluster") { [self] in
                 try await snapshot.read(settings, at: clusterOptions)
             }
@@ -145,8 +145,8 @@ struct RehearseCommand: AsyncParsableCommand {
     ) throws {
         let text = SimulationTextRenderer(
             report,
-            planPath: ShellCommandText.quoted(plan),
-            command: ShellCommandText.command(command),
+            planPath: ShellCommandFormatter.quoted(plan),
+            command: ShellCommandFormatter.command(command),
             assumptions: assumptions,
             width: Console.screenWidth,
             usesColor: output == .text && Console.usesColor
@@ -162,7 +162,7 @@ struct RehearseCommand: AsyncParsableCommand {
     /// Prints one simulated run with the same log and report as a real run.
     private func show(_ record: SimulatedRunBackend.JournalContents, _ plan: Plan) throws {
         let end = record.events.last?.at ?? record.run.startedAt
-        let entry = AvailabilityHistory.JournaledRun(
+        let entry = AvailabilityHistory.RunLoadedFromJournal(
             run: record.run,
             plan: plan,
             events: record.events,

@@ -15,7 +15,7 @@ struct AvailabilityHistoryLoader: Sendable {
 
     /// Creates the loader for the records at `location`.
     ///
-    /// - Parameter series: reads additional measurements from Prometheus.
+    /// - Parameter prometheus: reads additional measurements from Prometheus.
     init(_ location: JournalLocation, now: Instant, prometheus: PrometheusHistoryReader = PrometheusHistoryReader()) {
         (self.location, self.now, self.prometheus) = (location, now, prometheus)
     }
@@ -33,7 +33,7 @@ struct AvailabilityHistoryLoader: Sendable {
     ) async throws -> (AvailabilityHistory, ReportPeriod) {
         let file = try location.file()
         let journal = FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
-        var entries: [AvailabilityHistory.JournaledRun] = []
+        var entries: [AvailabilityHistory.RunLoadedFromJournal] = []
         var period = period
         if let journal {
             let records = try await journal.runs()
@@ -65,7 +65,7 @@ struct AvailabilityHistoryLoader: Sendable {
         )
         var history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
         if let journal {
-            let rest = OutageStartAndEndFinder(journal: journal, journalPath: file, window: time, now: now)
+            let rest = OutageTimeRangeFinder(journal: journal, journalPath: file, window: time, now: now)
             if try await rest.add(to: &entries, &watch, of: history.crossingOutages(of: time)) {
                 history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
             }
@@ -78,7 +78,7 @@ struct AvailabilityHistoryLoader: Sendable {
     /// Loads the health samples of the runs that overlap the interval `horizon`. The samples of other runs are not
     /// read.
     private func addSamples(
-        to entries: inout [AvailabilityHistory.JournaledRun],
+        to entries: inout [AvailabilityHistory.RunLoadedFromJournal],
         _ journal: SQLiteJournal,
         in horizon: TimeRange
     ) async throws {
@@ -92,11 +92,11 @@ struct AvailabilityHistoryLoader: Sendable {
     private func manualDrains(
         beside file: String,
         in time: TimeRange
-    ) async throws -> [AvailabilityHistory.JournaledRun] {
+    ) async throws -> [AvailabilityHistory.RunLoadedFromJournal] {
         let path = StateFolder.manualDrainJournalPath(beside: file)
         guard FileManager.default.fileExists(atPath: path) else { return [] }
         let journal = try SQLiteJournal.openForReading(path: path)
-        var entries: [AvailabilityHistory.JournaledRun] = []
+        var entries: [AvailabilityHistory.RunLoadedFromJournal] = []
         for record in try await journal.runs() {
             var drain = try await entry(record, journal)
             drain.isActive = false
@@ -109,9 +109,11 @@ struct AvailabilityHistoryLoader: Sendable {
         return entries
     }
 
-    private func entry(_ record: RunMetadata, _ journal: SQLiteJournal) async throws -> AvailabilityHistory.JournaledRun
-    {
-        var entry = AvailabilityHistory.JournaledRun(
+    private func entry(
+        _ record: RunMetadata,
+        _ journal: SQLiteJournal
+    ) async throws -> AvailabilityHistory.RunLoadedFromJournal {
+        var entry = AvailabilityHistory.RunLoadedFromJournal(
             run: record,
             plan: try RunReportLoader.plan(of: record),
             events: try await journal.events(of: record.id),

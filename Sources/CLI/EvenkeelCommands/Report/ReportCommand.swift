@@ -110,7 +110,7 @@ struct ReportCommand: AsyncParsableCommand {
                     (requested?.interval.duration ?? .zero) * 2.1
                 )
             )
-        history.recipient = CustomerContractInfo(
+        history.recipient = AvailabilityReportRecipient(
             customer: settings.report.customer,
             contract: settings.report.contract
         )

@@ -22,7 +22,7 @@ enum RunReportLoader {
         let events = try await journal.events(of: record.id)
         let samples = try await journal.samples(of: record.id)
         var (watch, probes): (RecordedClusterHealth, [ProbeMeasurements]) = (RecordedClusterHealth(), [])
-        var entry = AvailabilityHistory.JournaledRun(run: record, plan: plan, events: events, samples: samples)
+        var entry = AvailabilityHistory.RunLoadedFromJournal(run: record, plan: plan, events: events, samples: samples)
         entry.isActive = isAtWork
         entry.evictionRequests = try await journal.evictionRequests(of: record.id)
         if let file,

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-struct AbortCommand: RunLifecycleCommand {
+struct AbortCommand: StartResumeOrAbortCommand {
     static let configuration = CommandConfiguration(
         commandName: "abort",
         abstract: "Stops the last run for good, uncordons its nodes where that is safe, and lists the others.",
@@ -37,7 +37,7 @@ struct AbortCommand: RunLifecycleCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let rules = try RunExecutionOptions.parse(maintenance.map { ["--maintenance=\($0)"] } ?? [])
-            try await launch(fromCluster ? .abortFromCluster(PlaybookApprovalForTakeover(digest: nil)) : .abort, rules)
+            try await launch(fromCluster ? .abortFromCluster(UserApprovalOfStoredPlaybook(digest: nil)) : .abort, rules)
         }
     }
 }

@@ -8,7 +8,7 @@ import Support
 ///
 /// Do not nest its option groups. A debug build would start slowly, because ArgumentParser validates nested groups
 /// repeatedly.
-protocol RunLifecycleCommand: AsyncParsableCommand, Sendable {
+protocol StartResumeOrAbortCommand: AsyncParsableCommand, Sendable {
     var clusterOptions: ClusterOptions { get }
     var options: CommonRunOptions { get }
     var inputs: PlaybookInputCLIOptions { get }
@@ -37,7 +37,7 @@ struct CommonRunOptions: ParsableArguments {
     var fromOrder = false
 }
 
-extension RunLifecycleCommand {
+extension StartResumeOrAbortCommand {
     /// Starts, resumes or aborts a run, and executes it until it ends.
     ///
     /// - Parameters:

@@ -36,7 +36,7 @@ struct ErrorBudgetChecker: BurnRateChecker {
         return burn.warningIfAtLeast(limit)
     }
 
-    /// Loads the availability history of the period that ends now and lasts `length`. Reads only the runs that may
+    /// Loads the availability history of the period that ends now and lasts `length`. Reads only the runs that might
     /// overlap this period.
     private func loadHistory(over length: Duration) async throws -> AvailabilityHistory {
         let now = time.now
@@ -45,9 +45,9 @@ struct ErrorBudgetChecker: BurnRateChecker {
         let recorded = try await journal.runs()
         let runs = recorded.sorted { $0.startedAt > $1.startedAt }
         let earlier = runs.first { $0.startedAt < window.start }
-        var entries: [AvailabilityHistory.JournaledRun] = []
+        var entries: [AvailabilityHistory.RunLoadedFromJournal] = []
         for run in runs where run.startedAt >= window.start || run.id == earlier?.id {
-            var entry = AvailabilityHistory.JournaledRun(
+            var entry = AvailabilityHistory.RunLoadedFromJournal(
                 run: run,
                 plan: try RunReportLoader.plan(of: run),
                 events: try await journal.events(of: run.id),

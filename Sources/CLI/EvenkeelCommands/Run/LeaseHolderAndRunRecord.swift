@@ -18,7 +18,7 @@ extension RunMetadata {
     /// Creates the record of a new run.
     ///
     /// - Parameter cluster: the name of the cluster in the record.
-    init(of source: PlanWithFileText, cluster: String, at now: Instant) {
+    init(of source: ParsedPlanWithRawJSON, cluster: String, at now: Instant) {
         let tail = SHA256.digest(of: "\(now)\(source.text)\(CurrentUser.processID)".utf8).prefix(3).hexadecimal
         let moment = "\(now)".prefix(19).filter { $0.isNumber }
         self.init(
@@ -31,7 +31,7 @@ extension RunMetadata {
     }
 }
 
-extension RunSession {
+extension RunStartOrResumeRecord {
     /// Describes the current Evenkeel process for the run's journal.
     ///
     /// - Parameter release: the version of Evenkeel.
@@ -46,8 +46,8 @@ extension RunSession {
             user: CurrentUser.name,
             process: CurrentUser.processID,
             release: release,
-            plan: PlanWithFileText.digest(of: run.plan),
-            steps: StepNamesForNodes.lists(of: steps),
+            plan: ParsedPlanWithRawJSON.digest(of: run.plan),
+            steps: PlaybookStepsForNodeGroup.lists(of: steps),
             inputs: inputs,
             files: files
         )

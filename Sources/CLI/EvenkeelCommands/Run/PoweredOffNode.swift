@@ -9,7 +9,7 @@ struct PoweredOffNode {
     /// A description of the evidence that the node's machine is powered off. Nil if the journal already records such
     /// evidence.
     let proof: String?
-    let control: PoweredOffNodeCleaner
+    let control: PodAndEtcdMemberRemover
 
     /// Verifies that the node to replace is powered off, and prepares the removal of its pods. Nil if no node is
     /// declared powered off.
@@ -18,10 +18,10 @@ struct PoweredOffNode {
     /// again.
     init?(
         of plan: Plan,
-        after events: [RecordedEvent],
-        _ claim: PowerOffProof?,
+        after events: [TimestampedRunEvent],
+        _ claim: NodePowerOffVerifier?,
         _ access: SSHAccessResolver,
-        at control: RunContext
+        at control: RunBackendAndJournal
     ) async throws {
         let recordedProof = events.reduce(nil as String?) { recordedProof, entry in
             switch entry.event {
@@ -50,7 +50,7 @@ struct PoweredOffNode {
             return nil
         }
         self.name = name
-        self.control = try await PoweredOffNodeCleaner(
+        self.control = try await PodAndEtcdMemberRemover(
             node,
             proof: evidence,
             deletesNode: plan.request.deletesNode,

@@ -11,10 +11,10 @@ import Support
 
 /// A run that is ready to execute. All its inputs are loaded, but nothing in the cluster is changed yet.
 struct PreparedRun {
-    let choice: RunToExecute
+    let choice: NewOrResumedRun
     let playbook: Playbook
     let machines: SSHAccessForPlan
-    let spec: RunSpec
+    let spec: RunStateMachineConfiguration
     /// The node that the plan replaces, if its machine is powered off. Otherwise nil.
     let poweredOffNode: PoweredOffNode?
     private let inputs: [String: String]
@@ -30,15 +30,15 @@ struct PreparedRun {
 
     var run: RunMetadata { choice.record }
 
-    init(_ choice: RunToExecute, at context: RunContext, _ launch: RunLauncher) async throws {
+    init(_ choice: NewOrResumedRun, at context: RunBackendAndJournal, _ launch: RunLauncher) async throws {
         let plan = choice.plan
-        // A rollback ignores the user's health checks (gates), because the faulty new version may make them fail.
+        // A rollback ignores the user's health checks (gates), because the faulty new version might make them fail.
         let hasGates = plan.request.trialPhase?.kind != .back
         gates = hasGates ? launch.settings.gates : []
         let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.action.abortsRuns)
         let events = try await context.journal.events(of: choice.record.id)
         var rules = try await Self.executionSettings(of: launch, for: choice, at: context)
-        if !hasGates { rules.gates = HealthGateNames() }
+        if !hasGates { rules.gates = HealthGatesByTrigger() }
         conditions = rules.startSettings
         let offNode = try await PoweredOffNode(
             of: plan,
@@ -62,7 +62,7 @@ struct PreparedRun {
         machines.options.operatorComputer.lockFolders = StateFolder.scriptLockFolders(beside: context.journal.file)
         self.machines = machines
         let measured = await DurationHistoryLoader(playbook: plan.playbook).load { context.journal }
-        var outline = RunSpec(
+        var outline = RunStateMachineConfiguration(
             plan,
             machines.jobs,
             rules,
@@ -86,8 +86,8 @@ struct PreparedRun {
     /// Older Evenkeel releases saved the windows in a separate file, so that file is the fallback.
     private static func executionSettings(
         of launch: RunLauncher,
-        for choice: RunToExecute,
-        at context: RunContext
+        for choice: NewOrResumedRun,
+        at context: RunBackendAndJournal
     ) async throws -> RunExecutionSettings {
         if choice.isNew { return launch.rules }
         let recorded = try await context.journal.fullHistory(of: choice.record.id).compactMap(\.event.session).last?
@@ -122,8 +122,8 @@ struct PreparedRun {
         return (try await machines.uploadAllFiles(through: shell, skipping: done, isQuiet: isQuiet), unreached)
     }
 
-    /// Refuses a new run if SSH fails on a host that cannot be skipped. These are the hosts of run-once steps, and the
-    /// external machines of an upgrade.
+    /// Refuses a new run if SSH fails on a host that cannot be skipped. These are the hosts of run-once steps, and an
+    /// upgrade's machines that are no Nodes.
     private func requireLoginsForTasks(failures: [String: String]) throws {
         let upgradedMachines = choice.plan.tasks.filter { $0.version != nil }.compactMap(\.machine?.name)
         let required = machines.jobs.once.map(\.target.node) + upgradedMachines
@@ -138,9 +138,9 @@ struct PreparedRun {
         _ launch: RunLauncher,
         with files: [String: String],
         without unreached: [String: String],
-        at context: RunContext
-    ) -> RunSetup {
-        var session = RunSession(
+        at context: RunBackendAndJournal
+    ) -> RunExecutorConfiguration {
+        var session = RunStartOrResumeRecord(
             on: run,
             steps: spec.steps,
             inputs: inputs,
@@ -148,7 +148,7 @@ struct PreparedRun {
             release: launch.evenkeelVersion
         )
         session.conditions = conditions
-        var setup = RunSetup(
+        var setup = RunExecutorConfiguration(
             run: run,
             spec: spec,
             jobs: machines.jobs.byNode,

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-struct ResumeCommand: RunLifecycleCommand {
+struct ResumeCommand: StartResumeOrAbortCommand {
     static let configuration = CommandConfiguration(
         commandName: "resume",
         abstract: "Continues the last run where it stopped: after a pause, a halt, a crash or a power failure.",
@@ -55,7 +55,7 @@ struct ResumeCommand: RunLifecycleCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let takeOver = RunLaunchMode.takeOver(PlaybookApprovalForTakeover(digest: playbookDigest))
+            let takeOver = RunLaunchMode.takeOver(UserApprovalOfStoredPlaybook(digest: playbookDigest))
             try await launch(fromCluster ? takeOver : .resume, rules, off: off, serving: serving)
         }
     }

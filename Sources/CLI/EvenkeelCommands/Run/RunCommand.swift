@@ -4,7 +4,7 @@ import Config
 import Execution
 import Planning
 
-struct RunCommand: RunLifecycleCommand {
+struct RunCommand: StartResumeOrAbortCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract: "Runs a plan: cordon, drain, playbook over SSH, checks, uncordon, wave by wave.",
@@ -58,12 +58,12 @@ struct RunCommand: RunLifecycleCommand {
         }
     }
 
-    private func source() async throws -> PlanWithFileText {
-        if let plan { return try PlanWithFileText.readForRun(plan) }
+    private func source() async throws -> ParsedPlanWithRawJSON {
+        if let plan { return try ParsedPlanWithRawJSON.readForRun(plan) }
         let settings = try clusterOptions.settings()
         try clusterOptions.requireEffect(of: systemOptions, settings)
         return try await clusterOptions.withBackend(settings) { backend in
-            try await TrialUpgradeCompletionPlanner(kind: finishUpgrade ? .confirm : .back).plan(
+            try await UpgradeFinalizationOrRollbackPlanner(kind: finishUpgrade ? .confirm : .back).plan(
                 on: backend,
                 settings,
                 waivers: try MaintenancePolicy(settings.policy, file: clusterOptions.settingsFileName).waivers,

@@ -12,7 +12,7 @@ struct RunExecutionOptions: ParsableArguments {
     )
     var windows: [String] = []
 
-    @OptionGroup var flags: PolicyFlagParser<RunCommandFlagSet>
+    @OptionGroup var flags: PolicyFlagParser<RunCommandPolicyFlags>
 
     @Option(
         help:

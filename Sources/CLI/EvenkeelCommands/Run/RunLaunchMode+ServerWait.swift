@@ -8,7 +8,7 @@ extension RunLaunchMode {
     /// Returns a waiter for an unreachable API server, if this command continues a stopped run.
     ///
     /// Nil if this computer has no record of that run. A connection error then probably means a wrong address. Reads
-    /// only local files, because the cluster may be down.
+    /// only local files, because the cluster might be down.
     func apiServerWaiter(state: String?, cluster: String?) async -> APIServerWaiter? {
         for file in StateFolder.journalPaths(state: state) {
             // Ignore an unreadable journal here. The error is reported later, when the run opens the journal.

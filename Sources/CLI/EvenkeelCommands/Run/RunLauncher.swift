@@ -25,7 +25,7 @@ struct RunLauncher: Sendable {
     var settingsPath: String?
     var inputs = UserProvidedPlaybookInputs()
     /// The user's evidence that the node to replace is powered off. Nil for an abort.
-    var powerOffProof: PowerOffProof?
+    var powerOffProof: NodePowerOffVerifier?
     /// The address on which the run's metrics are served as OpenMetrics.
     var metricsAddress: String?
     /// True to show the run in a browser.
@@ -41,7 +41,7 @@ struct RunLauncher: Sendable {
     /// - Parameters:
     ///   - sudoPassword: nil if sudo needs no password.
     ///   - origin: the command-line options, saved for a later `resume` or `abort`.
-    ///   - release: the version of Evenkeel.
+    ///   - evenkeelVersion: the version of Evenkeel.
     init(
         _ action: RunLaunchMode,
         _ settings: Settings,
@@ -59,7 +59,7 @@ struct RunLauncher: Sendable {
     ///
     /// - Throws: ``CommandError`` with the exit code of a run that did not finish.
     func run(on backend: any ClusterBackend) async throws {
-        let context = try await RunContext(self, backend)
+        let context = try await RunBackendAndJournal(self, backend)
         let lock = try lock(context.journal.file)
         try handlePauseRequest(at: context)
         let choice = try await context.selectRun(action)
@@ -78,7 +78,7 @@ struct RunLauncher: Sendable {
     /// Tells the user which playbook steps run on this computer. If `evenkeel agent` started the run, throws unless the
     /// settings allow such steps.
     private func announceOperatorSteps(of plan: Plan) throws {
-        guard let steps = try OperatorStepList(of: plan.playbook) else { return }
+        guard let steps = try LocallyExecutedPlaybookSteps(of: plan.playbook) else { return }
         if followsOrder { try steps.requirePermission(settings.allowOperatorSteps, from: "the run") }
         if verbosity == .quiet { return }
         Console.printNote("evenkeel: the playbook runs code on this computer, with your keys: \(steps.text)")
@@ -86,7 +86,7 @@ struct RunLauncher: Sendable {
 
     /// Clears an earlier `evenkeel pause` if a user starts the run. Throws if the run starts unattended, because only a
     /// user may end a pause.
-    private func handlePauseRequest(at context: RunContext) throws {
+    private func handlePauseRequest(at context: RunBackendAndJournal) throws {
         guard rules.startSettings.maintenance != nil else { return try context.maintenanceFiles.clearPauseRequest() }
         if let who = context.maintenanceFiles.pauseRequest { throw UserError("the maintenance was paused by \(who)") }
     }
@@ -107,7 +107,7 @@ struct RunLauncher: Sendable {
 
     private func execute(
         _ run: PreparedRun,
-        at context: RunContext
+        at context: RunBackendAndJournal
     ) async throws -> (RunExecutor, RunExitResult) {
         let shell = run.machines.shell()
         let (files, unreached) =
@@ -120,7 +120,10 @@ struct RunLauncher: Sendable {
         let hooks = HookRunner(
             settings.hooks,
             run: run.run,
-            waves: PlannedWaveTracker(run.choice.plan.waves, after: try await context.journal.events(of: run.run.id)),
+            waves: WaveStartAndEndDetector(
+                run.choice.plan.waves,
+                after: try await context.journal.events(of: run.run.id)
+            ),
             time: MonotonicWallClock(),
             authorities: settings.caFile,
             ending: { isOver in await resultForHooks(of: run, at: context, isOver: isOver) },
@@ -147,7 +150,7 @@ struct RunLauncher: Sendable {
             pulls?.handle(update)
             if case .status(let status) = update { live.yield(status) }
         }
-        let services = try await BackgroundServices(self, run: run.run.id, at: context)
+        let services = try await RunMonitoringServices(self, run: run.run.id, at: context)
         let conclusion = try await services.during {
             try await notices.during {
                 try await serveLocalCommands(for: executor, statuses: statuses, at: context) {
@@ -170,7 +173,7 @@ struct RunLauncher: Sendable {
     private func serveLocalCommands<Value: Sendable>(
         for executor: RunExecutor,
         statuses: AsyncStream<RunStatus>,
-        at context: RunContext,
+        at context: RunBackendAndJournal,
         _ body: () async throws -> Value
     ) async throws -> Value {
         let journal = context.journal.file
@@ -189,7 +192,7 @@ struct RunLauncher: Sendable {
     /// Returns the result of an ended or halted run, for the user's hooks (webhooks or commands).
     private func resultForHooks(
         of run: PreparedRun,
-        at context: RunContext,
+        at context: RunBackendAndJournal,
         isOver: Bool
     ) async -> HookRunner.RunResult? {
         let report = await tryOrLog {
@@ -212,7 +215,7 @@ struct RunLauncher: Sendable {
         }
     }
 
-    private func gates(at context: RunContext) async throws -> DefaultHealthGateChecker {
+    private func gates(at context: RunBackendAndJournal) async throws -> DefaultHealthGateChecker {
         DefaultHealthGateChecker(
             nodes: try await SSHHealthGateChecker.open(settings, access, in: context.cluster),
             budgets: ErrorBudgetChecker(
@@ -226,7 +229,7 @@ struct RunLauncher: Sendable {
 
     /// Saves the command's options for a later `resume`. Waits until the run has really started, so that a failed
     /// command does not overwrite the old options.
-    private func saveOptions(at update: RunUpdate, beside journal: String) {
+    private func saveOptions(at update: RunProgressUpdate, beside journal: String) {
         guard !action.abortsRuns, case .event(.sessionStarted, _) = update else { return }
         origin.save(beside: journal)
         guard BackgroundProcess.isChild else { return }
@@ -241,7 +244,7 @@ struct RunLauncher: Sendable {
     /// playbook step.
     private func makeImagePuller(
         for run: PreparedRun,
-        at context: RunContext,
+        at context: RunBackendAndJournal,
         note: @escaping @Sendable (String) -> Void
     ) -> (ImagePrePuller?, SSHNodeShell) {
         let puller = run.machines.shell()
@@ -270,11 +273,11 @@ struct RunLauncher: Sendable {
         _ run: PreparedRun,
         with files: [String: String],
         without unreached: [String: String],
-        at context: RunContext,
+        at context: RunBackendAndJournal,
         _ shell: SSHNodeShell,
         _ gates: DefaultHealthGateChecker,
         _ quorum: EtcdQuorumCheck?,
-        report: @escaping @Sendable (RunUpdate) -> Void
+        report: @escaping @Sendable (RunProgressUpdate) -> Void
     ) -> RunExecutor {
         RunExecutor(
             run.setup(self, with: files, without: unreached, at: context),
@@ -305,7 +308,7 @@ struct RunLauncher: Sendable {
     /// Nil if the cluster does not use etcd. The backend then checks its datastore's quorum itself.
     private func makeEtcdQuorumCheck(
         for run: PreparedRun,
-        at context: RunContext,
+        at context: RunBackendAndJournal,
         _ progress: RunProgressDisplay
     ) async throws -> EtcdQuorumCheck? {
         guard context.cluster.datastore == Cluster.etcd else { return nil }
@@ -331,7 +334,7 @@ struct RunLauncher: Sendable {
     private func executeWithProgress(
         _ executor: RunExecutor,
         _ run: PreparedRun,
-        _ context: RunContext,
+        _ context: RunBackendAndJournal,
         _ progress: RunProgressDisplay,
         _ hooks: HookRunner
     ) async throws -> RunExitResult {
@@ -361,12 +364,16 @@ struct RunLauncher: Sendable {
     }
 
     /// Returns the user who has continued this run on another computer, if any.
-    private func userWhoTookOver(in run: PreparedRun, at context: RunContext, after error: any Error) async -> String? {
+    private func userWhoTookOver(
+        in run: PreparedRun,
+        at context: RunBackendAndJournal,
+        after error: any Error
+    ) async -> String? {
         // The lookup below needs the API server, so skip it if the server is unreachable.
         if case ClusterAPIError.unreachable = error { return nil }
         let lock = await tryOrLog { try await context.backend.lock() }
         var stored = await tryOrLog { try await context.backend.runStateStore?.loadRunState() }
-        if let kept = stored.flatMap({ stored in tryOrLog { try SharedRunState(text: stored.text) } }),
+        if let kept = stored.flatMap({ stored in tryOrLog { try RunStateStoredInCluster(text: stored.text) } }),
             await tryOrLog({ try await kept.isLatest(in: context.journal) }) == true
         {
             // This computer wrote the stored state, so there was no takeover. The stored holder name could wrongly

@@ -11,11 +11,11 @@ import Support
 
 /// Prints the result of a run that has ended or halted.
 struct RunResultPrinter {
-    private let choice: RunToExecute
-    private let context: RunContext
+    private let choice: NewOrResumedRun
+    private let context: RunBackendAndJournal
     private let launch: RunLauncher
 
-    init(_ choice: RunToExecute, _ context: RunContext, _ launch: RunLauncher) {
+    init(_ choice: NewOrResumedRun, _ context: RunBackendAndJournal, _ launch: RunLauncher) {
         (self.choice, self.context, self.launch) = (choice, context, launch)
     }
 
@@ -46,7 +46,7 @@ struct RunResultPrinter {
         }
         try await printReport()
         let events = try await context.journal.events(of: choice.record.id)
-        let tasks = TaskTimeline.all(of: choice.plan, events, isRunning: false).map(\.summary)
+        let tasks = BetweenWavesTaskExecutionHistory.all(of: choice.plan, events, isRunning: false).map(\.summary)
         guard case .halted(let reason) = conclusion.conclusion else {
             if choice.plan.request.trialPhase?.kind == .back {
                 try await PodCreationDryRunCheck.runAndPrint(context.backend)
@@ -74,7 +74,7 @@ struct RunResultPrinter {
         )
     }
 
-    /// Warns that `evenkeel maintain` will use the aborted run's playbook again in the next window. The user may have
+    /// Warns that `evenkeel maintain` will use the aborted run's playbook again in the next window. The user might have
     /// aborted because the playbook does harm.
     private func warnOfNextWindow() {
         func name(_ file: String) -> String { URL(filePath: file).deletingPathExtension().lastPathComponent }

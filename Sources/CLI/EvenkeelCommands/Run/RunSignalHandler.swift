@@ -27,7 +27,7 @@ enum RunSignalHandler {
         // Do not let an exceeded file size limit kill the process. The write then fails, and the journal reports a
         // clear error.
         signal(SIGXFSZ, SIG_IGN)
-        return try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
+        return try await withThrowingTaskGroup(of: RunFinalStatus?.self) { group in
             let signals = await UnixSignalsSequence(trapping: terminationSignals + [.sigusr1])
             let (marks, mark) = AsyncStream<Void>.makeStream()
             group.addTask { try await executor.run() }
@@ -76,8 +76,8 @@ enum RunSignalHandler {
         for await signal in signals {
             defer { stage += 1 }
             let who = files?.pauseRequest
-            // Record who stopped the run. A SIGINT after another signal may not be from a user, so skip it. Unattended
-            // maintenance sends one to hurry a slow stop.
+            // Record who stopped the run, except for a later SIGINT. Unattended maintenance sends that signal itself,
+            // to hurry a slow stop.
             if who != nil || signal != .sigint || stage == 0 {
                 executor.recordStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)
             }
@@ -103,6 +103,6 @@ enum RunSignalHandler {
 
 /// How a run ended, and whether a signal had asked the run to stop.
 struct RunExitResult: Sendable {
-    var conclusion: RunConclusion
+    var conclusion: RunFinalStatus
     var isInterrupted: Bool
 }

@@ -71,7 +71,7 @@ struct SSHAccessForPlan: Sendable {
 
     /// Tests the SSH login and sudo on the nodes. Returns the reason of each failure, by node.
     func loginFailures(through shell: SSHNodeShell) async throws -> [String: String] {
-        // A busy node may refuse an SSH login for a moment, so each failed login is retried once.
+        // A busy node might refuse an SSH login for a moment, so each failed login is retried once.
         let first = try await Self.tryLogins(jobs.jobsOverSSH, through: shell)
         return try await Self.tryLogins(jobs.jobsOverSSH.filter { first[$0.target.node] != nil }, through: shell)
     }
@@ -117,9 +117,9 @@ extension SSHNodeShell.Options {
     static var withoutLogin: Self { Self(credentials: [], hostKeys: .strict(KnownHosts(text: "", source: ""))) }
 
     /// Sets where the playbook's files are, and how its scripts run on the operator's computer.
-    mutating func configure(for playbook: Playbook, embedded: EmbeddedPlaybook?, _ access: SSHAccessResolver) {
+    mutating func configure(for playbook: Playbook, embedded: PlaybookStoredInPlan?, _ access: SSHAccessResolver) {
         if let folder = embedded?.uploadFolder { uploadFolder = folder }
-        // The playbook's folder may not exist here, if the plan comes from another computer.
+        // The playbook's folder might not exist here, if the plan comes from another computer.
         if FileManager.default.fileExists(atPath: uploadFolder) { operatorComputer.folder = uploadFolder }
         (operatorComputer.variables, mainLocation) = (access.clusterVariables, playbook.mainLocation)
     }

@@ -44,7 +44,7 @@ struct SavedRunOptions: Codable, Hashable, Sendable {
     }
 }
 
-/// Builds the exact commands that a user may need next, such as `resume` or `abort`.
+/// Builds the exact commands that a user might need next, such as `resume` or `abort`.
 struct SuggestedCommands: Hashable, Sendable {
     private let locationOptions: [String]
     private let origin: SavedRunOptions?
@@ -68,10 +68,10 @@ struct SuggestedCommands: Hashable, Sendable {
         )
     }
 
-    var pause: String { ShellCommandText.command(["pause"] + locationOptions) }
+    var pause: String { ShellCommandFormatter.command(["pause"] + locationOptions) }
     /// Returns the command that makes the active run skip a node.
-    func skip(_ node: String) -> String { ShellCommandText.command(["skip", node] + locationOptions) }
-    var report: String { ShellCommandText.command(["report"] + locationOptions) }
+    func skip(_ node: String) -> String { ShellCommandFormatter.command(["skip", node] + locationOptions) }
+    var report: String { ShellCommandFormatter.command(["report"] + locationOptions) }
     var resume: String { launch("resume", (origin?.options ?? locationOptions) + (origin?.rules ?? [])) }
 
     /// Returns the command that ends an upgrade with `--trial`. `flag` is `--finish-upgrade` or `--rollback`.
@@ -81,7 +81,8 @@ struct SuggestedCommands: Hashable, Sendable {
 
     var abort: String { launch("abort", origin?.options ?? locationOptions) }
 
-    /// A run may leave a node cordoned. Returns the command that uncordons the node and removes the run's annotations.
+    /// A run might leave a node cordoned. Returns the command that uncordons the node and removes the run's
+    /// annotations.
     func uncordon(_ node: String, of run: String) -> String {
         launch("uncordon", [node, "--owner", run] + (origin?.clusterOptions ?? []))
     }
@@ -89,11 +90,13 @@ struct SuggestedCommands: Hashable, Sendable {
     /// Returns the command that uncordons a node after a manual drain.
     func uncordon(_ node: String) -> String { launch("uncordon", [node] + (origin?.clusterOptions ?? [])) }
 
-    func history(of node: String) -> String { ShellCommandText.command(["history", "show", node] + locationOptions) }
+    func history(of node: String) -> String {
+        ShellCommandFormatter.command(["history", "show", node] + locationOptions)
+    }
 
     private func launch(_ command: String, _ options: [String]) -> String {
-        let text = ShellCommandText.command([command] + options)
+        let text = ShellCommandFormatter.command([command] + options)
         guard let origin, origin.folder != folder else { return text }
-        return "cd \(ShellCommandText.quoted(origin.folder)) && \(text)"
+        return "cd \(ShellCommandFormatter.quoted(origin.folder)) && \(text)"
     }
 }

@@ -40,9 +40,9 @@ struct SkipNodeRequestSender {
             ?? "the run continues without \(node)"
     }
 
-    /// Skips a `RunTask` (work between two waves). For a halted run, only records the request.
+    /// Skips a `BetweenWavesTask` (work between two waves). For a halted run, only records the request.
     ///
-    /// Fails for a killed run. Its script may still be running, and only a resumed run can stop the script.
+    /// Fails for a killed run. Its script might still be running, and only a resumed run can stop the script.
     private func skipTask(named name: String, in history: RunHistory, journal: String) async throws -> String {
         guard let task = history.stateMachine.remainingTasks.first(where: { $0.name == name }) else {
             throw CommandError("\(name): is done or skipped already: see `evenkeel status`")

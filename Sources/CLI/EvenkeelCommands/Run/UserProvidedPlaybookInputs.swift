@@ -8,7 +8,7 @@ import Support
 struct UserProvidedPlaybookInputs: Hashable, Sendable {
     /// The values from the command line, each as `NAME=VALUE`.
     var pairs: [String]
-    /// A file with lines of `NAME=VALUE`, which may include secrets.
+    /// A file with lines of `NAME=VALUE`, which can include secrets.
     var file: String?
     /// The `secrets` file from the settings, used for secrets that the user does not pass.
     var secretsFile: String?

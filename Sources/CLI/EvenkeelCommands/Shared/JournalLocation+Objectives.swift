@@ -18,7 +18,7 @@ extension JournalLocation {
     /// watch` have recorded.
     func settings() async throws -> Settings {
         let path = settingsPath ?? "evenkeel.yaml"
-        let data = try UserInputFile.contents(of: path)
+        let data = try UserSpecifiedFileReader.contents(of: path)
         if data == nil, settingsPath != nil { throw UserError("\(path): there is no such settings file") }
         var settings =
             try data.map { try Settings.load(file: path, text: try TextFileDecoder.decode($0, of: path)) }

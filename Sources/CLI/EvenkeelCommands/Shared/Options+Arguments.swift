@@ -26,7 +26,7 @@ extension SudoOptions {
     }
 }
 
-extension RunLifecycleCommand {
+extension StartResumeOrAbortCommand {
     var arguments: [String] {
         clusterOptions.arguments + ClusterOptions.pairs(("--state-dir", options.state))
             + inputs.inputs.flatMap { ["--input", $0] }
@@ -41,7 +41,7 @@ extension RunExecutionOptions {
 }
 
 extension SavedRunOptions {
-    init(_ command: any RunLifecycleCommand, _ rules: RunExecutionOptions) {
+    init(_ command: any StartResumeOrAbortCommand, _ rules: RunExecutionOptions) {
         let stateArguments = ClusterOptions.pairs(("--state-dir", command.options.state))
         self.init(
             options: command.arguments,

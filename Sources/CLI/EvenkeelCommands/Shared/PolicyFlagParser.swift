@@ -3,20 +3,26 @@ import Config
 import Support
 
 /// The policy flags that one command accepts. Each flag overrides a key under `policy` in the settings.
-protocol PolicyFlagSet: Sendable {
-    static var commands: PolicyOption.SupportedCommand { get }
+protocol PolicyFlagsAcceptedByCommand: Sendable {
+    static var commands: PolicySettingDefinition.SubcommandWithThisFlag { get }
 }
 
-enum PlanCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.plan }
-enum DrainCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.drain }
-enum RunCommandFlagSet: PolicyFlagSet { static let commands = PolicyOption.SupportedCommand.run }
+enum PlanCommandPolicyFlags: PolicyFlagsAcceptedByCommand {
+    static let commands = PolicySettingDefinition.SubcommandWithThisFlag.plan
+}
+enum DrainCommandPolicyFlags: PolicyFlagsAcceptedByCommand {
+    static let commands = PolicySettingDefinition.SubcommandWithThisFlag.drain
+}
+enum RunCommandPolicyFlags: PolicyFlagsAcceptedByCommand {
+    static let commands = PolicySettingDefinition.SubcommandWithThisFlag.run
+}
 
-/// Parses the flags in `PolicyOption.table`, which override the policy settings.
+/// Parses the flags in `PolicySettingDefinition.table`, which override the policy settings.
 ///
 /// ArgumentParser finds flags by reflection, which cannot see a table. So this type implements `Mirror` and `Decodable`
 /// itself.
-struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflectable {
-    private struct Key: CodingKey {
+struct PolicyFlagParser<Scope: PolicyFlagsAcceptedByCommand>: ParsableArguments, CustomReflectable {
+    private struct FlagNameCodingKey: CodingKey {
         var stringValue: String
         var intValue: Int? { nil }
 
@@ -24,10 +30,10 @@ struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflecta
         init?(intValue: Int) { nil }
     }
 
-    private typealias Row = (option: PolicyOption, flag: PolicyOption.Flag)
+    private typealias Row = (option: PolicySettingDefinition, flag: PolicySettingDefinition.Flag)
 
     private static var rows: [Row] {
-        PolicyOption.table.compactMap { option in
+        PolicySettingDefinition.table.compactMap { option in
             option.flag.flatMap { $0.commands.contains(Scope.commands) ? (option, $0) : nil }
         }
     }
@@ -37,9 +43,9 @@ struct PolicyFlagParser<Scope: PolicyFlagSet>: ParsableArguments, CustomReflecta
     init() {}
 
     init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: Key.self)
+        let values = try decoder.container(keyedBy: FlagNameCodingKey.self)
         for row in Self.rows {
-            let key = Key(stringValue: row.option.key)
+            let key = FlagNameCodingKey(stringValue: row.option.key)
             let typed =
                 switch row.option.form {
                 case .toggle: try values.decode(Flag<Bool?>.self, forKey: key).wrappedValue.map { ["\($0)"] } ?? []

@@ -37,7 +37,7 @@ struct ReadOnlyHTTPServer: Sendable {
     /// Serves requests until the task is cancelled.
     static func serve(
         _ server: Listener,
-        _ answer: @escaping @Sendable (HTTPPageRequest) async -> HTTPPageResponse
+        _ answer: @escaping @Sendable (IncomingHTTPRequest) async -> OutgoingHTTPResponse
     ) async throws {
         try await server.executeThenClose { connections in
             try await withThrowingDiscardingTaskGroup { group in
@@ -50,7 +50,7 @@ struct ReadOnlyHTTPServer: Sendable {
     }
 
     /// Wraps a connection in async streams. Call this just before serving the connection, not when accepting it. During
-    /// shutdown, an accepted connection may never be served, and its streams would stay open.
+    /// shutdown, an accepted connection might never be served, and its streams would stay open.
     private static func open(_ channel: any Channel) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)
@@ -60,7 +60,7 @@ struct ReadOnlyHTTPServer: Sendable {
 
     private static func answer(
         _ connection: NIOAsyncChannel<ByteBuffer, ByteBuffer>,
-        _ answer: @Sendable (HTTPPageRequest) async -> HTTPPageResponse
+        _ answer: @Sendable (IncomingHTTPRequest) async -> OutgoingHTTPResponse
     ) async throws {
         try await connection.executeThenClose { inbound, outbound in
             var text = ""
@@ -68,7 +68,7 @@ struct ReadOnlyHTTPServer: Sendable {
                 text += String(buffer: part)
                 if text.contains("\r\n\r\n") || text.utf8.count > maxRequestBytes { break }
             }
-            let reply = await HTTPPageRequest.answer(to: text, answer)
+            let reply = await IncomingHTTPRequest.answer(to: text, answer)
             try await outbound.write(ByteBuffer(string: reply.head))
             try await reply.body { try await outbound.write(ByteBuffer(string: $0)) }
             outbound.finish()
@@ -77,7 +77,7 @@ struct ReadOnlyHTTPServer: Sendable {
 }
 
 /// A request for a page.
-struct HTTPPageRequest: Sendable {
+struct IncomingHTTPRequest: Sendable {
     /// The URL path. Begins with `/`, and has no query string.
     var path: String
 
@@ -91,16 +91,16 @@ struct HTTPPageRequest: Sendable {
     /// Parses the request text, and returns the handler's response or an error response.
     static func answer(
         to text: String,
-        _ answer: (HTTPPageRequest) async -> HTTPPageResponse
-    ) async -> HTTPPageResponse {
-        guard let request = HTTPPageRequest(text) else { return .plain("400 Bad Request", "no request\n") }
+        _ answer: (IncomingHTTPRequest) async -> OutgoingHTTPResponse
+    ) async -> OutgoingHTTPResponse {
+        guard let request = IncomingHTTPRequest(text) else { return .plain("400 Bad Request", "no request\n") }
         guard text.hasPrefix("GET ") else { return .plain("405 Method Not Allowed", "GET only\n") }
         return await answer(request)
     }
 }
 
 /// An HTTP response of the `ReadOnlyHTTPServer`.
-struct HTTPPageResponse: Sendable {
+struct OutgoingHTTPResponse: Sendable {
     typealias Write = @Sendable (String) async throws -> Void
 
     /// The status line and the header fields, followed by an empty line.
@@ -121,8 +121,8 @@ struct HTTPPageResponse: Sendable {
         self.body = body
     }
 
-    static func plain(_ status: String, _ text: String) -> HTTPPageResponse {
-        HTTPPageResponse(text, type: "text/plain; charset=utf-8", status: status)
+    static func plain(_ status: String, _ text: String) -> OutgoingHTTPResponse {
+        OutgoingHTTPResponse(text, type: "text/plain; charset=utf-8", status: status)
     }
 
     private static func head(_ status: String, _ fields: [String]) -> String {

@@ -54,7 +54,7 @@ struct SnapshotCommand: AsyncParsableCommand {
             }
             for file in [file, key].compactMap(\.self) { try file.checkWritable() }
             let settings = try clusterOptions.settings()
-            let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+            let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
             var taken = try await progress.during("reading the cluster") { [self] in
                 try await snapshot.take(settings, at: clusterOptions)
             }

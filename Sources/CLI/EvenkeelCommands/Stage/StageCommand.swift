@@ -55,7 +55,7 @@ struct StageCommand: AsyncParsableCommand {
                 return bytes
             }
             let settings = try clusterOptions.settings()
-            let source = try PlanWithFileText.readForRun(plan)
+            let source = try ParsedPlanWithRawJSON.readForRun(plan)
             let files = try PlaybookFileUploader(of: source.plan, inputs.providedInputs(settings: settings))
             let access = try SSHAccessResolver(settings, clusterOptions)
             let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)

@@ -6,10 +6,10 @@ import Rollout
 import Storage
 import Support
 
-/// A run as read from its journal. Another process may be executing the run at the same time.
+/// A run as read from its journal. Another process might be executing the run at the same time.
 struct RunHistory: Sendable {
     /// The state of a run: active, stopped for some reason, or ended.
-    enum State: String, Codable, Sendable {
+    enum RunLifecycleState: String, Codable, Sendable {
         /// A process is executing the run.
         case running
         /// A process is executing the run, and is bringing it to a halt.
@@ -29,7 +29,7 @@ struct RunHistory: Sendable {
 
     var record: RunMetadata
     var plan: Plan
-    var events: [RecordedEvent]
+    var events: [TimestampedRunEvent]
     var stateMachine: RunStateMachine
     /// The local process that is executing the run, if any.
     private(set) var processID: Int?
@@ -41,7 +41,7 @@ struct RunHistory: Sendable {
     ///
     /// - Parameter isLast: true for the last run of the journal. Only that run can be active.
     static func read(_ record: RunMetadata, from journal: SQLiteJournal, isLast: Bool) async throws -> RunHistory {
-        var history = RunHistory(record, try PlanWithFileText(of: record).plan)
+        var history = RunHistory(record, try ParsedPlanWithRawJSON(of: record).plan)
         history.add(try await journal.events(of: record.id))
         history.loadStatus(for: isLast ? RunLock.holderProcessID(journal: journal.file) : nil, beside: journal.file)
         return history
@@ -67,7 +67,7 @@ struct RunHistory: Sendable {
     }
 
     /// Updates the history with the events that the run has recorded since the journal was last read.
-    mutating func add(_ entries: [RecordedEvent]) {
+    mutating func add(_ entries: [TimestampedRunEvent]) {
         events += entries
         for entry in entries { stateMachine.apply(entry.event, at: entry.at) }
     }
@@ -94,7 +94,7 @@ struct RunHistory: Sendable {
     /// True if the run is paused until the next maintenance window. `evenkeel maintain` resumes it then.
     var awaitsWindow: Bool { state == .paused && summary.state == .stopped(.window) }
 
-    var state: State {
+    var state: RunLifecycleState {
         switch stateMachine.conclusion {
         case .finished: return .finished
         case .aborted: return .aborted
@@ -121,10 +121,10 @@ struct RunHistory: Sendable {
     var nodeStatusText: NodeStatusText { NodeStatusText(stateMachine, reason: reason, isRunning: processID != nil) }
 
     /// SHA-256 of the plan.
-    var planDigest: String { PlanWithFileText.digest(of: record.plan) }
+    var planDigest: String { ParsedPlanWithRawJSON.digest(of: record.plan) }
 
     /// One entry for each process that started or resumed the run, with the time, in chronological order.
-    var sessions: [(hand: RunSession, at: Instant)] {
+    var sessions: [(hand: RunStartOrResumeRecord, at: Instant)] {
         events.compactMap { if case .sessionStarted(let session) = $0.event { (session, $0.at) } else { nil } }
     }
 
@@ -156,7 +156,7 @@ struct RunHistory: Sendable {
 extension RunHistory {
     /// Creates the history of a run without any events.
     init(_ record: RunMetadata, _ plan: Plan) {
-        var spec = RunSpec(
+        var spec = RunStateMachineConfiguration(
             waves: plan.waves,
             steps: [:],
             targetVersion: plan.request.targetVersion,
@@ -175,7 +175,7 @@ extension RunHistory {
     }
 }
 
-extension RunHistory.State {
+extension RunHistory.RunLifecycleState {
     /// The name of the run's state as shown to users. Machine-readable output uses the raw value instead.
     var text: String { self == .crashed ? "crashed" : rawValue }
 }

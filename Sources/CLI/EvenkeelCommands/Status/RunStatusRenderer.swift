@@ -12,7 +12,7 @@ struct RunStatusRenderer {
     private let now: Instant
     var style: TextLayoutOptions
     /// How far the run had got when the current Evenkeel process began.
-    var start: RunStatus.SessionStart?
+    var start: RunStatus.ProgressAtStartOrResume?
 
     /// - Parameters:
     ///   - commands: the commands to suggest to the user.
@@ -23,7 +23,7 @@ struct RunStatusRenderer {
         commands: SuggestedCommands,
         now: Instant,
         style: TextLayoutOptions,
-        start: RunStatus.SessionStart? = nil
+        start: RunStatus.ProgressAtStartOrResume? = nil
     ) {
         (self.report, self.plan, self.commands, self.now, self.style) = (report, plan, commands, now, style)
         self.start = start
@@ -40,10 +40,15 @@ struct RunStatusRenderer {
         return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
     }
 
-    private var tasks: [TaskSummary] { report.tasks?.map(\.summary) ?? [] }
+    private var tasks: [BetweenWavesTaskSummary] { report.tasks?.map(\.summary) ?? [] }
 
-    private var taskRenderer: TaskStatusRenderer {
-        TaskStatusRenderer(tasks: report.tasks ?? [], runState: report.state, commands: commands, style: style)
+    private var taskRenderer: BetweenWavesTaskStatusRenderer {
+        BetweenWavesTaskStatusRenderer(
+            tasks: report.tasks ?? [],
+            runState: report.state,
+            commands: commands,
+            style: style
+        )
     }
 
     // MARK: The summary line
@@ -272,7 +277,7 @@ extension RunStatusReport.NodeEntry {
     fileprivate var needsAttention: Bool { ![.waiting, .done].contains(phase.group) }
 }
 
-extension RunHistory.State {
+extension RunHistory.RunLifecycleState {
     /// The state's label and its text style.
     var label: (word: String, style: TextStyle) {
         switch self {

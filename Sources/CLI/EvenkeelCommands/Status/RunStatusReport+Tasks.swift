@@ -5,9 +5,9 @@ import Reporting
 import Rollout
 
 extension RunStatusReport {
-    /// The status of a run-once playbook step, or of an external machine's maintenance.
+    /// The status of a run-once playbook step, or of the maintenance of a machine that is no Node.
     struct TaskEntry: Encodable {
-        var summary: TaskSummary
+        var summary: BetweenWavesTaskSummary
         var explanation: String
         /// What the task is waiting for. Set only while a process is executing the run.
         var wait: WaitEntry?
@@ -33,7 +33,8 @@ extension RunStatusReport {
 
     /// Returns an entry for each task, in the order of the plan.
     static func taskEntries(_ history: RunHistory) -> [TaskEntry] {
-        TaskTimeline.all(of: history.plan, history.events, isRunning: history.processID != nil).map { timeline in
+        BetweenWavesTaskExecutionHistory.all(of: history.plan, history.events, isRunning: history.processID != nil).map
+        { timeline in
             var entry = TaskEntry(summary: timeline.summary, explanation: explanation(of: timeline, in: history))
             if entry.summary.state == .failed { entry.output = lastLines(of: timeline.failedOutput) }
             // The live status can be a second older than the journal.
@@ -51,7 +52,7 @@ extension RunStatusReport {
         }
     }
 
-    private static func explanation(of timeline: TaskTimeline, in history: RunHistory) -> String {
+    private static func explanation(of timeline: BetweenWavesTaskExecutionHistory, in history: RunHistory) -> String {
         let summary = timeline.summary
         let progress = history.stateMachine.progress(of: timeline.task)
         if let user = progress.skippedBy, !progress.hasEnded { return "\(user) wants the run to continue without it" }

@@ -71,7 +71,7 @@ struct RunStatusReport: Encodable {
         var wasDrained: Bool
     }
 
-    struct StartOrResumeEntry: Encodable {
+    struct StartOrResumeRecord: Encodable {
         var who: String
         var process: Int
         var release: String
@@ -81,7 +81,7 @@ struct RunStatusReport: Encodable {
 
     var run: String
     var cluster: String
-    var state: RunHistory.State
+    var state: RunHistory.RunLifecycleState
     var reason: String?
     /// What the whole run is waiting for. Nil if some nodes are in maintenance, or if no process is executing the run.
     var wait: WaitEntry?
@@ -101,9 +101,9 @@ struct RunStatusReport: Encodable {
     var tasks: [TaskEntry]?
     /// The nodes that the user has selected for maintenance, but that the plan or the run skips.
     var skippedNodes: [SkippedNodeEntry]
-    var sessions: [StartOrResumeEntry]
+    var sessions: [StartOrResumeRecord]
     var waivers: [String]
-    /// Manually drained nodes that are still cordoned and may have been forgotten.
+    /// Manually drained nodes that are still cordoned and might have been forgotten.
     var manuallyDrained: [ManuallyDrainedNode]
     /// The command that the user should run next.
     var next: String?
@@ -144,7 +144,7 @@ struct RunStatusReport: Encodable {
         }
         nodesTotal = missing.union(nodes.map(\.node)).count
         sessions = history.sessions.map { session, at in
-            StartOrResumeEntry(
+            StartOrResumeRecord(
                 who: session.user,
                 process: session.process,
                 release: session.release,
@@ -173,7 +173,7 @@ struct RunStatusReport: Encodable {
         return history.stateMachine.spec.waves.flatMap { wave in
             wave.nodes.filter { seen.insert($0).inserted }.compactMap { node in
                 guard let progress = history.stateMachine.nodes[node] else { return nil }
-                // Use the node's live status only if its phase matches the journal. Otherwise the live status may be
+                // Use the node's live status only if its phase matches the journal. Otherwise the live status might be
                 // outdated.
                 let present = live[node].flatMap { $0.phase == progress.phase ? $0 : nil }
                 return NodeEntry(
@@ -203,7 +203,7 @@ struct RunStatusReport: Encodable {
     }
 
     /// Returns the last output lines of each node's failed step.
-    private static func failedStepOutput(_ events: [RecordedEvent]) -> [String: [String]] {
+    private static func failedStepOutput(_ events: [TimestampedRunEvent]) -> [String: [String]] {
         events.reduce(into: [:]) { outputByNode, entry in
             guard case .stepFinished(let node, _, let report) = entry.event else { return }
             outputByNode[node] = report.outcome == .failed ? lastLines(of: report.output) : nil
@@ -212,7 +212,7 @@ struct RunStatusReport: Encodable {
 
     /// Returns why each node stays cordoned. Includes nodes that were cordoned before the run, because a run does not
     /// uncordon those.
-    private static func leftCordoned(_ events: [RecordedEvent]) -> [String: String] {
+    private static func leftCordoned(_ events: [TimestampedRunEvent]) -> [String: String] {
         events.reduce(into: [:]) { left, entry in
             switch entry.event {
             case .leftCordoned(let node, let reason): left[node] = reason

@@ -103,7 +103,7 @@ struct StatusCommand: AsyncParsableCommand {
         return try await RunHistory.last(in: file) == nil
     }
 
-    /// Shows the status of unattended maintenance when no run is recorded. It may explain why no run has started.
+    /// Shows the status of unattended maintenance when no run is recorded. It might explain why no run has started.
     private func show(only maintenance: UnattendedMaintenanceStatus) throws {
         switch output {
         case .json: Console.printResult(try Console.json(["maintenance": maintenance]))

@@ -6,7 +6,7 @@ import Reporting
 struct UnattendedMaintenanceStatus: Encodable {
     struct Entry: Encodable {
         var name: String
-        var outcome: MaintenanceWindowOutcome.Result
+        var outcome: MaintenanceWindowOutcome.CompletionStatus
         var text: String
         /// When the outcome of the maintenance window was recorded.
         var at: String

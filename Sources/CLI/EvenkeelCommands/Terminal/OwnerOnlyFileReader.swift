@@ -17,7 +17,7 @@ enum OwnerOnlyFileReader {
             let shown = String(status.st_mode & 0o777, radix: 8)
             throw UserError("\(file): other users can read the \(what) (mode \(shown)): run chmod 600 \(file)")
         }
-        guard let data = try UserInputFile.contents(of: file) else {
+        guard let data = try UserSpecifiedFileReader.contents(of: file) else {
             throw UserError("\(file): cannot be read: is it a file, and is it yours?")
         }
         return try TextFileDecoder.decode(data, of: file)

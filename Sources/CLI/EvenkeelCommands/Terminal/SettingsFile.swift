@@ -9,7 +9,7 @@ enum SettingsFile {
     /// - Throws: `UserError` if another user owns the file or can write to it. `ssh` makes the same check for its own
     ///   configuration file.
     static func trustedText(of path: String) throws -> String? {
-        guard let data = try UserInputFile.contents(of: path) else { return nil }
+        guard let data = try UserSpecifiedFileReader.contents(of: path) else { return nil }
         var status = stat()
         if stat(path, &status) == 0, let problem = permissionProblem(of: status) {
             throw UserError("\(path): \(problem), and it can name commands that run here: \(fix(status, path))")
@@ -29,7 +29,7 @@ enum SettingsFile {
 
     private static func fix(_ status: stat, _ path: String) -> String {
         trustedOwners.contains(status.st_uid)
-            ? "run chmod go-w \(ShellCommandText.quoted(path))" : "use a copy of your own, once you have read it"
+            ? "run chmod go-w \(ShellCommandFormatter.quoted(path))" : "use a copy of your own, once you have read it"
     }
 
     /// The users who may own a settings file: root, the current user and, under sudo, the user who ran sudo.

@@ -34,7 +34,7 @@ struct SnapshotOutputFile: Sendable {
         do {
             if isStandardOutput {
                 _ = try FileDescriptor.standardOutput.writeAll(data)
-            } else if isSecret, let resolvedPath = UserOutputFile(path).resolvedPath {
+            } else if isSecret, let resolvedPath = UserSpecifiedOutputFile(path).resolvedPath {
                 tryOrLog { try FileManager.default.removeItem(atPath: resolvedPath) }
                 let file = try FileDescriptor.open(
                     FilePath(resolvedPath),
@@ -44,7 +44,7 @@ struct SnapshotOutputFile: Sendable {
                 )
                 _ = try file.closeAfter { try file.writeAll(data) }
             } else {
-                try UserOutputFile(path).write(data)
+                try UserSpecifiedOutputFile(path).write(data)
             }
         } catch {
             let reason = (error as? Errno).map { "\($0)" } ?? error.localizedDescription

@@ -53,12 +53,13 @@ struct VerifyCommand: AsyncParsableCommand {
     }
 
     /// With `--names`, also restores the real names in a plan from an anonymized snapshot.
-    private func readPlan() throws -> PlanWithFileText {
+    private func readPlan() throws -> ParsedPlanWithRawJSON {
         guard let names else {
-            return snapshot.cluster.isEmpty ? try PlanWithFileText.readForRun(plan) : try PlanWithFileText.read(plan)
+            return snapshot.cluster.isEmpty
+                ? try ParsedPlanWithRawJSON.readForRun(plan) : try ParsedPlanWithRawJSON.read(plan)
         }
-        let source = try PlanWithFileText.read(plan).restored(withNamesIn: names)
-        if let save { try UserOutputFile(save).write(Data(source.text.utf8)) }
+        let source = try ParsedPlanWithRawJSON.read(plan).restored(withNamesIn: names)
+        if let save { try UserSpecifiedOutputFile(save).write(Data(source.text.utf8)) }
         return source
     }
 

@@ -33,12 +33,12 @@ struct PrometheusMetricsEndpoint: Sendable {
     }
 
     static func respond(
-        to request: HTTPPageRequest,
+        to request: IncomingHTTPRequest,
         _ page: @Sendable () async throws -> String
-    ) async -> HTTPPageResponse {
+    ) async -> OutgoingHTTPResponse {
         guard request.path == "/metrics" else { return .plain("404 Not Found", "there is only /metrics\n") }
         do {
-            return HTTPPageResponse(
+            return OutgoingHTTPResponse(
                 try await page(),
                 type: "application/openmetrics-text; version=1.0.0; charset=utf-8"
             )

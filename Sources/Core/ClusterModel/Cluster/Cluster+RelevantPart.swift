@@ -102,7 +102,7 @@ private struct DrainRelevantPodFilter {
         if pod.revealsNodeRoleOrMaintenance || pod.workload.map(workloads.contains) == true { return true }
         if bindPorts && !pod.hostPorts.isEmpty || haveVolumes && pod.mountsVolumes { return true }
         // Keep pods that request devices, such as GPUs. Their requests cannot always be subtracted from `allocatable`,
-        // because a driver may report the device instead of the kubelet.
+        // because a driver might report the device instead of the kubelet.
         if haveDevices, !pod.requests.extended.isEmpty { return true }
         if webhooks.contains(where: { $0.isServed(by: pod) }) { return true }
         if let rules = rulesByNamespace[pod.id.namespace] {

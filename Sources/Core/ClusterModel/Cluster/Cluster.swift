@@ -3,8 +3,8 @@ package struct Cluster: Hashable, Sendable {
     /// The cluster's nodes, sorted by name.
     package private(set) var nodes: [Node]
     /// The cluster's pods, sorted by namespace and name.
-    package private(set) var pods: [Pod] { didSet { cachedTemplateRanges = PodIndexRangesByTemplate() } }
-    private(set) var cachedTemplateRanges = PodIndexRangesByTemplate()
+    package private(set) var pods: [Pod] { didSet { cachedTemplateRanges = PodsGroupedByTemplate() } }
+    private(set) var cachedTemplateRanges = PodsGroupedByTemplate()
     package private(set) var workloads: [WorkloadID: Workload]
     /// The cluster's PDBs, sorted by namespace and name.
     package private(set) var budgets: [DisruptionBudget]
@@ -61,7 +61,7 @@ package struct Cluster: Hashable, Sendable {
     /// The datastore of MicroK8s.
     package static let dqlite = "dqlite"
     /// The words that this orchestrator uses for nodes, pods and other objects.
-    package var wording = OrchestratorWording()
+    package var wording = PlatformSpecificTerminology()
     package var upgradeCheckData = PreUpgradeClusterFacts()
     /// The latest kubelet heartbeat of any node. The snapshot was taken at most a few minutes later.
     package var lastHeartbeat: Instant?
@@ -69,11 +69,11 @@ package struct Cluster: Hashable, Sendable {
     package var anonymizedAt: Instant?
     /// A reduced copy of the cluster has too few pods to compute `allNodeBoundServices`. So it stores the full
     /// cluster's value here.
-    var cachedNodeBoundServices: [NonEvictedWorkload]?
+    var cachedNodeBoundServices: [DaemonSetLikeWorkload]?
     /// The full cluster's `exceededQuotas`. Set only in a reduced copy, which lacks the pods to compute it.
     var cachedExceededQuotas: [String: [QuotaUsage]]?
     /// The full cluster's `unavailableComponents`. Set only in a reduced copy, which lacks the pods to compute it.
-    var cachedUnavailableComponents: [UnavailableRequiredComponent]?
+    var cachedUnavailableComponents: [UnhealthyDrainCriticalController]?
     /// The name of each workload's HorizontalPodAutoscaler.
     package var autoscalers: [WorkloadID: String] = [:]
     /// The volumes and Services that refer to each node address or host name.
@@ -108,7 +108,7 @@ package struct Cluster: Hashable, Sendable {
         self.missingKinds = missingKinds
         self.notes = notes.map { ($0, $0.message.description) }.sorted { $0.1 < $1.1 }.map(\.0)
         self.serverVersion = serverVersion
-        cachedTemplateRanges = PodIndexRangesByTemplate(self.pods)
+        cachedTemplateRanges = PodsGroupedByTemplate(self.pods)
     }
 
     /// Sorts the pods only if needed. A large cluster's pods arrive sorted, and a copy would double the memory.
@@ -158,7 +158,7 @@ package struct Cluster: Hashable, Sendable {
     package func withPods(_ pods: [Pod]) -> Cluster {
         var other = self
         other.pods = Self.inOrder(pods)
-        other.cachedTemplateRanges = PodIndexRangesByTemplate(other.pods)
+        other.cachedTemplateRanges = PodsGroupedByTemplate(other.pods)
         return other
     }
 

@@ -62,7 +62,7 @@ package struct WatchedClusterCache: Sendable {
         case .node(let node):
             let isNew = self.node(node.name) != node
             // Store the new Node even if it compares as equal to the old one. `==` ignores the kubelet's heartbeat
-            // time, which may be newer.
+            // time, which might be newer.
             snapshot.apply(change)
             return isNew
         case .effectiveServerVersion(let node, let version) where snapshot.effectiveServerVersions[node] == version:

@@ -1,4 +1,4 @@
-/// The versions of API servers and kubelets. They can differ on one node, because each may be upgraded alone.
+/// The versions of API servers and kubelets. They can differ on one node, because each can be upgraded alone.
 extension Cluster {
     /// The version that the API server reports, or else the oldest version on a control-plane node. Nil if both are
     /// unknown.

@@ -77,11 +77,12 @@ extension Pod {
         return mayRunControlPlane ? ControlPlane.Components(of: self) : []
     }
 
-    /// True if the pod may run a control-plane component. If Evenkeel has not inspected the pod's containers, this is
+    /// True if the pod might run a control-plane component. If Evenkeel has not inspected the pod's containers, this is
     /// true only for static pods.
     var mayRunControlPlane: Bool { components.map { !$0.isEmpty } ?? (isMirror || owner?.kind == "Node") }
 
-    /// The names that may identify this pod as a control-plane component: its own name, and labels such as `component`.
+    /// The names that might identify this pod as a control-plane component: its own name, and labels such as
+    /// `component`.
     ///
     /// A DaemonSet pod gives only the DaemonSet's name, because a metrics exporter often has the labels of the
     /// component that it monitors.

@@ -1,7 +1,7 @@
 /// The nodes that run an API server, and the nodes that run an etcd member.
 ///
-/// No single label identifies these nodes: installers use different labels, users remove labels, and etcd may have its
-/// own nodes. So all available evidence is combined.
+/// No single label identifies these nodes: installers use different labels, users remove labels, and etcd might have
+/// its own nodes. So all available evidence is combined.
 package struct ControlPlane: Hashable, Sendable {
     /// The health of an API server or etcd member, judged by its pod.
     package enum ComponentHealth: Hashable, Sendable {
@@ -49,7 +49,7 @@ extension ControlPlane {
         var members = declaredMembers.union(pods.members.keys)
         if members.isEmpty { members = Set(pods.nonSystemMembers.keys) }
         // If nothing shows where etcd runs, assume that it runs on the API server nodes, as with most installers. etcd
-        // may have no visible pods, because it can run as a system service.
+        // might have no visible pods, because it can run as a system service.
         if declaredMembers.isEmpty, cluster.datastoreHosts.isEmpty, members.isSubset(of: servers) {
             members.formUnion(servers.subtracting(withoutEtcd))
         }
@@ -74,8 +74,8 @@ extension Cluster {
 }
 
 extension Set<String> {
-    /// The host names, plus the first part of each one. For `cp-1.example.com` this adds `cp-1`, which may be the name
-    /// of the node.
+    /// The host names, plus the first part of each one. For `cp-1.example.com` this adds `cp-1`, which might be the
+    /// name of the node.
     fileprivate var withShortNames: Set<String> {
         union(compactMap { name in name.contains { $0.isLetter } ? name.prefix { $0 != "." }.description : nil })
     }

@@ -8,7 +8,7 @@ package struct ExternalControlPlane: Hashable, Sendable {
     /// The number of API servers.
     package let servers: Int
     /// The unknown hosts in `--etcd-servers`, sorted. Nodes and the machines in the settings count as known. Empty if
-    /// the hosts may only be second addresses of known members.
+    /// the hosts might only be second addresses of known members.
     package let unlistedHosts: [String]
     private let controllersRunEtcd: Bool
 
@@ -17,7 +17,7 @@ package struct ExternalControlPlane: Hashable, Sendable {
     /// - Parameters:
     ///   - plane: The part of the control plane that runs on Nodes.
     ///   - machines: All machines in the settings.
-    package init(of cluster: Cluster, _ plane: ControlPlane, machines: [ExternalMachine]) {
+    package init(of cluster: Cluster, _ plane: ControlPlane, machines: [NonNodeControlPlaneMachine]) {
         let etcdMachines = machines.count { $0.role == .etcd }
         servers = machines.count - etcdMachines
         // If nothing shows where etcd runs, assume that it runs on the API server machines. `ControlPlane` assumes the
@@ -26,19 +26,19 @@ package struct ExternalControlPlane: Hashable, Sendable {
         let hosts = cluster.datastoreHosts.filter { host in !cluster.nodes.contains { $0.isDatastoreHost(in: [host]) } }
         let areMembers = Self.namesEachMemberOnce(cluster, plane, otherHosts: hosts.count)
         members = max(controllersRunEtcd ? servers : etcdMachines, areMembers ? hosts.count : 0)
-        // Compare the numbers of hosts before their addresses. One machine may have different addresses in the settings
-        // and in `--etcd-servers`.
+        // Compare the numbers of hosts before their addresses. One machine might have different addresses in the
+        // settings and in `--etcd-servers`.
         let hasUnlisted = hosts.count > etcdMachines && (areMembers || plane.members.isEmpty)
         unlistedHosts = hasUnlisted ? hosts.subtracting(machines.flatMap { [$0.name, $0.address] }).sorted() : []
     }
 
     /// Whether the machine counts as an etcd member.
-    package func isMember(_ machine: ExternalMachine) -> Bool { machine.role == .etcd || controllersRunEtcd }
+    package func isMember(_ machine: NonNodeControlPlaneMachine) -> Bool { machine.role == .etcd || controllersRunEtcd }
 
     /// True if `--etcd-servers` seems to list each etcd member exactly once. Its hosts outside the cluster are then
     /// voting members.
     ///
-    /// The flag may instead name a load balancer, or addresses in a second network. The signs are a single host, an
+    /// The flag might instead name a load balancer, or addresses in a second network. The signs are a single host, an
     /// even number of hosts, or a missing etcd node.
     private static func namesEachMemberOnce(_ cluster: Cluster, _ plane: ControlPlane, otherHosts: Int) -> Bool {
         let hosts = cluster.datastoreHosts
@@ -47,7 +47,7 @@ package struct ExternalControlPlane: Hashable, Sendable {
         }
         return cluster.nodes.allSatisfy { node in
             if plane.members[node.name] != nil { return node.isDatastoreHost(in: hosts) }
-            // A NotReady API server node may run etcd under another address in `--etcd-servers`. That etcd host would
+            // A NotReady API server node might run etcd under another address in `--etcd-servers`. That etcd host would
             // then be down too.
             return node.ready || plane.servers[node.name] == nil
         }

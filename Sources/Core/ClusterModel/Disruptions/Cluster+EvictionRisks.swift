@@ -1,4 +1,4 @@
-/// Finds the reasons why evicting a pod may do harm. Checks the pod's spec, its volumes and devices, and the state of
+/// Finds the reasons why evicting a pod might do harm. Checks the pod's spec, its volumes and devices, and the state of
 /// its workload.
 package struct EvictionRiskFinder: Sendable {
     private let uncountedDevices: [PodID: String]
@@ -14,7 +14,7 @@ package struct EvictionRiskFinder: Sendable {
     private let volumesWithOnlyLocalReplica: [ClaimID: String]
     /// For each pod of a virtual machine that cannot be migrated: the claim that prevents the migration.
     private let claimsBlockingMigration: [PodID: ClaimID]
-    /// Some StatefulSets may recreate a pod with a different revision, for example during a rolling update. These are
+    /// Some StatefulSets might recreate a pod with a different revision, for example during a rolling update. These are
     /// their revisions.
     private let revisions: [WorkloadID: StatefulSetRevisions]
     /// A revision is broken if none of its pods is Ready. Holds one example pod for each, by StatefulSet and revision
@@ -26,7 +26,7 @@ package struct EvictionRiskFinder: Sendable {
     /// By namespace: exceeded quotas, which would reject a replacement pod.
     private let exceededQuotas: [String: [QuotaUsage]]
     private let unavailableWebhooks: [UnavailableWebhook]
-    private let unavailableComponents: [UnavailableRequiredComponent]
+    private let unavailableComponents: [UnhealthyDrainCriticalController]
     /// The volumes by claim, to find pods that need an unavailable CSI controller. Filled only if there are
     /// `unavailableComponents`.
     private let volumes: [ClaimID: Volume]
@@ -99,8 +99,8 @@ package struct EvictionRiskFinder: Sendable {
         return caveats
     }
 
-    /// Returns a risk if the pod uses a local volume without node affinity. The scheduler may then put the replacement
-    /// pod on a node without the data.
+    /// Returns a risk if the pod uses a local volume without node affinity. The scheduler might then put the
+    /// replacement pod on a node without the data.
     private func unpinnedVolumeRisk(of pod: Pod) -> EvictionRisk? {
         let requirements = SchedulingRequirements(of: pod)
         guard let volume = pod.firstClaimedVolume(in: unpinnedLocalVolumes),
@@ -119,7 +119,7 @@ package struct EvictionRiskFinder: Sendable {
     }
 
     /// Reports that the StatefulSet would recreate the evicted pod from a different revision. The user did not ask for
-    /// such an update, and the new pod may fail to start.
+    /// such an update, and the new pod might fail to start.
     private func revisionRisk(of pod: Pod) -> EvictionRisk? {
         guard let id = pod.workload, let next = revisions[id]?.changedRevision(of: pod) else { return nil }
         guard let first = brokenRevisions[id]?[next] else { return .revision(id) }

@@ -3,7 +3,7 @@ package enum EvictionBlockReason: Hashable, Sendable {
     /// The Kubernetes operator allows no eviction until this pod is healthy.
     case pod(PodID)
     /// The Kubernetes operator itself is down: it has no healthy pod.
-    case component(UnavailableRequiredComponent)
+    case component(UnhealthyDrainCriticalController)
 }
 
 extension Cluster {
@@ -11,7 +11,7 @@ extension Cluster {
     /// healthy pod to fail over to.
     package func operatorBlocker(
         of budget: DisruptionBudget,
-        without unavailableComponents: [UnavailableRequiredComponent]
+        without unavailableComponents: [UnhealthyDrainCriticalController]
     ) -> EvictionBlockReason? {
         guard let manager = budget.managingOperator else { return nil }
         if let program = unavailableComponents.first(where: { $0.component.relaxes(budgetsOf: manager.name) }) {

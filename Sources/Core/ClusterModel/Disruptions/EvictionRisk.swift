@@ -1,4 +1,4 @@
-/// A reason why the replacement of an evicted pod may not start, or may run elsewhere than the planner predicts.
+/// A reason why the replacement of an evicted pod might not start, or might run elsewhere than the planner predicts.
 package enum EvictionRisk: Hashable, Sendable {
     /// The pod spec uses a field that Evenkeel does not know, such as `containers.novel`.
     case unknownField(String)

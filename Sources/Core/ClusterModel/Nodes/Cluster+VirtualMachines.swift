@@ -14,7 +14,7 @@ extension Cluster {
     private var vmPodsWithPDB: Set<PodID> {
         let kubeVirtPDBs = budgets.filter { $0.managingOperator?.migratesLive == true }
         if kubeVirtPDBs.isEmpty { return [] }
-        // Index the PDBs by VM for speed: one namespace may have thousands.
+        // Index the PDBs by VM for speed: one namespace can have thousands.
         let pdbsByVM = Dictionary(grouping: kubeVirtPDBs) { $0.selector?.matchLabels[Self.virtualMachineLabel] }
         let guarded = virtualMachinePods.filter { pod in
             let own = pod.labels[Self.virtualMachineLabel].flatMap { pdbsByVM[$0] } ?? []
@@ -31,7 +31,7 @@ extension Cluster {
     /// The label that identifies the virtual machine of a pod.
     private static let virtualMachineLabel = "kubevirt.io/created-by"
 
-    /// For each KubeVirt VM pod, a PVC without `ReadWriteMany`. Such a PVC prevents live migration, so KubeVirt may
+    /// For each KubeVirt VM pod, a PVC without `ReadWriteMany`. Such a PVC prevents live migration, so KubeVirt might
     /// refuse the eviction. Empty if KubeVirt creates PDBs for its VMs.
     var claimsBlockingLiveMigration: [PodID: ClaimID] {
         if kubeVirtCreatesPDBs { return [:] }

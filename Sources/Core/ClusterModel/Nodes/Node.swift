@@ -2,7 +2,7 @@
 package struct Node: Hashable, Sendable {
     /// The node's fields, in a one-element array to get copy-on-write. Planning copies nodes very often, so a copy must
     /// be cheap.
-    private var storage: [NodeFields]
+    private var storage: [NodeCopyOnWriteStorage]
 
     package var name: String {
         get { storage[0].name }
@@ -101,7 +101,7 @@ package struct Node: Hashable, Sendable {
     /// The parsed `kernelVersion`.
     package var kernel: Version? { Version(kernelVersion) }
     /// Maintenance by another controller or user, as far as the Node object shows it.
-    package var externalMaintenance: ExternalMaintenance? {
+    package var externalMaintenance: NodeMaintenanceByOthers? {
         get { storage[0].externalMaintenance }
         _modify { yield &storage[0].externalMaintenance }
     }
@@ -156,7 +156,7 @@ package struct Node: Hashable, Sendable {
         address: String? = nil
     ) {
         storage = [
-            NodeFields(
+            NodeCopyOnWriteStorage(
                 name: name,
                 uid: uid,
                 resourceVersion: resourceVersion,
@@ -190,7 +190,7 @@ package struct Node: Hashable, Sendable {
 }
 
 /// The data of a `Node`. It is a separate struct so that copies of a node can share it.
-private struct NodeFields: Hashable, Sendable {
+private struct NodeCopyOnWriteStorage: Hashable, Sendable {
     var name: String
     var uid: String
     var resourceVersion: String
@@ -211,7 +211,7 @@ private struct NodeFields: Hashable, Sendable {
     var containerRuntime: String = ""
     var systemImage: String = ""
     var kernelVersion: String = ""
-    var externalMaintenance: ExternalMaintenance?
+    var externalMaintenance: NodeMaintenanceByOthers?
     var isKeptFromScaleDown: Bool = false
     var hasMaintenanceConditions: Bool = false
     var etcdMemberProblem: EtcdMemberProblem?

@@ -18,7 +18,7 @@ package enum WellKnownMetadataKeys {
     ]
 
     private static let domains =
-        SystemMetadataKeys.providerDomains + [
+        AutomaticallySetNodeMetadataKeys.providerDomains + [
             "kubernetes.io", "k8s.io", "x-k8s.io", "openshift.io", "cattle.io", "longhorn.io", "strimzi.io", "cnpg.io",
             "enterprisedb.io", "crunchydata.com", "mysql.oracle.com", "mariadb.com", "moco.cybozu.com", "percona.com",
             "kubeblocks.io", "kubedb.com", "nvidia.com", "k3s.io", "rke2.io", "cilium.io", "evenkeel.io", "elastic.co",
@@ -26,14 +26,14 @@ package enum WellKnownMetadataKeys {
         ]
 
     /// Well-known domains in which users invent their own keys, such as
-    /// `example.com.node-restriction.kubernetes.io/fips`. Such a key may reveal private information.
+    /// `example.com.node-restriction.kubernetes.io/fips`. Such a key might reveal private information.
     package static let userNamedDomains: Set<String> = [
         "node-role.kubernetes.io", "node-restriction.kubernetes.io", "plan.upgrade.cattle.io",
         "feature.node.kubernetes.io", "node.cluster.x-k8s.io", "tree.hnc.x-k8s.io",
     ]
 
     private static func isDefinedHere(_ key: String) -> Bool {
-        ControlPlaneNodeRoles.isRoleKey(key) || ExternalMaintenance.isMarkerKey(key)
+        ControlPlaneNodeRoles.isRoleKey(key) || NodeMaintenanceByOthers.isMarkerKey(key)
             || key == "node-role.kubernetes.io/worker"
     }
 }

@@ -43,7 +43,7 @@ package struct SchedulingRequirements: Hashable, Sendable {
     /// The first requirement that the node does not meet. Nil if it meets all.
     ///
     /// After maintenance, temporary taints such as `node.kubernetes.io/not-ready` are assumed to be gone.
-    package func mismatch(with node: Node, afterMaintenance: Bool = false) -> PodNodeMismatch? {
+    package func mismatch(with node: Node, afterMaintenance: Bool = false) -> NodeIneligibilityReason? {
         for (key, value) in nodeSelector where node.labels[key] != value {
             return .nodeSelector(key: key, value: value)
         }
@@ -65,7 +65,7 @@ package struct SchedulingRequirements: Hashable, Sendable {
 }
 
 /// Why a node can never run a pod, even with free capacity.
-package enum PodNodeMismatch: Hashable, Sendable {
+package enum NodeIneligibilityReason: Hashable, Sendable {
     case nodeSelector(key: String, value: String)
     case nodeAffinity
     /// The node lacks the topology key of one of the pod's spread constraints.

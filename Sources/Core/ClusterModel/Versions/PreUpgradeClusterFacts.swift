@@ -2,7 +2,7 @@
 package struct PreUpgradeClusterFacts: Hashable, Sendable {
     /// A kind of data that the upgrade checks need. Evenkeel fetches each kind with an extra API request. The raw
     /// values are stored in snapshots.
-    package enum ExtraAPIQuery: String, Hashable, Sendable, CaseIterable {
+    package enum DataToFetch: String, Hashable, Sendable, CaseIterable {
         case requestedAPIs, configuration
     }
 
@@ -22,11 +22,11 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     package var deprecatedAPIs: [DeprecatedAPI] = []
     /// True if the cluster shows signs of kubeadm.
     package var isKubeadm = false
-    package var installerSigns: Set<InstallerSign> = []
+    package var installerSigns: Set<DetectedClusterInstaller> = []
     /// The minor versions that the planner's simulated upgrade has installed on each node so far.
     package var simulatedMinorsByNode: [String: Set<Int>] = [:]
     /// The API queries that have failed, each with the reason.
-    package var failedQueries: [ExtraAPIQuery: String] = [:]
+    package var failedQueries: [DataToFetch: String] = [:]
     /// The nodes whose kubelet arguments could not be read over SSH, each with the reason.
     package var unreadNodes: [String: String] = [:]
 

@@ -8,7 +8,7 @@ extension Cluster {
     ///
     /// Longhorn blocks the drains forever if all replicas of a volume are on cordoned nodes. Evenkeel does not know
     /// where the replicas are. So with three replicas, it drains at most two nodes at once.
-    var longhorn: NonEvictedWorkload? {
+    var longhorn: DaemonSetLikeWorkload? {
         let managers = podIndices(whereTemplate: { $0.owner?.kind == "InstanceManager" }).filter {
             !pods[$0].isFinished
         }
@@ -19,7 +19,7 @@ extension Cluster {
         // Find the lowest replica count. Ignore volumes with one replica, because they are down with their node in any
         // case.
         let replicas = volumes.values.compactMap(\.replicas).filter { $0 > 1 }.min() ?? 2
-        return NonEvictedWorkload(
+        return DaemonSetLikeWorkload(
             name: "Longhorn's storage",
             nodes: Set(names),
             maxUnavailable: max(1, min(replicas, names.count) - 1),

@@ -15,14 +15,14 @@ package struct Volume: Hashable, Sendable {
     /// The location of a volume's data, for a volume with only one storage replica. The storage system blocks the drain
     /// of the node with that replica.
     package enum UnreplicatedDataLocation: Hashable, Sendable {
-        /// The volume's only replica may be on any node of the cluster.
+        /// The volume's only replica might be on any node of the cluster.
         case anywhere
         /// The volume's only replica is on the pod's node, and the pod can run nowhere else.
         case onPodNode
     }
 
     /// An object that is being deleted while a pod still uses it.
-    package enum PendingDeletion: Hashable, Sendable {
+    package enum TerminatingObjectKind: Hashable, Sendable {
         /// The PersistentVolumeClaim is being deleted. It disappears when its last pod is gone, usually together with
         /// its data.
         case claim
@@ -53,7 +53,7 @@ package struct Volume: Hashable, Sendable {
     package var replicas: Int?
     /// True if the claim allows several nodes to write at once (`ReadWriteMany`).
     package var isForManyNodes = true
-    package var deletion: PendingDeletion?
+    package var deletion: TerminatingObjectKind?
     /// The storage in bytes that the volume will need when it is provisioned. The keys come from
     /// `capacityKey(of:for:)`. Empty if the CSI driver reports no capacity.
     package var requiredCapacity: [String: Int64] = [:]

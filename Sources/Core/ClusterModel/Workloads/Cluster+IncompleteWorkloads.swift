@@ -1,7 +1,7 @@
 extension Cluster {
     /// One message for each workload that has too few Ready pods, sorted by name.
     ///
-    /// The pods are counted directly, without the workload's status. A controller that cannot create pods may still
+    /// The pods are counted directly, without the workload's status. A controller that cannot create pods might still
     /// report all replicas as available.
     package var incompleteWorkloads: [String] {
         var healthy: [WorkloadID: Int] = [:]

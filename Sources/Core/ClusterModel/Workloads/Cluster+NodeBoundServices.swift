@@ -1,5 +1,5 @@
 /// A workload that a drain does not evict, such as a DaemonSet. Each of its pods is down while the pod's node is down.
-package struct NonEvictedWorkload: Hashable, Sendable {
+package struct DaemonSetLikeWorkload: Hashable, Sendable {
     /// The display name: for example `DaemonSet ingress/nginx`, the common name of a set of static pods, or `Longhorn's
     /// storage`.
     package var name: String
@@ -18,11 +18,11 @@ extension Cluster {
     /// controllers and ``longhorn``.
     ///
     /// Node agents, such as log collectors, are left out.
-    package var nodeBoundServices: [NonEvictedWorkload] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
+    package var nodeBoundServices: [DaemonSetLikeWorkload] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
 
     /// The applications that run as a DaemonSet or static pod on a single node. A drain does not move such an
     /// application, so it is unavailable while its node is down.
-    package var singleNodeServices: [NonEvictedWorkload] {
+    package var singleNodeServices: [DaemonSetLikeWorkload] {
         let singleNode = allNodeBoundServices.filter {
             $0.nodes.count == 1 && ($0.pod.isMirror || receivesExternalTraffic($0.pod))
         }
@@ -34,11 +34,11 @@ extension Cluster {
         return singleNode.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
     }
 
-    var allNodeBoundServices: [NonEvictedWorkload] {
+    var allNodeBoundServices: [DaemonSetLikeWorkload] {
         cachedNodeBoundServices ?? findNodeBoundServices() + [longhorn].compactMap(\.self)
     }
 
-    private func findNodeBoundServices() -> [NonEvictedWorkload] {
+    private func findNodeBoundServices() -> [DaemonSetLikeWorkload] {
         var members: [String: [Int]] = [:]
         for row in templateRanges {
             let first = pods[row.lowerBound]
@@ -58,7 +58,7 @@ extension Cluster {
                 return nil
             }
             let limit = max(1, min(allowed, nodes.count - 1))
-            return NonEvictedWorkload(name: name, nodes: nodes, maxUnavailable: limit, pod: pods[members[0]])
+            return DaemonSetLikeWorkload(name: name, nodes: nodes, maxUnavailable: limit, pod: pods[members[0]])
         }
     }
 
@@ -79,7 +79,7 @@ extension Cluster {
     /// How many pods of this DaemonSet, or of these static pods, may be down at once. Nil means no limit.
     ///
     /// These pods go down with their node, so their PDB applies. Without a PDB, pods that serve clients must keep a
-    /// majority up. They may share load or need a quorum.
+    /// majority up. They might share load or need a quorum.
     private func maxUnavailable(of members: [Int]) -> Int? {
         let first = pods[members[0]]
         let count = DisruptionBudgetPodCounts(desired: members.count, healthy: members.count { pods[$0].isHealthy })

@@ -10,13 +10,13 @@ extension Cluster {
         return webhooks.contains { !$0.scope.isEmpty && $0.isServed(by: pod) } ? 1 : 0
     }
 
-    /// How many pods of a workload may be evicted at once. May be fewer than the PDB allows, for example to keep a
+    /// How many pods of a workload may be evicted at once. Can be fewer than the PDB allows, for example to keep a
     /// quorum.
     package func maxConcurrentEvictions(allowedByPDB allowed: Int, healthy: Int, workloadOf pod: Pod) -> Int {
         allowed < 2 ? allowed : min(allowed, max(1, healthy - minHealthyPods(inWorkloadOf: pod)))
     }
 
-    /// The replica count of a workload that may need a quorum, such as a StatefulSet with three or more pods. Nil
+    /// The replica count of a workload that might need a quorum, such as a StatefulSet with three or more pods. Nil
     /// otherwise.
     package func quorumMemberCount(of workload: WorkloadID) -> Int? {
         guard workload.mayKeepReplicas, !workload.hasInterchangeablePods, workload.kind != WorkloadID.serviceKind,

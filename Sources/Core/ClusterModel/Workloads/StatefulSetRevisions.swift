@@ -30,7 +30,7 @@ package struct StatefulSetRevisions: Hashable, Sendable {
 
     package func isNewest(_ revision: String) -> Bool { revision == newest }
 
-    /// True if the StatefulSet has two different revisions, so that an evicted pod may be recreated from a different
+    /// True if the StatefulSet has two different revisions, so that an evicted pod might be recreated from a different
     /// revision than its own.
     package var mayChangePods: Bool { !newest.isEmpty && newest != current }
 }

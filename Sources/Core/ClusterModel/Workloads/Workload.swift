@@ -51,7 +51,7 @@ package struct Workload: Hashable, Sendable {
     package var owner: OwnerReference?
     /// The labels of the pod template. Set only for a workload that is scaled to zero.
     package var scaledToZeroLabels: Labels?
-    /// The revisions of a StatefulSet. Set only if an evicted pod may be recreated from a different revision than its
+    /// The revisions of a StatefulSet. Set only if an evicted pod might be recreated from a different revision than its
     /// own.
     package var revisions: StatefulSetRevisions?
     /// The Job's number of failed pods and its `backoffLimit`. Set only for a Job that counts an evicted pod as failed.

@@ -23,6 +23,6 @@ extension LocalizableMessage {
         }
     }
 
-    /// The characters that may directly follow an object name in a message.
+    /// The characters that can directly follow an object name in a message.
     private static let trailingPunctuation: Set<Character> = [",", ":", ";", ")"]
 }

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// The plan request as stored in a plan file. `purpose` is `upgrade`, `service` or `replace`, and decides which other
 /// keys are set.
-struct StoredPlanRequest: Hashable, Codable {
+struct PlanFileRequestSection: Hashable, Codable {
     var purpose: String
     var version: String?
     /// For an upgrade over several minor versions: the patch release to use for each intermediate minor version.
@@ -19,13 +19,13 @@ struct StoredPlanRequest: Hashable, Codable {
     /// True for a manual drain, after which the user uncordons the node.
     var awaitsUncordon: Bool?
     var skippedNodes: [String]?
-    var step: TrialPhaseEntry?
-    var machines: [ExternalMachine]?
-    var otherMachines: [ExternalMachine]?
+    var step: EmulatedVersionUpgradeEntry?
+    var machines: [NonNodeControlPlaneMachine]?
+    var otherMachines: [NonNodeControlPlaneMachine]?
 
     /// The phase of a reversible upgrade, as stored in a plan file: `trial` (test the new version), `back` (roll back)
     /// or `confirm`.
-    struct TrialPhaseEntry: Hashable, Codable {
+    struct EmulatedVersionUpgradeEntry: Hashable, Codable {
         var kind: String
         var from: String
         var to: String
@@ -47,7 +47,9 @@ struct StoredPlanRequest: Hashable, Codable {
         skippedNodes = request.skippedNodes.isEmpty ? nil : request.skippedNodes
         deleteNode = request.deletesNode ? true : nil
         awaitsUncordon = request.awaitsUncordon ? true : nil
-        step = request.trialPhase.map { TrialPhaseEntry(kind: $0.kind.rawValue, from: "\($0.from)", to: "\($0.to)") }
+        step = request.trialPhase.map {
+            EmulatedVersionUpgradeEntry(kind: $0.kind.rawValue, from: "\($0.from)", to: "\($0.to)")
+        }
         skipsMinors = request.skipsMinors ? true : nil
         machines = request.machines.isEmpty ? nil : request.machines
         otherMachines = request.otherMachines.isEmpty ? nil : request.otherMachines
@@ -70,15 +72,15 @@ struct StoredPlanRequest: Hashable, Codable {
         return request
     }
 
-    private func readStep() throws(PlanFileError) -> TrialPhase? {
+    private func readStep() throws(PlanFileError) -> EmulatedVersionUpgradePhase? {
         guard let step else { return nil }
-        guard let kind = TrialPhase.Kind(rawValue: step.kind) else {
+        guard let kind = EmulatedVersionUpgradePhase.UpgradeAction(rawValue: step.kind) else {
             throw .value(at: "campaign.step.kind", found: step.kind, expected: "trial, back or confirm")
         }
         guard let from = Version(step.from), let to = Version(step.to) else {
             throw .value(at: "campaign.step", found: "\(step.from) to \(step.to)", expected: "versions as v1.36.2")
         }
-        return TrialPhase(kind, from: from, to: to)
+        return EmulatedVersionUpgradePhase(kind, from: from, to: to)
     }
 
     private func readIntermediateVersions() throws(PlanFileError) -> [Version] {

@@ -109,7 +109,7 @@ struct PlanFileFinding: Hashable, Codable {
     /// How long the workload is down.
     var outage: String?
     /// The change in a Kubernetes release that the finding is about, from Evenkeel's built-in table.
-    var fact: ReleaseChangeID?
+    var fact: KubernetesBreakingChangeID?
     /// The control-plane nodes that must be upgraded before the finding's node.
     var waitsFor: [String]?
     var addOnUpgrades: [AddOnUpgrade]?

@@ -13,15 +13,15 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var createdAt: Instant
     private var namesReplacedAt: Instant?
     private var nodeUIDs: [String: String]?
-    private var campaign: StoredPlanRequest
+    private var campaign: PlanFileRequestSection
     private var policy: PlanFilePolicy
-    private var playbook: EmbeddedPlaybook?
+    private var playbook: PlaybookStoredInPlan?
     private var waves: [PlanFileWave]
     private var versionsWithoutWaves: [String]?
-    private var tasks: [RunTask]?
+    private var tasks: [BetweenWavesTask]?
     private var controlPlaneNodes: [String]?
     private var findings: [PlanFileFinding]
-    private var bounds: PlanLowerBounds
+    private var bounds: WaveAndEvictionLowerBounds
     private var estimate: EstimatedDurationRange?
     private var totals: PlanTotals
 
@@ -30,7 +30,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         createdAt = plan.createdAt
         namesReplacedAt = plan.anonymizedAt
         nodeUIDs = plan.nodeUIDs.isEmpty ? nil : plan.nodeUIDs
-        campaign = StoredPlanRequest(plan.request)
+        campaign = PlanFileRequestSection(plan.request)
         policy = PlanFilePolicy(plan.policy)
         playbook = plan.playbook
         waves = plan.waves.map { PlanFileWave($0, moves: includingMoves ? $0.moves : []) }
@@ -74,18 +74,18 @@ package struct PlanFile: Hashable, Sendable, Codable {
         createdAt = try container.decode(Instant.self, forKey: .createdAt)
         namesReplacedAt = try container.decodeIfPresent(Instant.self, forKey: .namesReplacedAt)
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)
-        campaign = try container.decode(StoredPlanRequest.self, forKey: .campaign)
+        campaign = try container.decode(PlanFileRequestSection.self, forKey: .campaign)
         policy = try container.decode(PlanFilePolicy.self, forKey: .policy)
-        playbook = try container.decodeIfPresent(EmbeddedPlaybook.self, forKey: .playbook)
+        playbook = try container.decodeIfPresent(PlaybookStoredInPlan.self, forKey: .playbook)
         waves = try container.decode([PlanFileWave].self, forKey: .waves)
         versionsWithoutWaves = try container.decodeIfPresent([String].self, forKey: .versionsWithoutWaves)
-        tasks = try container.decodeIfPresent([RunTask].self, forKey: .tasks)
+        tasks = try container.decodeIfPresent([BetweenWavesTask].self, forKey: .tasks)
         controlPlaneNodes = try container.decodeIfPresent([String].self, forKey: .controlPlaneNodes)
         findings = try container.decodeIfPresent([PlanFileFinding].self, forKey: .findings) ?? []
-        // These keys are optional, because a handwritten plan may omit them.
+        // These keys are optional, because a handwritten plan might omit them.
         bounds =
-            try container.decodeIfPresent(PlanLowerBounds.self, forKey: .bounds)
-            ?? PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
+            try container.decodeIfPresent(WaveAndEvictionLowerBounds.self, forKey: .bounds)
+            ?? WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0)
         estimate = try container.decodeIfPresent(EstimatedDurationRange.self, forKey: .estimate)
         totals =
             try container.decodeIfPresent(PlanTotals.self, forKey: .totals)

@@ -22,20 +22,20 @@ enum EvictionPrioritySorter {
 /// primary.
 package struct EvictionSortKey: Comparable, Sendable {
     /// The numeric part of the key, which decides most comparisons.
-    struct Rank: Comparable {
+    struct PriorityQoSAndSize: Comparable {
         let priority: Int
         let quality: Int
         /// The pod's CPU and memory requests as one number, in cores. 4 GiB of memory counts as one core. The value is
         /// 0 for StatefulSet pods, which are sorted by ordinal instead.
         let size: Double
 
-        static func < (left: Rank, right: Rank) -> Bool {
+        static func < (left: PriorityQoSAndSize, right: PriorityQoSAndSize) -> Bool {
             if left.priority != right.priority { return left.priority < right.priority }
             return left.quality == right.quality ? left.size > right.size : left.quality < right.quality
         }
     }
 
-    let rank: Rank
+    let rank: PriorityQoSAndSize
     /// The pod to sort. Its name is compared last, because string comparisons are slow.
     private let pod: Pod
     private let isOrdered: Bool
@@ -54,7 +54,7 @@ package struct EvictionSortKey: Comparable, Sendable {
             case .burstable: 1
             case .guaranteed: 2
             }
-        rank = Rank(priority: pod.priority, quality: quality, size: size)
+        rank = PriorityQoSAndSize(priority: pod.priority, quality: quality, size: size)
     }
 
     package static func < (left: EvictionSortKey, right: EvictionSortKey) -> Bool {

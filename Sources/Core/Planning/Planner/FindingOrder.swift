@@ -8,7 +8,7 @@ extension Finding {
             return false
         }
         if Rule.machineRules.contains(rule) { return node == other.node && problem == other.problem }
-        // A Kubernetes release may reject several arguments on one node. Each needs its own finding, so compare the
+        // A Kubernetes release might reject several arguments on one node. Each needs its own finding, so compare the
         // messages too.
         if fact != nil || other.fact != nil { return (fact, node, message) == (other.fact, other.node, other.message) }
         if severity != .obstacle, pod != nil { return true }

@@ -16,10 +16,10 @@ package struct PlanExplainer: Sendable {
 
     /// Explains why the node with this name is in its wave, or why it is not planned. Returns nil if the cluster has no
     /// such node or machine.
-    package func explain(_ name: String) -> NodeExplanation? {
+    package func explain(_ name: String) -> NodeWaveAssignmentExplanation? {
         guard let node = cluster.node(name) else { return explain(machine: name) }
         let waveIndices = plan.waves.indices.filter { plan.waves[$0].nodes.contains(name) }
-        return NodeExplanation(
+        return NodeWaveAssignmentExplanation(
             node: name,
             assignments: assignments(of: name, at: waveIndices),
             findings: plan.findings.filter { $0.node == name },
@@ -27,11 +27,11 @@ package struct PlanExplainer: Sendable {
         )
     }
 
-    private func explain(machine name: String) -> NodeExplanation? {
+    private func explain(machine name: String) -> NodeWaveAssignmentExplanation? {
         guard plan.request.hasMachine(named: name) else { return nil }
         let isMaintained = plan.request.machines.contains { $0.name == name }
         let isChosen = isMaintained || plan.obstacles.contains { $0.node == name }
-        return NodeExplanation(
+        return NodeWaveAssignmentExplanation(
             node: name,
             assignments: [],
             findings: plan.findings.filter { $0.node == name },
@@ -49,15 +49,15 @@ package struct PlanExplainer: Sendable {
         return "the plan names its nodes, and not this one"
     }
 
-    private func assignments(of name: String, at waveIndices: [Int]) -> [NodeExplanation.AssignedWave] {
+    private func assignments(of name: String, at waveIndices: [Int]) -> [NodeWaveAssignmentExplanation.AssignedWave] {
         var state = PredictedClusterState(cluster, request: plan.request)
-        var result: [NodeExplanation.AssignedWave] = []
-        var alternatives: [NodeExplanation.EarlierWave] = []
+        var result: [NodeWaveAssignmentExplanation.AssignedWave] = []
+        var alternatives: [NodeWaveAssignmentExplanation.AlternativeWave] = []
         var replans = 0
         for (index, wave) in plan.waves.enumerated() where index <= waveIndices.last ?? -1 {
             if waveIndices.contains(index) {
                 result.append(
-                    NodeExplanation.AssignedWave(
+                    NodeWaveAssignmentExplanation.AssignedWave(
                         wave: wave.number,
                         version: wave.version,
                         reason: wave.reason,
@@ -66,10 +66,10 @@ package struct PlanExplainer: Sendable {
                 )
                 alternatives = []
             } else if let own = waveIndices.first(where: { $0 > index }) {
-                let trial = EarlierWaveFeasibility(plan, at: index, adding: name, from: own, in: state.cluster)
+                let trial = NodeFitsEarlierWaveCheck(plan, at: index, adding: name, from: own, in: state.cluster)
                 let verdict = trial.verdict(computesCost: replans < maxReplans)
                 if case .possible = verdict { replans += 1 }
-                alternatives.append(NodeExplanation.EarlierWave(wave: wave.number, verdict: verdict))
+                alternatives.append(NodeWaveAssignmentExplanation.AlternativeWave(wave: wave.number, verdict: verdict))
             }
             state.apply(wave)
         }

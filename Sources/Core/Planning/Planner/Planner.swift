@@ -8,13 +8,13 @@ package struct Planner: Sendable {
     private let ownCordons: [Waiver]
     private let policy: MaintenancePolicy
     private let request: PlanRequest
-    private let playbook: EmbeddedPlaybook?
+    private let playbook: PlaybookStoredInPlan?
     private let createdAt: Instant
     private let estimates: WaveDurationEstimates
     /// The maximum number of search strategies to try for each version of an upgrade, or for any other plan.
-    package var effort = HopPlanner.defaultEffort
+    package var effort = SinglePassWavePlanner.defaultEffort
     /// How much information the plan contains besides its waves.
-    package var detail = PlanDetailLevel.everything
+    package var detail = PlanExplanationDepth.everything
     /// The findings of the playbook's checks, each about one node. A node with a blocking finding is not drained.
     package var machineFindings: [Finding] = []
     /// If set, the search keeps only candidate plans that pass this verification.
@@ -30,7 +30,7 @@ package struct Planner: Sendable {
         cluster: Cluster,
         policy: MaintenancePolicy,
         request: PlanRequest,
-        playbook: EmbeddedPlaybook? = nil,
+        playbook: PlaybookStoredInPlan? = nil,
         createdAt: Instant,
         estimates: WaveDurationEstimates = WaveDurationEstimates(),
         run: String? = nil
@@ -75,8 +75,13 @@ package struct Planner: Sendable {
                 plan.versionsWithoutWaves = Set(versions).subtracting(plan.versions).sorted()
             }
             let waivers = ActiveWaivers(policy: policy, moment: createdAt)
-            ExternalMachineCheck(cluster: cluster, request: request, waivers: waivers, machineFindings: machineFindings)
-                .apply(to: &plan)
+            NonNodeMachinePreflightCheck(
+                cluster: cluster,
+                request: request,
+                waivers: waivers,
+                machineFindings: machineFindings
+            )
+            .apply(to: &plan)
         }
         plan.findings += ExternalEtcdCheck(cluster: cluster, request: request).findings(of: plan)
     }
@@ -129,8 +134,12 @@ package struct Planner: Sendable {
         return plan
     }
 
-    private func planner(for request: PlanRequest, _ policy: MaintenancePolicy, in cluster: Cluster) -> HopPlanner {
-        var planner = HopPlanner(
+    private func planner(
+        for request: PlanRequest,
+        _ policy: MaintenancePolicy,
+        in cluster: Cluster
+    ) -> SinglePassWavePlanner {
+        var planner = SinglePassWavePlanner(
             cluster: cluster,
             policy: policy,
             request: request,
@@ -170,8 +179,8 @@ package struct Planner: Sendable {
     private func planEachVersionStep(
         _ versionSteps: [UpgradePath.VersionStep],
         _ request: PlanRequest
-    ) -> UpgradePlanningState {
-        var progress = UpgradePlanningState(cluster, policy)
+    ) -> UpgradePlanBuilder {
+        var progress = UpgradePlanBuilder(cluster, policy)
         for (index, versionStep) in versionSteps.enumerated() {
             let isLast = index == versionSteps.count - 1
             if versionStep.nodes.isEmpty, !isLast { continue }
@@ -187,7 +196,7 @@ package struct Planner: Sendable {
 }
 
 /// The version steps that are already planned, and the simulated cluster after them.
-private struct UpgradePlanningState {
+private struct UpgradePlanBuilder {
     var state: PredictedClusterState
     /// The policy for the next version step. Canary nodes of earlier steps are subtracted from its canary count.
     var policy: MaintenancePolicy
@@ -196,7 +205,7 @@ private struct UpgradePlanningState {
     /// The "unused waiver" warnings. A waiver is the user's acceptance of a finding. Its warning stays only while no
     /// version step has needed it.
     private var unusedWaivers: Set<Finding>?
-    var bounds = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
+    var bounds = WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0)
     /// An upgrade can pass through several versions. This is the first version that some control-plane node cannot
     /// reach. Later versions are still checked, but get no waves.
     private var firstBlockedStep: BlockedVersionStep?
@@ -219,7 +228,7 @@ private struct UpgradePlanningState {
         } else {
             // The search computes lower bounds, such as the minimum number of evictions. They become invalid once an
             // earlier wave has moved a pod.
-            let bound = VersionStepLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
+            let bound = MinimumWavesPerMinorVersion(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
                 waves.append(wave)
@@ -269,7 +278,7 @@ private struct UpgradePlanningState {
         for finding in more where !found.contains(where: { $0.isDuplicate(of: finding) }) { found.append(finding) }
     }
 
-    private mutating func add(_ more: PlanLowerBounds) {
+    private mutating func add(_ more: WaveAndEvictionLowerBounds) {
         bounds.waves += more.waves
         bounds.rounds += more.rounds
         bounds.evictions += more.evictions
@@ -296,8 +305,8 @@ private struct UpgradePlanningState {
 
 /// The minimum numbers of waves and evictions for one version step of an upgrade. They do not depend on where earlier
 /// steps have moved the pods.
-private struct VersionStepLowerBounds {
-    let bounds: PlanLowerBounds
+private struct MinimumWavesPerMinorVersion {
+    let bounds: WaveAndEvictionLowerBounds
 
     init(_ part: Plan, in cluster: Cluster, isFirst: Bool) {
         if isFirst {
@@ -311,6 +320,6 @@ private struct VersionStepLowerBounds {
                 && pod.node.map(leaving.contains) == true
         }
         let waves = part.bounds.waves
-        bounds = PlanLowerBounds(waves: waves, rounds: waves, evictions: isSpareless ? movable : 0)
+        bounds = WaveAndEvictionLowerBounds(waves: waves, rounds: waves, evictions: isSpareless ? movable : 0)
     }
 }

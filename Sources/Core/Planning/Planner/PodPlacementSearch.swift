@@ -6,12 +6,12 @@ struct PodPlacementSearch {
     private let cluster: Cluster
     private let leaving: Set<String>
     private let schedulableNodes: [Node]
-    private let images: ContainerImageRequirementsFinder
+    private let images: ImagePlatformDetector
 
     init(_ cluster: Cluster, leaving: [String]) {
         self.cluster = cluster
         self.leaving = Set(leaving)
-        images = ContainerImageRequirementsFinder(cluster)
+        images = ImagePlatformDetector(cluster)
         let gone = self.leaving
         schedulableNodes = cluster.nodes.filter { $0.ready && !$0.unschedulable && !gone.contains($0.name) }
     }

@@ -163,7 +163,7 @@ extension UpgradePath {
             }
         }
         // Always upgrade the control-plane machines outside the cluster. Only one of them reports its version, and the
-        // others may be older.
+        // others might be older.
         var controllers = UpgradingNode(name: "", version: cluster.currentVersion)
         controllers.hasOlderServer = true
         self.init(

@@ -8,7 +8,7 @@ extension WaveDurationEstimates {
         in cluster: Cluster
     ) -> EstimatedDurationRange {
         let steps = adjusted(for: plan)
-        let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
+        let slow = ExtendedGracePeriodsByPod(in: cluster, drainLimit: drainTimeout)
         let controlPlane = cluster.controlPlane
         var total = EstimatedDurationRange.zero
         var group: [(wave: Wave, time: EstimatedDurationRange)] = []
@@ -35,7 +35,7 @@ extension WaveDurationEstimates {
         _ group: [(wave: Wave, time: EstimatedDurationRange)],
         _ policy: MaintenancePolicy,
         in cluster: Cluster,
-        _ slow: LongGracePeriods
+        _ slow: ExtendedGracePeriodsByPod
     ) -> EstimatedDurationRange {
         let nodes = group.flatMap { wave, _ in
             // Divide the wave's eviction time equally among its nodes. A node is not cordoned while it waits for its

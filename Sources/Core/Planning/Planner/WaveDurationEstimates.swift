@@ -76,7 +76,7 @@ package struct WaveDurationEstimates: Hashable, Sendable {
         in cluster: Cluster
     ) -> [EstimatedDurationRange] {
         let steps = adjusted(for: plan)
-        let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
+        let slow = ExtendedGracePeriodsByPod(in: cluster, drainLimit: drainTimeout)
         return plan.waves.map { steps.estimate(of: $0, policy: policy, in: cluster, slow: slow) }
     }
 
@@ -94,7 +94,7 @@ package struct WaveDurationEstimates: Hashable, Sendable {
         of wave: Wave,
         policy: MaintenancePolicy,
         in cluster: Cluster,
-        slow: LongGracePeriods = LongGracePeriods()
+        slow: ExtendedGracePeriodsByPod = ExtendedGracePeriodsByPod()
     ) -> EstimatedDurationRange {
         let maintenanceTimes = wave.nodes.map(maintenance(of:))
         let slowest = EstimatedDurationRange(
@@ -113,7 +113,7 @@ package struct WaveDurationEstimates: Hashable, Sendable {
         of wave: Wave,
         policy: MaintenancePolicy,
         in cluster: Cluster,
-        slow: LongGracePeriods
+        slow: ExtendedGracePeriodsByPod
     ) -> EstimatedDurationRange {
         var round = round
         round.high = max(round.high, wave.moves.lazy.compactMap { slow.byPod[$0.pod] }.max() ?? 0)
@@ -132,7 +132,7 @@ package struct WaveDurationEstimates: Hashable, Sendable {
 
 /// The pods' grace periods in seconds, but only those longer than 30. The normal eviction estimate already covers 30
 /// seconds.
-struct LongGracePeriods {
+struct ExtendedGracePeriodsByPod {
     private(set) var byPod: [PodID: Double] = [:]
     /// For each node: the longest grace period among its pods that are already terminating.
     private(set) var terminatingByNode: [String: Double] = [:]

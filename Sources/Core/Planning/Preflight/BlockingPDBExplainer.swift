@@ -19,7 +19,7 @@ struct BlockingPDBExplainer {
         self.podsByWorkload = podsByWorkload
     }
 
-    func explain(_ limit: DisruptionLimit) -> Explanation {
+    func explain(_ limit: PDBOrDefaultBudget) -> Explanation {
         if let kind = limit.controllerKindWithoutReplicas { return explainUncountable(limit, kind) }
         if !limit.isCurrent {
             return (
@@ -74,7 +74,7 @@ struct BlockingPDBExplainer {
         )
     }
 
-    private func explainUncountable(_ limit: DisruptionLimit, _ kind: String) -> Explanation {
+    private func explainUncountable(_ limit: PDBOrDefaultBudget, _ kind: String) -> Explanation {
         (
             .uncountedBudget,
             "needs to know how many pods a \(kind) wants, which that kind does not say: the API server refuses every "
@@ -90,7 +90,7 @@ struct BlockingPDBExplainer {
     ///
     /// An extra replica helps only if `minAvailable` is an absolute number. In other PDBs, the required number of pods
     /// grows with the replicas.
-    private func exhaustedBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
+    private func exhaustedBudgetFix(for limit: PDBOrDefaultBudget) -> LocalizableMessage {
         let wait: LocalizableMessage = "wait until its \(context.wording.pod)s are healthy"
         if case .minAvailable(.count) = limit.rule {
             guard let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) else {
@@ -101,14 +101,15 @@ struct BlockingPDBExplainer {
         }
         if let fix = stuckPodFix(for: limit) { return fix }
         guard let pod = limit.firstUnready.map({ context.cluster.pods[$0] }) else { return wait }
-        // Suggest waiting first. The unready pod may have just started, for example during a rolling update.
+        // Suggest waiting first. The unready pod might have just started, for example during a rolling update.
         return "wait until \(pod.id) is Ready; repair it if it does not get there"
     }
 
     /// The advice if one of the PDB's pods is terminating on a NotReady node. On a powered-off node, the pod never ends
     /// and is never replaced.
-    private func stuckPodFix(for limit: DisruptionLimit) -> LocalizableMessage? {
-        guard context.wording == OrchestratorWording(), let id = limit.budget, let budget = context.cluster.budget(id)
+    private func stuckPodFix(for limit: PDBOrDefaultBudget) -> LocalizableMessage? {
+        guard context.wording == PlatformSpecificTerminology(), let id = limit.budget,
+            let budget = context.cluster.budget(id)
         else {
             return nil
         }
@@ -121,7 +122,7 @@ struct BlockingPDBExplainer {
             + "`evenkeel drain \(node) --powered-off \(node)`"
     }
 
-    private func explainImpossible(_ limit: DisruptionLimit) -> Explanation {
+    private func explainImpossible(_ limit: PDBOrDefaultBudget) -> Explanation {
         if let claim = limit.claimBlockingMigration {
             return (
                 .impossibleBudget,
@@ -140,7 +141,7 @@ struct BlockingPDBExplainer {
 
     /// The advice for a PDB that allows no eviction even when all pods are healthy. Unready pods must be repaired
     /// first, or changing the PDB would not help.
-    private func impossibleBudgetFix(for limit: DisruptionLimit) -> LocalizableMessage {
+    private func impossibleBudgetFix(for limit: PDBOrDefaultBudget) -> LocalizableMessage {
         guard let pod = limit.firstUnready, !isUnschedulable(pod) else { return budgetChangeWithOwner(limit) }
         return "make its \(context.wording.pod)s ready, then \(budgetChangeWithOwner(limit))"
     }
@@ -150,24 +151,24 @@ struct BlockingPDBExplainer {
     }
 
     /// Builds the text that says that the PDB selects only some pods of a workload, such as a database primary.
-    private func partialSelectionText(for limit: DisruptionLimit) -> LocalizableMessage {
+    private func partialSelectionText(for limit: PDBOrDefaultBudget) -> LocalizableMessage {
         partlySelectedWorkload(of: limit).map { ", which it selects among those of \($0)" } ?? ""
     }
 
-    private func partlySelectedWorkload(of limit: DisruptionLimit) -> WorkloadID? {
+    private func partlySelectedWorkload(of limit: PDBOrDefaultBudget) -> WorkloadID? {
         guard case .minAvailable(.count) = limit.rule, !limit.isDefault else { return nil }
         return limit.podCountByWorkload.keys.sorted().first {
             podsByWorkload[$0, default: []].count > limit.podCountByWorkload[$0, default: 0]
         }
     }
 
-    private func budgetChangeWithOwner(_ limit: DisruptionLimit) -> LocalizableMessage {
+    private func budgetChangeWithOwner(_ limit: PDBOrDefaultBudget) -> LocalizableMessage {
         let fix = budgetChange(limit)
         guard let owner = limit.budget.flatMap({ context.cluster.budget($0) })?.owner else { return fix }
         return "\(fix), in the \(owner.kind) \(owner.name) that manages the budget"
     }
 
-    private func budgetChange(_ limit: DisruptionLimit) -> LocalizableMessage {
+    private func budgetChange(_ limit: PDBOrDefaultBudget) -> LocalizableMessage {
         if limit.isDefault { return "allow a default budget of at least 1" }
         if let fix = limit.budget.flatMap({ context.cluster.budget($0) })?.managingOperator?.fix { return fix }
         switch limit.rule {
@@ -201,7 +202,7 @@ struct BlockingPDBExplainer {
     }
 
     /// Returns one pod that the disruption limit, such as a PDB, covers. Prefers a pod that is not Ready.
-    private func representativePod(of limit: DisruptionLimit) -> Int? {
+    private func representativePod(of limit: PDBOrDefaultBudget) -> Int? {
         guard let workload = limit.podCountByWorkload.keys.min() else { return limit.firstUnready }
         return limit.firstUnready ?? podsByWorkload[workload]?.first
     }

@@ -8,10 +8,10 @@ struct DrainObstacle {
     var rule: Finding.Rule
     var pod: PodID?
     var budget: BudgetID?
-    /// The names that the user can type to accept this problem. Empty if it cannot be accepted. If nil, the names of
-    /// the pod and its workload are used. Without a pod, the name of the PDB or node is used.
+    /// The names with which `--waive` accepts this problem. Empty if it cannot be waived. Nil stands for the usual
+    /// names: the pod and its workload, or else the PDB or node.
     var subjects: [String]?
-    var fact: ReleaseChangeID?
+    var fact: KubernetesBreakingChangeID?
     var message: LocalizableMessage
     var fix: LocalizableMessage
     /// The index of the pod, if this blocking finding explains why that pod is unschedulable.

@@ -12,7 +12,7 @@ protocol PreflightCheck {
 
 extension PreflightCheck {
     var cluster: Cluster { context.cluster }
-    var wording: OrchestratorWording { context.wording }
+    var wording: PlatformSpecificTerminology { context.wording }
 
     func nodeName(_ node: Int) -> String { context.nodeName(node) }
 }

@@ -2,7 +2,7 @@ import ClusterModel
 
 extension PreflightContext {
     /// The name of a PDB or other disruption limit for a message, with its `minAvailable` or `maxUnavailable`.
-    func title(of limit: DisruptionLimit) -> LocalizableMessage {
+    func title(of limit: PDBOrDefaultBudget) -> LocalizableMessage {
         let rule: LocalizableMessage = wording.translate("(\(limit.rule))")
         if !limit.isDefault { return "\(wording.limit) \(limit.name) \(rule)" }
         return "the default \(wording.limit) of \(limit.name)\(limit.isShared ? ", which serve together," : "") \(rule)"
@@ -10,7 +10,8 @@ extension PreflightContext {
 
     /// Builds the advice for relaxing a disruption limit, such as a PDB, so that `pods` pods may be down at once. Adds
     /// a warning if the workload would then lose its quorum.
-    func fixToAllow(podsDown pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage {
+    func fixToAllow(podsDown pods: Int, under limit: PDBOrDefaultBudget, _ workload: WorkloadID?) -> LocalizableMessage
+    {
         let members = workload.flatMap { cluster.quorumMemberCount(of: $0) } ?? 0
         let quorumWarning: LocalizableMessage =
             2 * (members - pods) <= members && members > 0 ? ", which takes their majority for that time" : ""
@@ -19,8 +20,11 @@ extension PreflightContext {
 
     /// Advises how to allow `pods` unavailable pods at once. For a Kubernetes workload without a PDB, it suggests
     /// adding one. The alternative, `--default-budget`, would affect all workloads.
-    private func budgetChange(_ pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage
-    {
+    private func budgetChange(
+        _ pods: Int,
+        under limit: PDBOrDefaultBudget,
+        _ workload: WorkloadID?
+    ) -> LocalizableMessage {
         if !limit.isDefault { return "let the \(wording.budget) \(limit.name) allow \(pods)" }
         if workload?.kind == WorkloadID.serviceKind { return "allow \(pods) with --default-budget \(pods)" }
         return "give \(limit.name) a PDB with maxUnavailable \(pods)"

@@ -23,7 +23,7 @@ extension PreflightContext {
             if let (why, fix) = reasonIfAllNodesAreDeleted(except: node) {
                 return UnschedulableReason(rule: .pinnedPod, why: "can run on no other node: \(why)", fix: fix)
             }
-            return PodNodeMismatchSummary(
+            return NodeIneligibilitySummary(
                 cluster,
                 spec,
                 indexed.nodeFilters.requirements(of: pod),
@@ -106,7 +106,7 @@ extension PreflightContext {
         case .taint(let taint):
             return (", whose taint \(taint.text) it does not tolerate", "remove the taint from \(home.name)")
         case .nodeSelector(let key, let value):
-            let isFixedLabel = key == "kubernetes.io/hostname" || CustomNodeMetadata.isMachineSpecific(label: key)
+            let isFixedLabel = key == "kubernetes.io/hostname" || UserDefinedNodeMetadata.isMachineSpecific(label: key)
             let label = "\(key)=\(value)"
             return (", which has no label \(label)", isFixedLabel ? nil : "give \(home.name) the label \(label)")
         case .nodeAffinity: return (": it is a node \(wording.excludedNodesText)", nil)
@@ -116,7 +116,7 @@ extension PreflightContext {
         }
     }
 
-    /// Explains why the replacement pod may be scheduled to a node that cannot run the pod's images.
+    /// Explains why the replacement pod might be scheduled to a node that cannot run the pod's images.
     func misschedulingReason(_ pod: Int) -> (LocalizableMessage, LocalizableMessage)? {
         guard let misschedulingNode = indexed.nodeFilters.misschedulingNode(for: pod) else { return nil }
         let (needs, node) = (

@@ -36,17 +36,17 @@ extension PreflightContext {
     /// available, because their shared PDB never lets all of them be evicted.
     func replicatedMembers(among singlePods: [WorkloadID: Int]) -> Set<WorkloadID> {
         if singlePods.isEmpty { return [] }
-        var groups: [Int: [ReplicatedSystemKey: Int]] = [:]
+        var groups: [Int: [MultiWorkloadApplicationID: Int]] = [:]
         for pod in cluster.pods.indices where indexed.flags[pod].contains(.singleReplica) {
-            guard let group = ReplicatedSystemKey(cluster.pods[pod], in: cluster) else { continue }
+            guard let group = MultiWorkloadApplicationID(cluster.pods[pod], in: cluster) else { continue }
             ledger.forEachLimit(of: pod) { if keepsOneMember($0) { groups[$0, default: [:]][group, default: 0] += 1 } }
         }
         return Set(
             singlePods.filter { _, pod in
                 var isMember = false
                 ledger.forEachLimit(of: pod) { limit in
-                    // Require that all workloads under the PDB have the same `ReplicatedSystemKey`, because a
-                    // namespace-wide PDB may cover unrelated pods.
+                    // Require that all workloads under the PDB have the same `MultiWorkloadApplicationID`, because a
+                    // namespace-wide PDB might cover unrelated pods.
                     let groupSizes = groups[limit, default: [:]]
                     if groupSizes.count == 1, groupSizes.values.first == ledger.limits[limit].podCountByWorkload.count {
                         isMember = true
@@ -66,7 +66,7 @@ extension PreflightContext {
 
 /// Identifies a replicated system that consists of several single-pod workloads, such as the instances of a database.
 /// All workloads of one system have the same key.
-private struct ReplicatedSystemKey: Hashable {
+private struct MultiWorkloadApplicationID: Hashable {
     private var kind: String
     private var manager: OwnerReference?
     /// Several single-pod workloads can share one Service. The first workload identifies that group. Nil if the pod is

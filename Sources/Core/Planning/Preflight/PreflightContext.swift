@@ -3,23 +3,23 @@ import ClusterModel
 /// The inputs that all preflight checks share. This is a class only so that checks do not copy its large values.
 final class PreflightContext {
     let indexed: IndexedCluster
-    let ledger: DisruptionLimitTable
+    let ledger: PDBOrDefaultBudgetTable
     let request: PlanRequest
     let waivers: ActiveWaivers
     let estimates: WaveDurationEstimates
-    let playbook: EmbeddedPlaybook?
+    let playbook: PlaybookStoredInPlan?
     /// Unfinished maintenance by other controllers or users, by node name.
-    let externalMaintenance: [String: ExternalMaintenance]
+    let externalMaintenance: [String: NodeMaintenanceByOthers]
     /// The upgrade rules of the cluster's Kubernetes distribution.
     let upgradeRules: VersionSkewPolicy
 
     init(
         indexed: IndexedCluster,
-        ledger: DisruptionLimitTable,
+        ledger: PDBOrDefaultBudgetTable,
         request: PlanRequest,
         waivers: ActiveWaivers,
         estimates: WaveDurationEstimates,
-        playbook: EmbeddedPlaybook?
+        playbook: PlaybookStoredInPlan?
     ) {
         self.indexed = indexed
         self.ledger = ledger
@@ -32,7 +32,7 @@ final class PreflightContext {
     }
 
     var cluster: Cluster { indexed.cluster }
-    var wording: OrchestratorWording { indexed.cluster.wording }
+    var wording: PlatformSpecificTerminology { indexed.cluster.wording }
 
     func nodeName(_ node: Int) -> String { indexed.node(node).name }
 

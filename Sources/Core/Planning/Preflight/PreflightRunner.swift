@@ -5,10 +5,10 @@ import ClusterModel
 /// Checks also run for nodes that are already blocked, so that the user sees all blocking problems at once.
 struct PreflightRunner {
     private let context: PreflightContext
-    private let detail: PlanDetailLevel
+    private let detail: PlanExplanationDepth
     private(set) var report: PreflightReport
 
-    init(context: PreflightContext, detail: PlanDetailLevel) {
+    init(context: PreflightContext, detail: PlanExplanationDepth) {
         self.context = context
         self.detail = detail
         let nodes = context.cluster.nodes
@@ -27,14 +27,14 @@ struct PreflightRunner {
         run(NodeReplacementCheck(context: context, nodes: nodes))
         run(NodeReadyCheck(context: context, nodes: nodes))
         run(EtcdMemberRemovalCheck(context: context, nodes: nodes))
-        run(ExternalMaintenanceCheck(context: context, nodes: nodes))
+        run(NodeMaintenanceByOthersCheck(context: context, nodes: nodes))
         run(NodeBeingDeletedCheck(context: context, blockedNodes: report.blockedNodes))
-        run(NodePluginReadinessCheck(context: context), from: .everything)
+        run(CNIAndCSIReadinessCheck(context: context), from: .everything)
         run(VersionSkewCheck(context: context, nodes: nodes))
         // Skip this check when a run plans its remaining nodes again, because the run has already changed the cluster's
         // versions.
-        run(ReleaseChangesCheck(context: context, nodes: nodes), from: .everything)
-        run(PlaybookHostFindingsCheck(context: context, machineFindings: machineFindings, earlier: report))
+        run(KubernetesBreakingChangesCheck(context: context, nodes: nodes), from: .everything)
+        run(PlaybookHostRequirementsCheck(context: context, machineFindings: machineFindings, earlier: report))
         run(ControlPlaneQuorumCheck(context: context, nodes: nodes))
         run(DeletedVolumeCheck(context: context, nodes: nodes))
         run(BarePodCheck(context: context, nodes: nodes))
@@ -46,7 +46,7 @@ struct PreflightRunner {
         run(SlowShutdownCheck(context: context, nodes: nodes))
         run(UnpredictableReschedulingCheck(context: context, nodes: nodes))
         run(DisruptionBudgetCheck(context: context, nodes: nodes))
-        run(OnlyNodeCheck(context: context, nodes: nodes))
+        run(SingleNodeClusterCheck(context: context, nodes: nodes))
         run(UnhealthyPodWithoutPDBCheck(context: context, nodes: nodes))
         run(UnusedPDBCheck(context: context))
         run(OperatorManagedPDBCheck(context: context, nodes: nodes))
@@ -80,10 +80,10 @@ struct PreflightRunner {
         run(NodeIPDependencyCheck(context: context, nodes: drained))
         run(SealedVaultCheck(context: context, nodes: drained))
         run(WebhookOutageCheck(context: context, nodes: drained, draft: search.draft))
-        run(PendingUntilNodeReturnsCheck(context: context, search: search, earlierFindings: report.findings))
+        run(PodsLeftPendingCheck(context: context, search: search, earlierFindings: report.findings))
         run(PreemptionCheck(context: context, draft: search.draft, task: search.end.task))
         run(WorkloadOutageCheck(context: context, draft: search.draft))
-        run(CumulativeJobBackoffLimitCheck(context: context, draft: search.draft))
+        run(EvictionsExceedJobBackoffCheck(context: context, draft: search.draft))
         run(JobTimeoutCheck(context: context, nodes: drained))
         // This check must be the last one. It reports the waivers (accepted findings) that none of the other checks has
         // used.
@@ -92,7 +92,7 @@ struct PreflightRunner {
 
     private var nodes: [Int] { report.nodes }
 
-    private mutating func run(_ check: some PreflightCheck, from minDetail: PlanDetailLevel = .waves) {
+    private mutating func run(_ check: some PreflightCheck, from minDetail: PlanExplanationDepth = .waves) {
         if detail >= minDetail { report.merge(check.run(), in: context) }
     }
 }

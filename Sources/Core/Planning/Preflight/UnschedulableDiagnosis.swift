@@ -1,15 +1,15 @@
 import ClusterModel
 
-extension PlacementRuleKinds {
+extension SchedulingRuleOptionSet {
     /// Pairs each scheduling rule with its finding rule. Findings are reported in this order. `.rounds` means a PDB
     /// deadlock, and comes before pod affinity.
-    static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRuleKinds)] = [
+    static let reportingOrder: [(rule: Finding.Rule, broken: SchedulingRuleOptionSet)] = [
         (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
         (.budgetDeadlock, .rounds),
         (.podAffinity, .affinity), (.hostPort, .ports), (.volume, .sharedVolume), (.pinnedPod, .nodeRequirements),
     ]
 
-    private static let all = reportingOrder.reduce(into: PlacementRuleKinds()) { $0.formUnion($1.broken) }
+    private static let all = reportingOrder.reduce(into: SchedulingRuleOptionSet()) { $0.formUnion($1.broken) }
 
     var count: Int { rawValue.nonzeroBitCount }
 
@@ -18,7 +18,9 @@ extension PlacementRuleKinds {
 
     /// Finds a small set of scheduling rules that keeps pods from being placed. Nil if ignoring all rules does not
     /// help.
-    static func blockingRules(canPlaceIgnoring isPossible: (PlacementRuleKinds) -> Bool) -> PlacementRuleKinds? {
+    static func blockingRules(
+        canPlaceIgnoring isPossible: (SchedulingRuleOptionSet) -> Bool
+    ) -> SchedulingRuleOptionSet? {
         if let one = reportingOrder.first(where: { isPossible($0.broken) }) { return one.broken }
         guard isPossible(all) else { return nil }
         return reportingOrder.reversed().reduce(all) { left, rule in
@@ -57,7 +59,7 @@ struct UnschedulableDiagnosis {
             // The pod's affinity would be satisfied if all pods could move at once. The PDBs prevent that, so report
             // them as the cause.
             if rules.contains(.affinity), !unschedulableIgnoringRounds.contains(pod) { rules = .rounds }
-            for (rule, own) in PlacementRuleKinds.reportingOrder where rules.contains(own) {
+            for (rule, own) in SchedulingRuleOptionSet.reportingOrder where rules.contains(own) {
                 found += reasons(of: pod, rule).map { (pod, $0) }
             }
         }
@@ -122,8 +124,8 @@ struct UnschedulableDiagnosis {
         )
     }
 
-    /// Names the Pending pods that hold a reservation on the capacity that `pod` needs. The scheduler reserves capacity
-    /// for every Pending pod with a `nominatedNodeName`.
+    /// The scheduler reserves capacity for each Pending pod with a `nominatedNodeName`. This text lists such pods, if
+    /// they take capacity that `pod` needs.
     private func reservationText(of lack: ResourceShortfall, from pod: Int) -> LocalizableMessage {
         guard indexed.reservedAmount(of: lack.resource, on: lack.node, from: pod) > 0 else { return "" }
         let nominatedPods = indexed.initial.nominatedPods[lack.node, default: []].map(indexed.pod)

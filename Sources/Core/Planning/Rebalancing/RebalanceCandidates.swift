@@ -7,7 +7,7 @@ struct RebalanceCandidates {
 
     init(_ cluster: Cluster, _ defaultBudget: CountOrPercent?) {
         let waivers = ActiveWaivers(policy: MaintenancePolicy(), moment: Instant(milliseconds: 0))
-        let ledger = DisruptionLimitTable(cluster: cluster, defaultBudget: defaultBudget, waivers: waivers)
+        let ledger = PDBOrDefaultBudgetTable(cluster: cluster, defaultBudget: defaultBudget, waivers: waivers)
         var healthy: [WorkloadID: Int] = [:]
         for pod in cluster.pods where pod.isHealthy {
             if let workload = pod.workload { healthy[workload, default: 0] += 1 }

@@ -36,12 +36,12 @@ package struct RebalanceSummary: Hashable, Sendable, Codable {
 
 extension SimulatedScheduler {
     /// Simulates the cluster after all waves. Each evicted pod is put on the node that the scheduler would choose,
-    /// which may differ from the target node in the plan.
+    /// which might differ from the target node in the plan.
     fileprivate static func cluster(after plan: Plan, in cluster: Cluster) -> Cluster {
         var scheduler = SimulatedScheduler(cluster)
         for (index, wave) in plan.waves.enumerated() {
             let nodes = wave.nodes.compactMap { scheduler.indexed.nodeIndex[$0] }
-            let avoided = plan.policy.steering ? NodesToTaint.nodes(of: plan.waves, at: index) : []
+            let avoided = plan.policy.steering ? PreferNoScheduleTaintPlanner.nodes(of: plan.waves, at: index) : []
             scheduler.drain(nodes, avoiding: Set(avoided.compactMap { scheduler.indexed.nodeIndex[$0] }))
             if plan.request.returnsNodes { scheduler.uncordon(nodes) }
         }

@@ -9,7 +9,7 @@ struct SimulatedScheduler {
     private(set) var isSchedulable: [Bool]
     /// The free capacity, by node and resource.
     private var free: ResourceAmountMatrix
-    private var relations: InterPodRuleCounts
+    private var relations: MatchingPodsPerTopologyDomain
     private let members: [WorkloadID: [Int]]
 
     /// In a large cluster, the scheduler stops searching after this many feasible nodes.
@@ -20,7 +20,7 @@ struct SimulatedScheduler {
         indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: false)
         isSchedulable = indexed.isSchedulable
         free = indexed.capacity
-        relations = InterPodRuleCounts(indexed.relations, indexed.initial, nodes: isSchedulable.count)
+        relations = MatchingPodsPerTopologyDomain(indexed.relations, indexed.initial, nodes: isSchedulable.count)
         nodeOfPod = Array(repeating: -1, count: cluster.pods.count)
         var members: [WorkloadID: [Int]] = [:]
         for (node, pods) in indexed.evictablePods.enumerated() {
@@ -64,7 +64,7 @@ struct SimulatedScheduler {
     }
 
     /// Returns the table of resource requests to use for `pod` on `node`. A moved pod is recreated from its template,
-    /// so its requests may differ.
+    /// so its requests might differ.
     private func requestTable(for pod: Int, on node: Int) -> ResourceAmountMatrix {
         indexed.initialNode[pod] == node ? indexed.currentRequests : indexed.requests
     }

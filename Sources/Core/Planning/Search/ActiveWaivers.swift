@@ -84,7 +84,7 @@ extension ActiveWaivers {
         return rule.isWaivable ? [rule] : []
     }
 
-    /// The user may have cordoned this node before making the plan. Returns the waiver that lets the plan include it
+    /// The user might have cordoned this node before making the plan. Returns the waiver that lets the plan include it
     /// anyway.
     func ownCordon(of node: String) -> Waiver? { ownCordons.first { $0.subject == node } }
 

@@ -2,12 +2,12 @@
 ///
 /// Maximizes the number of drained nodes, however many waves that takes.
 struct ExhaustiveSearch {
-    private struct SearchPosition: Hashable {
+    private struct PartialSolution: Hashable {
         var nodeOfPod: [Int]
         var unplanned: [Int]
     }
 
-    private var seen: Set<SearchPosition> = []
+    private var seen: Set<PartialSolution> = []
     /// How many more pod placements the search may try before it gives up.
     private var remainingSteps: Int
     private(set) var best: (draft: PlanDraft, end: WaveSearchState)
@@ -28,7 +28,7 @@ struct ExhaustiveSearch {
             best.draft.areWorkersBlocked =
                 task.controlPlaneFirst && draft.unplanned.contains { task.apiServerNodes.contains($0) }
         }
-        if isDone || !seen.insert(SearchPosition(nodeOfPod: state.nodeOfPod, unplanned: draft.unplanned)).inserted {
+        if isDone || !seen.insert(PartialSolution(nodeOfPod: state.nodeOfPod, unplanned: draft.unplanned)).inserted {
             return
         }
         for group in groups(of: draft, state) where !isDone {

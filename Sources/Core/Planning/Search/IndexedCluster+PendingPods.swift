@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Handles pods that were Pending for lack of capacity before the drain.
 ///
-/// They are first in the scheduler's queue. So they may fill a node after its uncordon, and leave no room for the
+/// They are first in the scheduler's queue. So they might fill a node after its uncordon, and leave no room for the
 /// evicted pods.
 extension IndexedCluster {
     /// The Pending pods that the scheduler would place on the uncordoned node before `pod`.

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// The cluster in the form that the search needs: nodes, pods and resources are array indices.
 final class IndexedCluster: Sendable {
-    /// The cluster, with each pod as its controller would recreate it. The new pod's requests may differ from the
+    /// The cluster, with each pod as its controller would recreate it. The new pod's requests might differ from the
     /// current ones.
     let cluster: Cluster
     let nodeIndex: [String: Int]
@@ -30,7 +30,7 @@ final class IndexedCluster: Sendable {
     let hasAcceptedPendingPods: Bool
     /// For each pod: flags for uncommon properties that the plan warns about, such as a missing controller or an
     /// `emptyDir` volume.
-    let flags: [PodWarningFlags]
+    let flags: [PodTraitsNeedingDrainWarning]
     /// For each pod: a number that is the same for pods with equal requests and node requirements. The search reuses
     /// results among such pods. Empty in small clusters.
     let equivalenceClass: [Int32]
@@ -79,7 +79,9 @@ final class IndexedCluster: Sendable {
         let scale = capacity.sums().map { $0 > 0 ? Double(cluster.nodes.count) / Double($0) : 0 }
         self.resourceWeights = scale
         size = requests.weighted(by: scale)
-        flags = cluster.mapByTemplate { [workloads = cluster.workloads] in PodWarningFlags($0, among: workloads) }
+        flags = cluster.mapByTemplate { [workloads = cluster.workloads] in
+            PodTraitsNeedingDrainWarning($0, among: workloads)
+        }
         equivalenceClass =
             cluster.nodes.count > FreeCapacityIndex.linearScanLimit ? Self.equivalenceClass(requests, nodeFilters) : []
         let result = Self.evictionResults(

@@ -1,5 +1,5 @@
 /// A set of scheduling rules: either the rules that a pod violates on a node, or the rules to ignore.
-struct PlacementRuleKinds: OptionSet, Hashable {
+struct SchedulingRuleOptionSet: OptionSet, Hashable {
     let rawValue: Int
     static let antiAffinity = Self(rawValue: 1)
     static let ports = Self(rawValue: 2)
@@ -18,8 +18,8 @@ struct PlacementRuleKinds: OptionSet, Hashable {
 /// Checks whether one pod satisfies the inter-pod rules, such as affinity and topology spread, on a node. One instance
 /// is reused for all candidate nodes of the pod.
 struct InterPodRuleCheck {
-    private let rules: InterPodRules.RuleSet
-    private let relaxed: PlacementRuleKinds
+    private let rules: InterPodRules.RulesForPodGroup
+    private let relaxed: SchedulingRuleOptionSet
     /// For each topology spread constraint of the pod: the lowest number of matching pods in any domain.
     private let minCounts: [Int32]
     /// True if the pod matches its own affinity, and no other pod matches yet. The scheduler lets such a first pod
@@ -35,10 +35,10 @@ struct InterPodRuleCheck {
     ///   - defersSpread: If true, topology spread is checked only when the wave is complete.
     init(
         _ pod: Int,
-        _ counts: InterPodRuleCounts,
+        _ counts: MatchingPodsPerTopologyDomain,
         mayBeFirst: Bool,
         defersSpread: Bool,
-        relaxed: PlacementRuleKinds,
+        relaxed: SchedulingRuleOptionSet,
         origin: Int? = nil
     ) {
         self.origin = origin
@@ -48,11 +48,14 @@ struct InterPodRuleCheck {
         mayStartWithoutMatch = mayBeFirst && counts.mayBeFirst(pod)
     }
 
-    func allows(_ node: Int, _ counts: InterPodRuleCounts) -> Bool { violations(on: node, counts, limit: 1).isEmpty }
+    func allows(_ node: Int, _ counts: MatchingPodsPerTopologyDomain) -> Bool {
+        violations(on: node, counts, limit: 1).isEmpty
+    }
 
     /// The rules that the pod would violate on the node. With `limit: 1`, returns after the first violation.
-    func violations(on node: Int, _ counts: InterPodRuleCounts, limit: Int = .max) -> PlacementRuleKinds {
-        var broken: PlacementRuleKinds = []
+    func violations(on node: Int, _ counts: MatchingPodsPerTopologyDomain, limit: Int = .max) -> SchedulingRuleOptionSet
+    {
+        var broken: SchedulingRuleOptionSet = []
         if !relaxed.contains(.antiAffinity),
             rules.antiAffinityCounters.contains(where: { counts.count($0, at: node) > 0 })
         {
@@ -77,13 +80,13 @@ struct InterPodRuleCheck {
         return broken
     }
 
-    private func isMet(_ need: Int, on node: Int, _ counts: InterPodRuleCounts) -> Bool {
+    private func isMet(_ need: Int, on node: Int, _ counts: MatchingPodsPerTopologyDomain) -> Bool {
         if !counts.hasDomain(need, node) { return false }
         return mayStartWithoutMatch || counts.count(need, at: node) > 0
             || origin.map { counts.sharesDomain(need, node, $0) } ?? false
     }
 
-    private func satisfiesSpread(_ node: Int, _ counts: InterPodRuleCounts) -> Bool {
+    private func satisfiesSpread(_ node: Int, _ counts: MatchingPodsPerTopologyDomain) -> Bool {
         for (spread, minCount) in zip(rules.spreads, minCounts) {
             if !counts.hasDomain(spread.counter, node) { return false }
             let count = counts.count(spread.counter, at: node) + (spread.matchesSelf ? 1 : 0)

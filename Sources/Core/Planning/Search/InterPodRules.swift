@@ -26,7 +26,7 @@ struct InterPodRules: Sendable {
     }
 
     /// The inter-pod rules that a group of pods share.
-    struct RuleSet: Hashable, Sendable {
+    struct RulesForPodGroup: Hashable, Sendable {
         /// The pod counters that go up by one when this pod is placed.
         var incrementedCounters: [Int] = []
         /// The counters of the affinity rules that match this pod.
@@ -50,12 +50,12 @@ struct InterPodRules: Sendable {
 
     /// The index of each pod's rule set. 0 means no inter-pod rules.
     let ruleSetOfPod: [Int32]
-    let ruleSets: [RuleSet]
+    let ruleSets: [RulesForPodGroup]
     let counters: [TopologyDomainCounter]
     /// For each topology key and node: the index of the node's domain. -1 if the node lacks that label.
     private let domainOf: [Int32]
-    /// A topology spread constraint may count only a set of nodes. `isEligible[set * nodes + node]` is true if the node
-    /// is in that set.
+    /// A topology spread constraint might count only a set of nodes. `isEligible[set * nodes + node]` is true if the
+    /// node is in that set.
     private let isEligible: [Bool]
     private let nodes: Int
     /// The length of the flat array that holds the pod counts of all inter-pod rules in all topology domains.
@@ -65,7 +65,7 @@ struct InterPodRules: Sendable {
 
     init(
         ruleSetOfPod: [Int32],
-        ruleSets: [RuleSet],
+        ruleSets: [RulesForPodGroup],
         counters: [TopologyDomainCounter],
         domains: [TopologyDomains],
         nodeSets: [[Bool]],

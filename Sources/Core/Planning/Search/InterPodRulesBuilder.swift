@@ -8,7 +8,7 @@ struct InterPodRulesBuilder {
     private let templateNumbers: [Int32]
     /// For each pod: the index of its entry in `ruleSets`. -1 if the pod has no entry.
     private var ruleSetIndexOfPod: [Int]
-    private var ruleSets: [InterPodRules.RuleSet] = []
+    private var ruleSets: [InterPodRules.RulesForPodGroup] = []
     private var counters: [InterPodRules.TopologyDomainCounter] = []
     private var domains: [TopologyDomains] = []
     private var domainNumbers: [String: Int] = [:]
@@ -51,8 +51,8 @@ struct InterPodRulesBuilder {
     }
 
     private func finish() -> InterPodRules {
-        var numbers: [InterPodRules.RuleSet: Int32] = [InterPodRules.RuleSet(): 0]
-        var distinct = [InterPodRules.RuleSet()]
+        var numbers: [InterPodRules.RulesForPodGroup: Int32] = [InterPodRules.RulesForPodGroup(): 0]
+        var distinct = [InterPodRules.RulesForPodGroup()]
         var kindOf = Array(repeating: Int32(0), count: cluster.pods.count)
         var last: (slot: Int, number: Int32)?
         for (pod, slot) in ruleSetIndexOfPod.enumerated() where slot >= 0 {
@@ -108,10 +108,10 @@ struct InterPodRulesBuilder {
         return domains.count - 1
     }
 
-    private mutating func updateRules(_ pod: Int, _ change: (inout InterPodRules.RuleSet) -> Void) {
+    private mutating func updateRules(_ pod: Int, _ change: (inout InterPodRules.RulesForPodGroup) -> Void) {
         if ruleSetIndexOfPod[pod] < 0 {
             ruleSetIndexOfPod[pod] = ruleSets.count
-            ruleSets.append(InterPodRules.RuleSet())
+            ruleSets.append(InterPodRules.RulesForPodGroup())
         }
         change(&ruleSets[ruleSetIndexOfPod[pod]])
     }

@@ -1,7 +1,7 @@
 /// Divides the nodes into waves. Tries many strategies, and keeps the best result.
 struct MultiStrategyWaveSearch {
     let indexed: IndexedCluster
-    let ledger: DisruptionLimitTable
+    let ledger: PDBOrDefaultBudgetTable
     /// The maximum number of strategies to try. Large clusters use fewer.
     var effort: Int
     /// How many batches of evictions fit into the drain timeout. A batch is as large as the PDBs allow, and ends when
@@ -65,7 +65,7 @@ struct MultiStrategyWaveSearch {
     }
 
     /// Searches again, and lets almost any evicted pod stay Pending until its own node is back. In a tiny cluster, this
-    /// may be the only way to drain a node.
+    /// might be the only way to drain a node.
     private func withAnyPodWaiting(
         _ found: (draft: PlanDraft, end: WaveSearchState),
         from start: WaveSearchState

@@ -47,7 +47,7 @@ struct NodeDrainRanking {
         return sum * (1 + noise[node]) + Double(state.podsOnNode[node].count) / 1000 + max(0, noise[node]) / 10
     }
 
-    private func share(_ need: WaveSearchState.DisruptionLimitUsage, _ state: WaveSearchState) -> Double {
+    private func share(_ need: WaveSearchState.PDBOrDefaultBudgetUsage, _ state: WaveSearchState) -> Double {
         Double(need.evictions) / Double(max(1, state.ledger.allowed[need.limit]))
     }
 }

@@ -2,19 +2,20 @@
 ///
 /// The bounds assume that only the pods in `podsWaitingForNode` may stay Pending until their own node is back.
 struct PlanLowerBoundsCalculator {
-    let bounds: PlanLowerBounds
+    let bounds: WaveAndEvictionLowerBounds
     /// A plan with the fewest possible waves needs at least this many evictions.
     private let evictionsInFewestWaves: Int
     /// The number of pods that may stay Pending until their own node is back.
     private let maxWaitingPods: Int
 
-    init(indexed: IndexedCluster, ledger: DisruptionLimitTable, task: WaveSearchInput, podsWaitingForNode: Set<Int>) {
+    init(indexed: IndexedCluster, ledger: PDBOrDefaultBudgetTable, task: WaveSearchInput, podsWaitingForNode: Set<Int>)
+    {
         let nodes = task.nodes
         let waves = max(
             task.controlPlane.count + Self.workerWaves(indexed, task),
             Self.minWavesForCapacity(indexed, nodes, podsWaitingForNode)
         )
-        bounds = PlanLowerBounds(
+        bounds = WaveAndEvictionLowerBounds(
             waves: waves,
             rounds: max(
                 waves,
@@ -99,7 +100,7 @@ struct PlanLowerBoundsCalculator {
     /// The minimum number of eviction batches that the PDBs require, if each pod is evicted once.
     private static func minRoundsForBudgets(
         _ indexed: IndexedCluster,
-        _ ledger: DisruptionLimitTable,
+        _ ledger: PDBOrDefaultBudgetTable,
         _ nodes: [Int]
     ) -> Int {
         var counts: [Int: Int] = [:]
@@ -115,7 +116,7 @@ struct PlanLowerBoundsCalculator {
     /// maximum wave size.
     private static func minRoundsForNodes(
         _ indexed: IndexedCluster,
-        _ ledger: DisruptionLimitTable,
+        _ ledger: PDBOrDefaultBudgetTable,
         _ task: WaveSearchInput
     ) -> Int {
         let sum = task.nodes.reduce(0) { sum, node in
@@ -136,7 +137,7 @@ struct PlanLowerBoundsCalculator {
         let planned = Set(nodes)
         let all = indexed.isSchedulable.indices.filter { indexed.isSchedulable[$0] || planned.contains($0) }
         return (0..<indexed.resources.count).reduce(nodes.isEmpty ? 0 : 1) { bound, column in
-            // Skip volume attach limits. Pods on the same node may share a volume, so adding up their volumes could
+            // Skip volume attach limits. Pods on the same node might share a volume, so adding up their volumes could
             // give a bound that is too high.
             if SchedulerResourceModel.driver(ofResource: indexed.resources[column]) != nil { return bound }
             var leaving: Int64 = 0

@@ -15,7 +15,8 @@ struct SchedulerNodeFilters: Sendable {
     let requirementSetOfPod: [Int32]
     /// For each set of node requirements: the schedulable nodes that satisfy it, in ascending order.
     let nodes: [[Int]]
-    /// For each set of node requirements: a node that the scheduler accepts, but that cannot run the pods' images.
+    /// Nodes on which the scheduler could put a pod whose image has another OS or CPU architecture. There is one
+    /// example node for each ID of node requirements.
     private let misschedulingNodes: [Int32: Int]
     private let distinct: [PodRequirementsKey]
     /// Whether a node satisfies a set of node requirements. Indexed by set and node.
@@ -25,7 +26,7 @@ struct SchedulerNodeFilters: Sendable {
     init(_ cluster: Cluster, isOpen: [Bool]) {
         var numbers: [PodRequirementsKey: Int32] = [:]
         var distinct: [PodRequirementsKey] = []
-        let (claims, images) = (PVCSchedulabilityCheck(cluster), ContainerImageRequirementsFinder(cluster))
+        let (claims, images) = (PVCSchedulabilityCheck(cluster), ImagePlatformDetector(cluster))
         var last: (rules: PodRequirementsKey, number: Int32)?
         let rows = cluster.templateNumbers
         var known = Int32(-1)

@@ -63,12 +63,12 @@ struct SchedulerResourceModel {
         isCountedOnce: (Volume) -> Bool
     ) -> [ResourceAmounts] {
         var requests = requests
-        var counted: Set<VolumeOnNode> = []
+        var counted: Set<VolumeAttachmentKey> = []
         for index in cluster.podIndices(whereTemplate: \.mountsVolumes) where !cluster.pods[index].isFinished {
             let pod = cluster.pods[index]
             for volume in Set(cluster.volumes(of: pod)) {
                 guard let driver = volume.driver, drivers.contains(driver) else { continue }
-                let key = VolumeOnNode(volume, on: pod.node)
+                let key = VolumeAttachmentKey(volume, on: pod.node)
                 if isCountedOnce(volume), !counted.insert(key).inserted { continue }
                 requests[index].extended[resource(of: driver), default: 0] += 1
             }
@@ -90,7 +90,7 @@ extension Cluster {
 }
 
 /// Identifies one volume on one node. Each unbound PVC is treated as a volume of its own.
-private struct VolumeOnNode: Hashable {
+private struct VolumeAttachmentKey: Hashable {
     var volume: String
     var node: String?
 

@@ -1,7 +1,7 @@
 /// Moves heavily loaded nodes to earlier waves, if that makes the plan no worse.
 ///
 /// The real scheduler places pods differently from the plan, so the free capacity becomes more fragmented with each
-/// wave. In a nearly full cluster, the pods of a heavily loaded node may then fit nowhere in a late wave.
+/// wave. In a nearly full cluster, the pods of a heavily loaded node might then fit nowhere in a late wave.
 extension WaveOptimizer {
     /// A wave is heavily loaded if its pods request at least this fraction of the cluster's free capacity. The pods of
     /// a smaller wave are assumed to fit at any point in the run.

@@ -45,7 +45,7 @@ struct WaveOptimizer {
         for _ in 0..<5 where remainingSteps > 0 && !bounds.areMet(by: best.draft) { tryFewerEvictions(maxIdle) }
     }
 
-    /// Tries the plan with one more wave. That may make room for unplanned nodes, or speed up the drains.
+    /// Tries the plan with one more wave. That might make room for unplanned nodes, or speed up the drains.
     private mutating func tryExtraWave(_ limit: Int) {
         var assignment = currentAssignment
         if best.draft.unplanned.isEmpty { assignment.appendWave() }
@@ -169,7 +169,7 @@ struct WaveOptimizer {
             outcome.starts.append(state)
             let nodes = sortedSlowestFirst(carried + assignment.waves[wave], in: state)
             // Ask `nextWave` whether this is the canary (the small first wave). The index cannot tell, because earlier
-            // waves may be empty.
+            // waves might be empty.
             let (maxNodes, isCanary) = start.task.nextWave(after: outcome.waves)
             carried = fillWave(with: nodes, upTo: maxNodes, assignment.seeds[wave], &state)
             outcome.waves.append(state.completeWave(isControlPlane: false, isCanary: isCanary))

@@ -147,7 +147,7 @@ struct WaveSearch {
     /// affinity.
     private mutating func startTogether(upTo limit: Int) {
         if indexed.relations.isEmpty || limit < 2 || pending.count > 200 { return }
-        for group in InterdependentNodeFinder.groups(of: pending, in: state, upTo: limit)
+        for group in NodesToDrainTogetherFinder.groups(of: pending, in: state, upTo: limit)
         where state.mayJoin(together: group) {
             if state.join(group, WaveSearchState.PlacementOptions(allowsExtraRounds: true)) { return }
         }

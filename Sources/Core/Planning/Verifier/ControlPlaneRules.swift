@@ -50,9 +50,9 @@ extension PlanVerifier.WaveReplay {
         return present < majority ? .quorum(ready: present, needed: majority, members: count) : nil
     }
 
-    /// Checks that etcd keeps its quorum while this external machine is down. Members on cordoned nodes count, because
-    /// they still vote. The run queries all members again before it maintains the machine.
-    func majorityViolation(without machine: ExternalMachine) -> PlanViolation.ControlPlaneViolation? {
+    /// Checks that etcd keeps its quorum while this machine that is no Node is down. Members on cordoned nodes count,
+    /// because they still vote. The run queries all members again before it maintains the machine.
+    func majorityViolation(without machine: NonNodeControlPlaneMachine) -> PlanViolation.ControlPlaneViolation? {
         let (members, external) = (verifier.controlPlane.members, verifier.externalControlPlane)
         let count = members.count + external.members
         guard count >= 3, external.isMember(machine), !waives(.controlPlaneQuorum, node: machine.name) else {

@@ -21,13 +21,13 @@ package struct PlanVerifier: Sendable {
     /// For each pod: true if it needs no other node. Examples are DaemonSet pods, terminating pods, and pods that are
     /// recreated only on their own node.
     let needsNoTarget: [Bool]
-    private(set) var disruptionsAllowed: DisruptionsAllowed
+    private(set) var disruptionsAllowed: DisruptionBudgetCalculator
     let controlPlane: ControlPlane
     let externalControlPlane: ExternalControlPlane
     /// The work that other users or tools are doing on each node, by node name.
-    let externalMaintenance: [String: ExternalMaintenance]
+    let externalMaintenance: [String: NodeMaintenanceByOthers]
     let groups: NodeGroupSizes
-    let nodeBoundServices: [NonEvictedWorkload]
+    let nodeBoundServices: [DaemonSetLikeWorkload]
     let interPodAffinity: InterPodAffinity
     let topologySpreads: PodTopologySpread
     let claimUsers: [ClaimID: [Int]]
@@ -37,7 +37,7 @@ package struct PlanVerifier: Sendable {
     let nominatedPods: [Int: [Int]]
     let soleNodeWebhookPods: Set<PodID>
     let riskFinder: EvictionRiskFinder
-    let images: ContainerImageRequirementsFinder
+    let images: ImagePlatformDetector
     /// The Jobs that would fail if one more of their pods were evicted, each with its count of failed pods.
     let jobFailures: [WorkloadID: JobFailureCount]
 
@@ -54,7 +54,7 @@ package struct PlanVerifier: Sendable {
         nodesByHostname = Self.hosts(among: cluster.nodes)
         let staysWithNode = cluster.mapByTemplate { !$0.drainBehavior.needsAnotherNode }
         needsNoTarget = cluster.pods.indices.map { staysWithNode[$0] || cluster.pods[$0].terminating }
-        disruptionsAllowed = DisruptionsAllowed(
+        disruptionsAllowed = DisruptionBudgetCalculator(
             cluster: cluster,
             defaultBudget: policy.defaultBudget,
             letsJobsEnd: policy.jobs.waitsForJobs
@@ -77,7 +77,7 @@ package struct PlanVerifier: Sendable {
         nominatedPods = Self.findNominatedPods(in: cluster, nodeIndices)
         soleNodeWebhookPods = cluster.soleNodeWebhookPods
         riskFinder = EvictionRiskFinder(cluster)
-        images = ContainerImageRequirementsFinder(cluster)
+        images = ImagePlatformDetector(cluster)
         let failures = policy.jobs.waitsForJobs ? [:] : cluster.workloads.compactMapValues(\.jobFailures)
         jobFailures = failures.filter { $0.value.count >= $0.value.limit }
     }
@@ -99,7 +99,7 @@ package struct PlanVerifier: Sendable {
         var other = self
         other.cluster = cluster.withoutBudgets
         other.policy.defaultBudget = nil
-        other.disruptionsAllowed = DisruptionsAllowed(unlimited: cluster.pods.count)
+        other.disruptionsAllowed = DisruptionBudgetCalculator(unlimited: cluster.pods.count)
         return other
     }
 

@@ -30,7 +30,7 @@ package enum PlanViolation: Hashable, Sendable {
         /// The node is cordoned, but not by the current run. The value is the Evenkeel run that set the cordon, if
         /// known.
         case externalCordon(by: String?)
-        case externalMaintenance(ExternalMaintenance)
+        case externalMaintenance(NodeMaintenanceByOthers)
         /// The node has a pod that is stuck in Terminating, so the drain would never end.
         case stuckPod(PodID)
         /// The replacement node is missing, or is the replaced node itself.

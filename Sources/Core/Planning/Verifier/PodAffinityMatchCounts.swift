@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A moved pod may have a required affinity to other pods. This type counts those other pods in each topology domain.
+/// A moved pod might have a required affinity to other pods. This type counts those other pods in each topology domain.
 struct PodAffinityMatchCounts {
     private let interPodAffinity: InterPodAffinity
     private let affinityTerms: Set<Int>
@@ -92,8 +92,8 @@ struct PodAffinityMatchCounts {
     /// Picks the pod in `arrivals` that starts next.
     ///
     /// A pod with affinity to itself may start anywhere, but only while no matching pod exists. Starting a matching pod
-    /// first could block it, so other pods are preferred. If every choice blocks a pod, the verifier may reject a wave
-    /// that works in another order.
+    /// first could block it, so other pods are preferred. If every choice blocks a pod, the verifier might reject a
+    /// wave that works in another order.
     func nextPodToStart(of arrivals: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Int? {
         if !mayBeFirst || termSetsWithMatch == affinityTerms { return arrivals.firstIndex(where: satisfiesAffinity) }
         let ready = arrivals.indices.filter { satisfiesAffinity(arrivals[$0]) }

@@ -31,7 +31,7 @@ extension PlanVerifier.WaveReplay {
     }
 
     /// Checks that the node and the target version have the same distribution suffix, such as `+k3s1`. Intermediate
-    /// versions may lack the suffix, so the node's original version is used.
+    /// versions might lack the suffix, so the node's original version is used.
     private func distributionViolation(of index: Int, target: Version, wave: Int) -> PlanViolation? {
         guard let version = node(index).kubeletVersion, version.conflictsWithDistribution(of: target) else {
             return nil
@@ -40,7 +40,7 @@ extension PlanVerifier.WaveReplay {
     }
 
     /// Checks that the wave does not downgrade the node's API server. Checking the kubelet is not enough, because the
-    /// API server may be newer than the kubelet.
+    /// API server might be newer than the kubelet.
     private func serverDowngrade(of index: Int, wave: Int) -> PlanViolation? {
         let stated = verifier.cluster.effectiveServerVersions[node(index).name] ?? verifier.cluster.serverVersion
         guard let wanted = verifier.request.targetVersion, let stated, servesAPI(index),
@@ -114,7 +114,7 @@ extension PlanVerifier.WaveReplay {
 extension PlanVerifier {
     /// How many minors the node's kubelet may be behind an API server: three from Kubernetes 1.28 on, and one with k0s.
     static func allowedLag(of node: Node, behind server: Version) -> Int {
-        // Recognize k0s by the suffix of the node's original version, because the versions in a plan may lack the
+        // Recognize k0s by the suffix of the node's original version, because the versions in a plan might lack the
         // suffix.
         if node.kubeletVersion?.isK0s == true { return 1 }
         return (server.major, server.minor) >= (1, 28) ? 3 : 2

@@ -10,7 +10,7 @@ extension PlanVerifier.WaveReplay {
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id) && !mayBeMisscheduled(pod)
     }
 
-    /// Whether the scheduler may put the pod on a node that cannot run its images. The pod would be stuck there.
+    /// Whether the scheduler might put the pod on a node that cannot run its images. The pod would be stuck there.
     private func mayBeMisscheduled(_ index: Int) -> Bool {
         let pod = self.pod(index)
         let needs = verifier.images.requirements(of: pod)
@@ -48,8 +48,8 @@ extension PlanVerifier.WaveReplay {
         return returnViolation(of: pod, to: node).map { .target(self.pod(pod).id, to: node.name, $0, wave: wave) }
     }
 
-    /// Finds drained nodes that lack room for the pods that must return to them. A recreated pod may request more, or
-    /// pods from other nodes may take the room first.
+    /// Finds drained nodes that lack room for the pods that must return to them. A recreated pod might request more, or
+    /// pods from other nodes might take the room first.
     private func returnCapacityViolations(_ moves: WaveEvictions, wave: Int) -> [PlanViolation] {
         moves.waveNodes.sorted().compactMap { index in
             let own = podsOnNode[index].filter(moves.waiting.contains)
@@ -67,7 +67,7 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the scheduler may put the Pending pod on this drained node, once the node is back in service.
+    /// Whether the scheduler might put the Pending pod on this drained node, once the node is back in service.
     private func mayComeBack(_ pod: Int, to node: Node) -> Bool {
         returnViolation(of: pod, to: node) == nil && node.features.isSuperset(of: self.pod(pod).features)
             && verifier.images.requirements(of: self.pod(pod)).areMet(by: node)

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// The policy's waivers that have not expired at a given time. With a waiver, the user accepts a finding that would
 /// block a drain.
-struct VerifierWaivers: Sendable {
+struct UnexpiredPolicyWaivers: Sendable {
     private let waivers: [Waiver]
     /// The nodes that the plan's author had cordoned before planning, and that are still cordoned. These cordons do not
     /// block the plan.
@@ -22,7 +22,7 @@ struct VerifierWaivers: Sendable {
     ///
     /// A waiver (a user's override) raises the number to at least one. In a single-node cluster, a waiver for a PDB
     /// allows all evictions.
-    func allowed(by limit: PlanVerifier.DisruptionsAllowed.BudgetAllowance, in cluster: Cluster) -> Int {
+    func allowed(by limit: PlanVerifier.DisruptionBudgetCalculator.BudgetStatus, in cluster: Cluster) -> Int {
         if !limit.isDefault, let node = cluster.onlyNode,
             covers(Self.budgetRules.union([.oneNodeBudget]), [limit.waiverSubject, node])
         {
@@ -58,7 +58,8 @@ extension PlanVerifier.WaveReplay {
     /// Whether the user allows the pod to stay Pending until its node is back. Never true for the only pod of a Node
     /// admission webhook, because the uncordon needs that pod.
     func acceptsPending(_ pod: Int) -> Bool {
-        verifier.request.letsPodsWait && waivers.covers(VerifierWaivers.placementRules, self.pod(pod).waiverSubjects)
+        verifier.request.letsPodsWait
+            && waivers.covers(UnexpiredPolicyWaivers.placementRules, self.pod(pod).waiverSubjects)
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id)
     }
 

@@ -4,7 +4,7 @@ extension PlanVerifier {
     /// The verifier's state while it replays the waves: the node of each pod, and the version of each node.
     struct WaveReplay {
         let verifier: PlanVerifier
-        let waivers: VerifierWaivers
+        let waivers: UnexpiredPolicyWaivers
         private let moment: Instant?
         /// For each disruption limit, such as a PDB: the evictions that it allows at once. At least one if the user has
         /// overridden the limit.
@@ -32,7 +32,7 @@ extension PlanVerifier {
             self.verifier = verifier
             self.moment = moment
             let cluster = verifier.cluster
-            let waivers = VerifierWaivers(verifier.policy, ownCordons: verifier.ownCordons, at: moment)
+            let waivers = UnexpiredPolicyWaivers(verifier.policy, ownCordons: verifier.ownCordons, at: moment)
             self.waivers = waivers
             allowedEvictions = verifier.disruptionsAllowed.limits.map { waivers.allowed(by: $0, in: cluster) }
             nodeOfPod = Array(repeating: nil, count: cluster.pods.count)
@@ -70,7 +70,7 @@ extension PlanVerifier {
 
         /// The maintenance that another user or tool is doing on the node now. Nil if that maintenance is already over,
         /// or if Evenkeel only suspects it.
-        func externalMaintenance(on node: Node) -> ExternalMaintenance? {
+        func externalMaintenance(on node: Node) -> NodeMaintenanceByOthers? {
             verifier.externalMaintenance[node.name].flatMap { $0.isCertain && !$0.isOver(at: moment) ? $0 : nil }
         }
 

@@ -16,10 +16,10 @@ package protocol RunJournal: Sendable {
     /// computers.
     func runs() async throws -> [RunMetadata]
     /// Returns the events that this computer needs to resume the run, in the order in which they were written.
-    func events(of run: String) async throws -> [RecordedEvent]
+    func events(of run: String) async throws -> [TimestampedRunEvent]
     /// Returns all events of the run, including those from other computers that executed it earlier. The earliest
     /// computer comes first.
-    func fullHistory(of run: String) async throws -> [RecordedEvent]
+    func fullHistory(of run: String) async throws -> [TimestampedRunEvent]
     /// Identifies this computer's ownership of the run. Nil if this computer never executed the run.
     ///
     /// Each takeover by another computer, for example after a crash, creates a new ID.
@@ -35,13 +35,13 @@ package protocol RunJournal: Sendable {
 }
 
 extension RunJournal {
-    package func fullHistory(of run: String) async throws -> [RecordedEvent] { try await events(of: run) }
+    package func fullHistory(of run: String) async throws -> [TimestampedRunEvent] { try await events(of: run) }
     package func ownershipID(of run: String) async throws -> String? { nil }
     package func evictionRequests(of run: String) async throws -> [EvictionRequest] { [] }
     package var isLowOnSpace: Bool { get async { false } }
 }
 
-/// A run's request to evict or delete a pod. The journal may record the API server's response much later, or never.
+/// A run's request to evict or delete a pod. The journal might record the API server's response much later, or never.
 package struct EvictionRequest: Hashable, Sendable {
     package var node: String
     package var pod: PodID
@@ -73,7 +73,7 @@ package struct RunMetadata: Hashable, Sendable, Codable {
     }
 }
 
-package struct RecordedEvent: Hashable, Sendable, Codable {
+package struct TimestampedRunEvent: Hashable, Sendable, Codable {
     package var at: Instant
     package var event: RunEvent
 
@@ -85,13 +85,13 @@ package struct RecordedEvent: Hashable, Sendable, Codable {
 
 /// A health measurement of a workload or a PDB. The values apply from the sample's time until the next sample.
 package struct RunHealthSample: Hashable, Sendable, Codable {
-    package enum WorkloadOrPDB: Hashable, Sendable, Codable {
+    package enum SampledObjectID: Hashable, Sendable, Codable {
         case workload(WorkloadID)
         case budget(BudgetID)
     }
 
     package var at: Instant
-    package var subject: WorkloadOrPDB
+    package var subject: SampledObjectID
     /// The number of pods that are Ready and not terminating.
     package var healthy: Int
     /// The desired replicas of a workload, or the number of healthy pods that a PDB requires.
@@ -104,7 +104,7 @@ package struct RunHealthSample: Hashable, Sendable, Codable {
 
     package init(
         at: Instant,
-        subject: WorkloadOrPDB,
+        subject: SampledObjectID,
         healthy: Int,
         wanted: Int,
         workloads: [WorkloadID] = [],

@@ -8,14 +8,14 @@ extension RunStateMachine {
         conclusion = nil
         stopReason = "aborted by \(who)"
         stopsOnRequest = false
-        inFlight = InFlightEffects()
+        inFlight = UnfinishedRunActions()
         areTaintsConfirmed = taintedNodes.isEmpty
         assumeStepsStarted(except: idleNodes)
         failedGate = nil
         uncheckedCordons = Set(nodes.filter(\.value.isCordoned).map(\.key))
         for name in nodes.keys {
             nodes[name]?.remark = nil
-            // This node was about to be cordoned. Assume that it is cordoned: Evenkeel may have crashed after the
+            // This node was about to be cordoned. Assume that it is cordoned: Evenkeel might have crashed after the
             // cordon, but before writing it to the journal.
             if nodes[name]?.phase == .admitted { nodes[name]?.isCordoned = true }
         }
@@ -23,7 +23,7 @@ extension RunStateMachine {
 
     /// True if the node certainly has no half-done playbook step.
     ///
-    /// After a crash, the journal may lack a started step. So this is true only during an abort, or after a halt
+    /// After a crash, the journal might lack a started step. So this is true only during an abort, or after a halt
     /// between steps. In both states, the run starts no steps.
     package func isBetweenSteps(_ node: String) -> Bool {
         let hasHalted = if case .halted = conclusion { stopsAfterCurrentStep } else { false }
@@ -33,7 +33,7 @@ extension RunStateMachine {
 
     var nodesBetweenSteps: Set<String> { Set(nodes.keys.filter(isBetweenSteps)) }
 
-    /// Marks the next playbook step as started on every node in maintenance, except on `idleNodes`. Evenkeel may have
+    /// Marks the next playbook step as started on every node in maintenance, except on `idleNodes`. Evenkeel might have
     /// crashed in the middle of that step, and the journal would not show it.
     mutating func assumeStepsStarted(except idleNodes: Set<String>) {
         for (name, progress) in nodes where progress.isCordoned && !idleNodes.contains(name) {
@@ -60,7 +60,7 @@ extension RunStateMachine {
     }
 
     /// Returns the actions, such as undo scripts and uncordons, that are still needed to complete the abort of the run.
-    func abortEffects(_ context: inout WaveContext?) -> [RunEffect] {
+    func abortEffects(_ context: inout ValuesSharedByWaveNodes?) -> [RunEffect] {
         if context == nil { return [] }
         let owned = cordonedNodes.filter { nodes[$0]?.remark == nil }
         if owned.isEmpty, !inFlight.contains(where: { !$0.isCancellable }) { return [.record(.aborted)] }
@@ -94,7 +94,7 @@ extension RunStateMachine {
         return !progress.stepBegan && progress.stepsDone >= spec.steps[node, default: []].count
     }
 
-    /// Returns the indices of the playbook steps that have changed the node. Includes an unfinished step, which may
+    /// Returns the indices of the playbook steps that have changed the node. Includes an unfinished step, which might
     /// have changed it.
     func stepsToUndo(_ progress: NodeProgress) -> [Int] {
         progress.stepBegan ? progress.changedSteps + [progress.stepsDone] : progress.changedSteps

@@ -80,7 +80,7 @@ extension RunStateMachine {
             nodes[node]?.isCordoned = true
             nodes[node]?.mayBeCordoned = false
             confirmedCordons.remove(node)
-            // Start the drain. A node that is already in maintenance is drained again, because it may have received
+            // Start the drain. A node that is already in maintenance is drained again, because it might have received
             // pods while uncordoned.
             if [.admitted, .inMaintenance].contains(nodes[node]?.phase) { nodes[node]?.enter(.draining, at: instant) }
             workloadsToRecover[node] = cluster.map {
@@ -122,7 +122,7 @@ extension RunStateMachine {
         }
     }
 
-    private mutating func applySession(_ session: RunSession) {
+    private mutating func applySession(_ session: RunStartOrResumeRecord) {
         for list in session.steps {
             for node in list.nodes { spec.steps[node] = list.steps }
         }
@@ -150,7 +150,7 @@ extension RunStateMachine {
 
     /// Replaces the current wave and all later waves with `waves`.
     ///
-    /// Some nodes of the current wave may have started already, before the run was interrupted. These nodes are added
+    /// Some nodes of the current wave might have started already, before the run was interrupted. These nodes are added
     /// to the first new wave.
     mutating func replan(_ waves: [PlannedWave]) {
         var waves = waves
@@ -245,8 +245,8 @@ extension RunStateMachine {
         nodes[node]?.refusalMessages = [:]
         nodes[node]?.remark = nil
         switch nodes[node]?.phase {
-        // A node that has failed or is finished keeps its phase. For example, a user may uncordon such a node after the
-        // run has ended.
+        // A node that has failed or is finished keeps its phase. For example, a user might uncordon such a node after
+        // the run has ended.
         case .failed, .returned, .recovered: break
         case .verifying, .returning: nodes[node]?.enter(.returned, at: instant)
         default:
@@ -280,7 +280,7 @@ extension RunStateMachine {
         failedGate = nil
         conclusion = nil
         pauseReason = nil
-        inFlight = InFlightEffects()
+        inFlight = UnfinishedRunActions()
         waitingSince = nil
         rebalanceProgress.moveStartedAt = instant
         areTaintsConfirmed = taintedNodes.isEmpty
@@ -305,7 +305,7 @@ extension RunStateMachine {
                 continue
             }
             if failure.phase == .returning, progress.isCordoned, isUnmaintained(name, progress) {
-                // The run did not maintain this node, and then failed to uncordon it. The cordon may have changed
+                // The run did not maintain this node, and then failed to uncordon it. The cordon might have changed
                 // since. So restart the node's progress, beginning with the cordon.
                 nodes[name] = NodeProgress()
                 nodes[name]?.enter(.admitted, at: instant)
@@ -325,7 +325,7 @@ extension RunStateMachine {
         }
         uncheckedCordons = Set(nodes.filter(\.value.isCordoned).map(\.key))
         for (name, progress) in nodes where [.admitted, .draining].contains(progress.phase) {
-            // Evenkeel may have crashed after it cordoned the node, but before it wrote the cordon to the journal.
+            // Evenkeel might have crashed after it cordoned the node, but before it wrote the cordon to the journal.
             if !progress.isCordoned { nodes[name]?.mayBeCordoned = true }
             if progress.isUntouched, !progress.isPoweredOff { nodes[name]?.needsDrainValidation = true }
         }

@@ -1,7 +1,7 @@
 package import ClusterModel
 import Planning
 
-/// Tracks whether the run's nodes still have the cordon that the run has set. A user or another tool may uncordon or
+/// Tracks whether the run's nodes still have the cordon that the run has set. A user or another tool might uncordon or
 /// cordon a node at any time.
 extension RunStateMachine {
     /// A node can lose this run's cordon while the run is stopped. Skips such a node if its maintenance is half done.
@@ -9,7 +9,7 @@ extension RunStateMachine {
     /// Called once, on the first snapshot after a resume. Ignores NotReady nodes.
     mutating func checkCordonOwners() {
         // The journal proves that the run cordoned these nodes, so the watch need not confirm it. If a node is
-        // schedulable now, it was uncordoned later. The previous Evenkeel process may have done that.
+        // schedulable now, it was uncordoned later. The previous Evenkeel process might have done that.
         confirmedCordons.formUnion(uncheckedCordons)
         defer { uncheckedCordons = [] }
         for node in uncheckedCordons {
@@ -63,7 +63,7 @@ extension RunStateMachine {
 
     /// Records the run's cordons once the watch shows them.
     ///
-    /// The watch can lag, so a cordoned node may still look schedulable. That must not be mistaken for an uncordon.
+    /// The watch can lag, so a cordoned node might still look schedulable. That must not be mistaken for an uncordon.
     mutating func trackConfirmedCordons() {
         for node in nodes.keys { watchCordon(node) }
     }

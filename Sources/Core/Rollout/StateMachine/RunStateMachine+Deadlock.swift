@@ -3,7 +3,7 @@ import Planning
 
 /// Handles unschedulable pods that only fit on a node that the run has cordoned.
 extension RunStateMachine {
-    /// How long the run waits for an unschedulable pod before it uncordons a node. Capacity may become free in the
+    /// How long the run waits for an unschedulable pod before it uncordons a node. Capacity might become free in the
     /// meantime.
     static let deadlockTimeout: Duration = .seconds(60)
     /// The maximum number of uncordons to make room for an unschedulable pod. If they do not help, capacity is probably

@@ -63,7 +63,7 @@ extension RunStateMachine {
     /// free slot.
     func freeMaintenanceSlots(_ cluster: WatchedClusterCache) -> Int {
         guard spec.drainAhead != nil, let maxOut = spec.maxOut else { return .max }
-        // Failed nodes do not count toward the limit on nodes in maintenance. No step runs on them, and they may stay
+        // Failed nodes do not count toward the limit on nodes in maintenance. No step runs on them, and they might stay
         // cordoned for days.
         let inMaintenance = nodes.count { name, progress in
             progress.isCordoned && ![.admitted, .draining, .failed].contains(progress.phase)
@@ -125,7 +125,7 @@ extension RunStateMachine {
     private func earlyStartCandidates(
         _ waves: ArraySlice<Wave>,
         _ cluster: WatchedClusterCache
-    ) -> (nodes: [String], holds: [String: BudgetPrecheck.BlockingDisruptionLimit]) {
+    ) -> (nodes: [String], holds: [String: QuickDrainBlockerCheck.DrainBlocker]) {
         let slow = spec.expected.slowNodes
         var precheck = spec.waivers.isEmpty ? makePrecheck(for: cluster) : nil
         var holds = blockingLimits
@@ -167,9 +167,9 @@ extension RunStateMachine {
         }
     }
 
-    private func makePrecheck(for cluster: WatchedClusterCache) -> BudgetPrecheck {
+    private func makePrecheck(for cluster: WatchedClusterCache) -> QuickDrainBlockerCheck {
         let draining = nodes.filter { [.admitted, .draining].contains($0.value.phase) }.map(\.key)
-        return BudgetPrecheck(
+        return QuickDrainBlockerCheck(
             cluster,
             defaultBudget: spec.defaultBudget,
             healthyBefore: healthyPodsAtWaveStart,
@@ -210,7 +210,7 @@ extension RunStateMachine {
 
     /// Brings the next check for early starts forward. An early start means that a node starts before its wave.
     ///
-    /// Called when a pod becomes healthy, because its PDB may then allow more evictions.
+    /// Called when a pod becomes healthy, because its PDB might then allow more evictions.
     mutating func shortenEarlyStartDelay() {
         nextEarlyStartCheckAt = min(nextEarlyStartCheckAt, now + Self.minEarlyStartDelay)
     }

@@ -36,7 +36,7 @@ extension RunStateMachine {
         if let wantedVersion, cluster.isExactly(at: wantedVersion, liveNode), liveNode.ready, !liveNode.unschedulable {
             return NodeSkipReason.alreadyAt(version: wantedVersion)
         }
-        // Another tool may block this node only for a while. So skip the node only after all other nodes are done.
+        // Another tool might block this node only for a while. So skip the node only after all other nodes are done.
         guard isBlockedExternally(node, cluster), !hasOtherNodesToMaintain(cluster) else { return nil }
         return activeHold(liveNode, cluster).map { NodeSkipReason.held(until: $0.until) }
             ?? NodeSkipReason.cordoned(by: nil)
@@ -44,7 +44,7 @@ extension RunStateMachine {
 
     /// Returns an unexpired hold: an annotation such as `evenkeel.io/hold` that asks to keep the node in service. The
     /// annotation can be on the node or on one of its pods.
-    private func activeHold(_ node: Node, _ cluster: WatchedClusterCache) -> ExternalMaintenance? {
+    private func activeHold(_ node: Node, _ cluster: WatchedClusterCache) -> NodeMaintenanceByOthers? {
         let holds = [node.externalMaintenance] + cluster.pods(on: node.name).map(\.maintenanceHold)
         return holds.compactMap(\.self).first { $0.state == .holding && !$0.isOver(at: wallTime) }
     }
@@ -93,7 +93,7 @@ extension RunStateMachine {
 
 extension WatchedClusterCache {
     /// True if the node needs no upgrade to reach `version`. Always false if `version` has no patch number, such as
-    /// `1.36`, because a newer patch release may exist.
+    /// `1.36`, because a newer patch release might exist.
     func isExactly(at version: Version, _ node: Node) -> Bool {
         version.patch != nil && snapshot.satisfies(version, on: node)
     }

@@ -2,7 +2,7 @@ import Planning
 
 /// The names of the gates at each point of a run. A gate is a user-defined check that must pass before the run
 /// continues.
-package struct HealthGateNames: Hashable, Sendable {
+package struct HealthGatesByTrigger: Hashable, Sendable {
     package var start: [String]
     package var waves: [String]
     package var nodes: [String]

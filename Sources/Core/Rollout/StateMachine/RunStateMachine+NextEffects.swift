@@ -35,7 +35,7 @@ extension RunStateMachine {
             if let effects = taskEffects() { return effects }
             let start =
                 awaitWindow(for: currentWave, cluster) ?? awaitGates(before: currentWave) ?? awaitProof(of: currentWave)
-            // Some nodes of the wave may have started their maintenance before the run was interrupted. These nodes
+            // Some nodes of the wave might have started their maintenance before the run was interrupted. These nodes
             // continue at once, even if the other nodes of the wave may not start yet.
             return start + uncordonInterruptedDrains(while: start)
                 + (hasBegun(currentWave) ? work(on: currentWave, cluster) : [])
@@ -57,7 +57,7 @@ extension RunStateMachine {
         let failures = timeoutFailures(in: wave)
         if !failures.isEmpty { return failures }
         if isPausedByWindow { return pause(wave, cluster) + [wakeUp(for: wave)] }
-        var context: WaveContext? = WaveContext(cluster)
+        var context: ValuesSharedByWaveNodes? = ValuesSharedByWaveNodes(cluster)
         context?.isFullyCordoned = wave.nodes.allSatisfy { (nodes[$0]?.isCordoned ?? false) || isFinished($0) }
         context?.blocksEvictions = reasonToPauseEvictions != nil || !evictionPauseDeadlines(cluster).isEmpty
         context?.isFirstPodExpected = isFirstPodExpected(cluster)
@@ -172,7 +172,11 @@ extension RunStateMachine {
     /// Returns the next actions to perform for the node, such as a cordon or an eviction.
     ///
     /// - Parameter context: values that all nodes of the wave share. Nil while the watch on the cluster is down.
-    func nextEffects(for node: String, in mode: RunMode, _ context: inout WaveContext?) -> [RunEffect] {
+    func nextEffects(
+        for node: String,
+        in mode: RunPauseOrStopMode,
+        _ context: inout ValuesSharedByWaveNodes?
+    ) -> [RunEffect] {
         guard let progress = nodes[node], stopReason == nil || progress.needsUncordon else { return [] }
         if mode != .abort, let effects = skipOnRequest(node, progress) { return effects }
         if mode == .normal, progress.needsDrainValidation { return [] }
@@ -196,7 +200,11 @@ extension RunStateMachine {
 
     /// Cordons and drains a node. All nodes of the wave are cordoned before the first eviction, so that no pod moves to
     /// a node that is about to drain.
-    private func drain(_ node: String, _ progress: NodeProgress, _ sharedContext: inout WaveContext?) -> [RunEffect] {
+    private func drain(
+        _ node: String,
+        _ progress: NodeProgress,
+        _ sharedContext: inout ValuesSharedByWaveNodes?
+    ) -> [RunEffect] {
         guard var context = sharedContext else { return [] }
         defer { sharedContext = context }
         let isDead = isDead(node, progress, context.cluster)
@@ -204,7 +212,7 @@ extension RunStateMachine {
             return hasEffectInFlight(node) ? [] : [.record(.skipped(node: node, because: .gone))]
         }
         // Before the drain, copy the node's labels, taints and annotations to the node that replaces it. The evicted
-        // pods may need these labels and taints in order to run on the new node.
+        // pods might need these labels and taints in order to run on the new node.
         if let replacementNode = spec.replacementNode, !progress.isMetadataCopied {
             return [.copyNodeMetadata(node: node, replacementNode: replacementNode)]
         }
@@ -223,7 +231,7 @@ extension RunStateMachine {
         let evictable = pods.filter { $0.isEvictable && !staysWithNode($0) }
         if evictable.isEmpty, progress.leaving.isEmpty {
             guard mayGoDownWithNode(pods.filter(staysWithNode), progress, &context) else { return [] }
-            // Wait for the replacement pods only if the node is removed permanently. Otherwise they may need this
+            // Wait for the replacement pods only if the node is removed permanently. Otherwise they might need this
             // node's capacity.
             let mayGo = spec.returnsNodes || shortfall(in: context.cluster, nodesAreOut: true) == nil
             return mayGo && volumesToDetach(from: node, context.cluster) == nil ? [.record(.drained(node: node))] : []
@@ -234,7 +242,11 @@ extension RunStateMachine {
 
     /// True if the maintenance may start while these `pods`, which tolerate the cordon, are still on the node. Their
     /// disruption budgets and the policy for Jobs must allow the downtime.
-    private func mayGoDownWithNode(_ pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
+    private func mayGoDownWithNode(
+        _ pods: [Pod],
+        _ progress: NodeProgress,
+        _ context: inout ValuesSharedByWaveNodes
+    ) -> Bool {
         if pods.isEmpty { return true }
         if pods.contains(where: { isAwaitedJob($0, progress) }) { return false }
         let tracker = context.budgetTracker ?? makeBudgetTracker(context.cluster)
@@ -288,7 +300,7 @@ extension RunStateMachine {
         of pods: [Pod],
         on node: String,
         _ progress: NodeProgress,
-        _ context: inout WaveContext
+        _ context: inout ValuesSharedByWaveNodes
     ) -> [RunEffect] {
         let due = pods.filter { pod in
             if let retryAt = progress.retryAt[pod.uid], retryAt > now { return false }
@@ -323,10 +335,13 @@ extension RunStateMachine {
 
     /// True if the last healthy pod of each workload must not be evicted yet.
     ///
-    /// A maintained node may be broken until a pod has started on it. So other pods are evicted first, and their
+    /// A maintained node might be broken until a pod has started on it. So other pods are evicted first, and their
     /// replacements test the node. If none goes there, the last pods are evicted too.
-    private func mustKeepLastReplicas(among pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool
-    {
+    private func mustKeepLastReplicas(
+        among pods: [Pod],
+        _ progress: NodeProgress,
+        _ context: inout ValuesSharedByWaveNodes
+    ) -> Bool {
         guard hasUnprovenNodesInService else { return false }
         let lastPods =
             context.lastReplicaGuard ?? LastReplicaGuard(context.cluster, leaving: leavingPods(context.cluster))
@@ -339,7 +354,7 @@ extension RunStateMachine {
     }
 
     /// Decides what to do with a pod when PDBs block the rest of the drain. The eviction is requested anyway, because a
-    /// Kubernetes operator may react to it. If the user allows bypassing the PDB, the pod is deleted later.
+    /// Kubernetes operator might react to it. If the user allows bypassing the PDB, the pod is deleted later.
     private func effectForBlockedPod(
         for pod: Pod,
         _ permission: AllowedEvictionTracker.EvictionDecision,
@@ -375,7 +390,7 @@ extension RunStateMachine {
         return max(0, limit - requestedEvictions - nodes.values.reduce(0) { $0 + $1.leaving.count })
     }
 
-    /// The pods that count as unavailable although they may look healthy, by UID. They are being evicted, or are on a
+    /// The pods that count as unavailable although they might look healthy, by UID. They are being evicted, or are on a
     /// node in maintenance.
     private func leavingPods(_ cluster: WatchedClusterCache) -> [String: PodID] {
         var leaving = podsDownWithNodes(cluster)
@@ -442,14 +457,14 @@ extension RunStateMachine {
 }
 
 /// Values that all nodes of a wave share, so that each is computed only once per decision.
-struct WaveContext {
+struct ValuesSharedByWaveNodes {
     let cluster: WatchedClusterCache
     /// True if every node of the wave is cordoned or finished.
     var isFullyCordoned = false
     /// Tracks how many more pods of each workload may be evicted. All nodes of the wave share the tracker, because two
-    /// nodes may have pods of the same workload. Nil until it is needed.
+    /// nodes might have pods of the same workload. Nil until it is needed.
     var budgetTracker: AllowedEvictionTracker?
-    /// True if evictions are paused, because a node that was already maintained may be broken. During this pause, no
+    /// True if evictions are paused, because a node that was already maintained might be broken. During this pause, no
     /// further node starts its playbook either.
     var blocksEvictions = false
     /// True while the run waits for a pod to start on a maintained node, to see whether that node works. No other node

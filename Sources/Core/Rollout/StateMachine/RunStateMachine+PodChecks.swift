@@ -7,7 +7,7 @@ import Planning
 /// Normally Evenkeel starts a test pod (the probe pod) while the node is still cordoned. If that is not possible, the
 /// node is uncordoned, and the first regular pod on it serves as the test.
 extension RunStateMachine {
-    /// If Evenkeel's test pod has not started after this time, its node may be broken. No other node then starts its
+    /// If Evenkeel's test pod has not started after this time, its node might be broken. No other node then starts its
     /// maintenance.
     static let slowProbeThreshold: Duration = .seconds(30)
     /// How long after an eviction the run waits for the replacement pod to get a node.
@@ -58,9 +58,12 @@ extension RunStateMachine {
             guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
             if let pod = podsWithoutNetwork(on: node, cluster).first {
                 let since = podStartTracker.firstPods[node]?.since ?? now
-                podStartTracker.firstPods[node] = PodStartTracker.PendingFirstPodOnNode(pod: pod.id, since: since)
+                podStartTracker.firstPods[node] = PodStartTracker.AwaitedFirstPodAfterMaintenance(
+                    pod: pod.id,
+                    since: since
+                )
             } else if podStartTracker.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
-                // The Pending pod is gone, but the node may still be broken. Docker Swarm and ECS remove tasks that
+                // The Pending pod is gone, but the node might still be broken. Docker Swarm and ECS remove tasks that
                 // cannot start. So stop the timeout only when all workloads have their pods.
                 podStartTracker.firstPods[node] = nil
             }
@@ -73,7 +76,7 @@ extension RunStateMachine {
         }
     }
 
-    func deadline(of first: PodStartTracker.PendingFirstPodOnNode) -> Instant {
+    func deadline(of first: PodStartTracker.AwaitedFirstPodAfterMaintenance) -> Instant {
         watchGaps.deadline(for: spec.timeouts.nodeReady, since: first.since)
     }
 
@@ -146,7 +149,7 @@ extension RunStateMachine {
     /// True if a workload still waits for a replacement pod to be scheduled. That pod could be the first to test a
     /// maintained node.
     ///
-    /// Pods that were expected to stay Pending count too. The maintained node may have been cordoned when that was
+    /// Pods that were expected to stay Pending count too. The maintained node might have been cordoned when that was
     /// predicted.
     private func hasUnscheduledReplacements(_ cluster: WatchedClusterCache) -> Bool {
         let unscheduled = Dictionary(grouping: cluster.pods(on: "").compactMap(\.workload), by: \.self)
@@ -193,13 +196,13 @@ extension RunStateMachine {
 
 /// Prevents the eviction of a workload's last healthy pod.
 ///
-/// A node may be broken after its maintenance. So this guard applies until each uncordoned node has started a pod.
+/// A node might be broken after its maintenance. So this guard applies until each uncordoned node has started a pod.
 struct LastReplicaGuard {
     private var healthy: [WorkloadID: Int]
 
     /// Counts the healthy pods of each workload, without the pods that are being evicted.
     ///
-    /// - Parameter leaving: the pods that the run has evicted, by UID. The cluster may still show them as healthy.
+    /// - Parameter leaving: the pods that the run has evicted, by UID. The cluster might still show them as healthy.
     init(_ cluster: WatchedClusterCache, leaving: [String: PodID]) {
         healthy = cluster.healthyPods
         for (uid, id) in leaving {

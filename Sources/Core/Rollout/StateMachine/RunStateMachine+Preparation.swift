@@ -3,7 +3,7 @@ import Planning
 
 /// Runs the playbook's preparation steps on all nodes before the first node is cordoned.
 extension RunStateMachine {
-    /// The maximum number of nodes that are prepared at the same time. The number is limited, because all nodes may
+    /// The maximum number of nodes that are prepared at the same time. The number is limited, because all nodes might
     /// pull the same images.
     private static let maxConcurrentPreparations = 16
 

@@ -1,11 +1,11 @@
 import ClusterModel
 import Planning
 
-/// Watches the nodes that this run has already maintained. If one of them seems broken, the playbook may be the cause.
-/// So the run does not start the playbook on further nodes in the meantime.
+/// Watches the nodes that this run has already maintained. If one of them seems broken, the playbook might be the
+/// cause. So the run does not start the playbook on further nodes in the meantime.
 extension RunStateMachine {
     /// How long an uncordoned node may be NotReady before it counts as failed. A short time is tolerated, because
-    /// software on the node may restart the node once more.
+    /// software on the node might restart the node once more.
     static let notReadyTimeout: Duration = .seconds(60)
 
     mutating func watchReturned() {
@@ -58,8 +58,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Holds the run back while a node may be broken after its maintenance. Returns the actions to perform meanwhile.
-    /// Nil if the run may continue as planned.
+    /// Starts no further node while a maintained node looks broken. Returns the actions for that time, or nil if no
+    /// node looks broken.
     mutating func awaitReturnedNodes(_ cluster: WatchedClusterCache) -> [RunEffect]? {
         let started = firstPodStartEffects(cluster)
         if !started.isEmpty { return started }

@@ -12,7 +12,7 @@ extension RunStateMachine {
         if effects.contains(where: \.needsTaintsRemoved) || (awaitedWindowStart != nil && stopReason == nil) {
             taintEffects = setTaints(on: [])
         } else if spec.steers, effects.contains(where: \.isProof) {
-            taintEffects = setTaints(on: NodesToTaint.nodes(of: spec.waves, at: waveIndex))
+            taintEffects = setTaints(on: PreferNoScheduleTaintPlanner.nodes(of: spec.waves, at: waveIndex))
         } else {
             taintEffects = nil
         }

@@ -1,31 +1,35 @@
 import ClusterModel
 package import Planning
 
-/// Runs the tasks between waves: run-once playbook steps, and the maintenance of external machines. Tasks run one at a
-/// time, and never while a node is in maintenance.
+/// Runs the tasks between waves: run-once playbook steps, and the maintenance of machines that are no Nodes. Tasks run
+/// one at a time, and never while a node is in maintenance.
 extension RunStateMachine {
     /// The task that is running now.
-    package var runningTask: RunTask? {
+    package var runningTask: BetweenWavesTask? {
         for case .runTask(let task) in inFlight.globalEffects { return task }
         return nil
     }
 
-    package func runningTask(named name: String) -> RunTask? { runningTask.flatMap { $0.name == name ? $0 : nil } }
+    package func runningTask(named name: String) -> BetweenWavesTask? {
+        runningTask.flatMap { $0.name == name ? $0 : nil }
+    }
 
     /// The tasks that are neither finished nor skipped, in their order.
-    package var remainingTasks: [RunTask] { spec.tasks.filter { !progress(of: $0).hasEnded } }
+    package var remainingTasks: [BetweenWavesTask] { spec.tasks.filter { !progress(of: $0).hasEnded } }
 
-    package func progress(of task: RunTask) -> RunTaskProgress { taskProgress[task] ?? RunTaskProgress() }
+    package func progress(of task: BetweenWavesTask) -> BetweenWavesTaskProgress {
+        taskProgress[task] ?? BetweenWavesTaskProgress()
+    }
 
     /// The first remaining task, if it has to run before the given waves.
-    func dueTask(before waves: ArraySlice<Wave>) -> RunTask? {
+    func dueTask(before waves: ArraySlice<Wave>) -> BetweenWavesTask? {
         remainingTasks.first.flatMap { $0.isDue(before: waves, controlPlane: spec.controlPlaneNodes) ? $0 : nil }
     }
 
     /// The task that is due before the current wave. Nil once that wave has begun.
-    private var nextTask: RunTask? {
+    private var nextTask: BetweenWavesTask? {
         if spec.tasks.isEmpty { return nil }
-        // A node that failed in an earlier version may still be cordoned. That does not begin its next wave.
+        // A node that failed in an earlier version might still be cordoned. That does not begin its next wave.
         if var wave = currentWave {
             wave.nodes.removeAll { nodes[$0]?.phase == .failed }
             if hasBegun(wave) { return nil }
@@ -43,7 +47,8 @@ extension RunStateMachine {
         if let user = progress.skippedBy {
             return [.record(.taskSkipped(task: task, reason: NodeSkipReason.requested(by: user).text))]
         }
-        // A task that has started continues at once, because it may be half done. A failed machine may be out of service.
+        // A task that has started continues at once, because it might be half done. A failed machine might be out of
+        // service.
         if progress.startedAt != nil, task.machine != nil || !progress.hasFailed { return [.runTask(task: task)] }
         if let node = unfinishedNodes(before: task).first {
             return [.record(.halted(reason: "\(task.title) cannot start, because \(node) is not done"))]
@@ -57,7 +62,7 @@ extension RunStateMachine {
     private static let expectedOnceStepDuration: Duration = .seconds(60)
 
     /// Returns the failed or skipped nodes that keep the task from starting. A cordoned node always does.
-    private func unfinishedNodes(before task: RunTask) -> [String] {
+    private func unfinishedNodes(before task: BetweenWavesTask) -> [String] {
         var required = task.point == .afterControlPlane ? spec.controlPlaneNodes : []
         // A kubelet that has missed a version could be too old for the new API server.
         if task.upgradesAPIServer { required.formUnion(spec.waves.prefix(waveIndex).flatMap(\.nodes)) }
@@ -77,7 +82,7 @@ extension RunStateMachine {
 
     mutating func applyToTask(_ event: RunEvent, at instant: Instant) {
         guard let task = event.task else { return }
-        taskProgress[task, default: RunTaskProgress()].apply(event, at: instant)
+        taskProgress[task, default: BetweenWavesTaskProgress()].apply(event, at: instant)
         (pauseReason, waitingSince) = (nil, nil)
         if case .taskFailed(_, let reason) = event { stopReason = stopReason ?? "\(task.title): \(reason)" }
     }
@@ -87,12 +92,12 @@ extension RunStateMachine {
     mutating func requestSkip(ofTask name: String, by user: String) {
         let tasks = remainingTasks.filter { $0.name == name && !$0.upgradesAPIServer }
         for task in tasks where task.machine != nil || task == tasks.first {
-            taskProgress[task, default: RunTaskProgress()].skippedBy = user
+            taskProgress[task, default: BetweenWavesTaskProgress()].skippedBy = user
         }
     }
 }
 
-extension RunTask {
+extension BetweenWavesTask {
     /// A user cannot skip such a task, because no kubelet may be newer than an API server.
     package var upgradesAPIServer: Bool { machine?.role == .controller && version != nil }
 

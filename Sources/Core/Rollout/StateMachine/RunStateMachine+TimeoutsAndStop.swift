@@ -28,7 +28,7 @@ extension RunStateMachine {
             // A node that is healthy by now does not fail, even if its timeout has expired.
             let blocker = uncordonBlocker(of: node, cluster)
             if case .staleReady = blocker { return nil }
-            // The probe pod (Evenkeel's test pod on the node) may have just been created. So give it up to
+            // The probe pod (Evenkeel's test pod on the node) might have just been created. So give it up to
             // `slowProbeThreshold` to start, although the node's timeout has expired.
             if case .probePodNotStarted = blocker, now < probeDeadline(of: node, progress) { return nil }
             return blocker?.text(after: spec.timeouts.nodeReady)
@@ -85,7 +85,7 @@ extension RunStateMachine {
     }
 
     /// Halts the run if a workload has not recovered in time after the wave. The timeout starts at the latest phase
-    /// change of any node in the wave. Recovered nodes count too, because their workloads may lose pods again.
+    /// change of any node in the wave. Recovered nodes count too, because their workloads might lose pods again.
     ///
     /// - Parameter remainingWave: the current wave, possibly without its recovered nodes.
     private func recoveryTimeout(of remainingWave: Wave) -> RunEffect? {
@@ -131,9 +131,9 @@ extension RunStateMachine {
     /// Brings a stopping run to a halt. A node that has started its playbook finishes the playbook. A node that no step
     /// has changed is uncordoned. Failed nodes stay cordoned.
     mutating func windDown() -> [RunEffect] {
-        var context = cluster.map(WaveContext.init)
+        var context = cluster.map(ValuesSharedByWaveNodes.init)
         if isAborting { return abortEffects(&context) }
-        let mode: RunMode = stopsAfterCurrentStep ? .stopSoon : .stop
+        let mode: RunPauseOrStopMode = stopsAfterCurrentStep ? .stopSoon : .stop
         let halt = RunEffect.record(.halted(reason: stopReason ?? "", code: stopsOnRequest ? .interrupted : .other))
         guard let currentWave else {
             let isBusy = inFlight.contains { !$0.isCancellable }
@@ -157,7 +157,7 @@ extension RunStateMachine {
         inFlight.effects(on: node).contains { if case .uncordon = $0 { false } else { true } }
     }
 
-    private func isBusy(_ node: String, on mode: RunMode) -> Bool {
+    private func isBusy(_ node: String, on mode: RunPauseOrStopMode) -> Bool {
         guard let progress = nodes[node], progress.needsUncordon else { return false }
         switch NodeAction.next(progress, on: mode) {
         case .idle where [.draining, .inMaintenance].contains(progress.phase): return hasEffectInFlight(node)

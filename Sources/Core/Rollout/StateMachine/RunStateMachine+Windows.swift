@@ -87,7 +87,7 @@ extension RunStateMachine {
     /// Pauses the wave until the next maintenance window. Finished and unchanged nodes are uncordoned. The others stop
     /// after their current step.
     func pause(_ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        var context: WaveContext? = WaveContext(cluster)
+        var context: ValuesSharedByWaveNodes? = ValuesSharedByWaveNodes(cluster)
         let effects = wave.nodes.flatMap { nextEffects(for: $0, in: .pause, &context) }
         guard isAdmitted || spec.isUnattended, !wave.nodes.allSatisfy({ isFinished($0) }),
             let opening = nextWindowStart(for: .seconds(1))

@@ -6,7 +6,7 @@ package import Planning
 /// It does no I/O and has no clock. To resume a run, replay the journal through `apply`, then pass a new snapshot of
 /// the cluster.
 package struct RunStateMachine: Sendable {
-    package internal(set) var spec: RunSpec
+    package internal(set) var spec: RunStateMachineConfiguration
     package internal(set) var nodes: [String: NodeProgress]
     /// The index of the current wave, or of the next one between waves. Equals the number of waves when all are done.
     /// Restored from the journal.
@@ -25,7 +25,7 @@ package struct RunStateMachine: Sendable {
     package internal(set) var isAdmitted = false
     /// The nodes whose preparation steps are done. Restored from the journal.
     package internal(set) var preparedNodes: Set<String> = []
-    /// The nodes that await maintenance with Evenkeel's `PreferNoSchedule` taint. Some may lack the taint until
+    /// The nodes that await maintenance with Evenkeel's `PreferNoSchedule` taint. Some might lack the taint until
     /// `areTaintsConfirmed` is true. Restored from the journal.
     package internal(set) var taintedNodes: Set<String> = []
     var areTaintsConfirmed = true
@@ -47,13 +47,13 @@ package struct RunStateMachine: Sendable {
     var lastNodeEventAt: Instant?
     /// The last reported reason why the current wave has to wait. Restored from the journal.
     package internal(set) var pauseReason: String?
-    package internal(set) var conclusion: RunConclusion?
+    package internal(set) var conclusion: RunFinalStatus?
     /// The machine-readable reason why the run last halted. Restored from the journal.
     var haltCode: HaltReasonCode?
     /// The progress of moving pods to emptier nodes after the last wave. Restored from the journal.
     var rebalanceProgress = RebalanceProgress()
     /// The progress of the work between the waves. Restored from the journal.
-    var taskProgress: [RunTask: RunTaskProgress] = [:]
+    var taskProgress: [BetweenWavesTask: BetweenWavesTaskProgress] = [:]
 
     /// The live state of the cluster. Nil before the first snapshot, and while the watch on the cluster is down. Not
     /// restored from the journal.
@@ -81,7 +81,7 @@ package struct RunStateMachine: Sendable {
     var earlyStartSearchPausedUntil = Instant(milliseconds: 0)
     /// For each node: the disruption limit, such as a PDB, that kept it from starting before its planned wave. Not
     /// restored from the journal.
-    var blockingLimits: [String: BudgetPrecheck.BlockingDisruptionLimit] = [:]
+    var blockingLimits: [String: QuickDrainBlockerCheck.DrainBlocker] = [:]
     /// The earliest time to check again whether the workloads of uncordoned nodes are healthy again. Not restored from
     /// the journal.
     var nextRecoveryCheckAt = Instant(milliseconds: 0)
@@ -97,12 +97,12 @@ package struct RunStateMachine: Sendable {
     var deadlockUncordons = 0
     /// The estimated replica counts of workloads whose controller objects Evenkeel does not read, such as a CloneSet.
     /// Not restored from the journal.
-    var lastKnownReplicas = LastKnownReplicas()
+    var lastKnownReplicas = DesiredReplicaCountEstimator()
     /// A cache of how many of the run's nodes are unavailable or finished. Nil if the counts have to be computed again.
     private var cachedCounts: NodeProgressCounts?
     /// For each cordoned node: the pods that were scheduled onto it because they tolerate the cordon. Rebuilt after a
     /// resume.
-    var returnedPods: [String: ReturnedPods] = [:]
+    var returnedPods: [String: PodsRescheduledOntoCordonedNode] = [:]
     /// The time since which each maintained node has been NotReady. Not restored from the journal.
     var notReadySince: [String: Instant] = [:]
     /// Tracks the maintained nodes that have not started a pod yet. Partly restored from the journal.
@@ -110,20 +110,20 @@ package struct RunStateMachine: Sendable {
     /// The run has cordoned these nodes, and the cluster watch has confirmed it. Not restored from the journal.
     var confirmedCordons: Set<String> = []
     /// The nodes that the run cordoned before it was resumed or aborted. They are checked in the next snapshot, because
-    /// a user may have changed their cordons.
+    /// a user might have changed their cordons.
     var uncheckedCordons: Set<String> = []
     /// The nodes that are about to be skipped, each with the reason, such as a user's request. Only users' requests are
     /// restored from the journal.
     var pendingSkips: [String: NodeSkipReason] = [:]
     /// The pods that the run has evicted, by node. Restored from the journal.
     var evictedPods: [String: [EvictedPod]] = [:]
-    var inFlight = InFlightEffects()
-    var watchGaps = WatchGaps()
+    var inFlight = UnfinishedRunActions()
+    var watchGaps = WatchDisconnectionPeriods()
     var now = Instant(milliseconds: 0)
     /// The reason why the next wave failed its last validation against the live cluster. Not restored from the journal.
     var validationFailure: String?
 
-    package init(_ spec: RunSpec) {
+    package init(_ spec: RunStateMachineConfiguration) {
         self.spec = spec
         canarySizes = spec.waves.filter(\.isCanary).reduce(into: [:]) {
             $0[$1.version, default: 0] += $1.nodes.count
@@ -141,7 +141,7 @@ package struct RunStateMachine: Sendable {
         case validationFailed(wave: Int, reason: String? = nil)
         /// A check has found that no node can safely start before its planned wave at the moment.
         case noEarlyStart
-        /// The next playbook step starts on the node. From now on, the step may be half done.
+        /// The next playbook step starts on the node. From now on, the step might be half done.
         case stepStarted(node: String)
         /// The test pod on the node has not started yet. `reason` says why.
         case probePodPending(node: String, reason: String)
@@ -150,7 +150,7 @@ package struct RunStateMachine: Sendable {
         case observed(Cluster)
         /// The cluster has changed since the last input.
         case clusterChanged(ClusterChange)
-        /// The watch is down: changes of the cluster may have been missed since this time.
+        /// The watch is down: changes of the cluster might have been missed since this time.
         case watchLost(since: Instant)
         case tick
     }
@@ -181,7 +181,7 @@ package struct RunStateMachine: Sendable {
             startValidationCooldown()
         case .stepStarted(let node): nodes[node]?.stepBegan = true
         case .probePodPending(let node, let reason):
-            podStartTracker.probes[node, default: PodStartTracker.PendingProbePod(since: now, reason: reason)].reason =
+            podStartTracker.probes[node, default: PodStartTracker.AwaitedTestPod(since: now, reason: reason)].reason =
                 reason
         case .dropped(let effect): inFlight.remove(effect)
         case .observed(let snapshot):
@@ -216,7 +216,7 @@ package struct RunStateMachine: Sendable {
     }
 
     /// The wall-clock time, which the cluster and the users use. The run's internal clock (`now`) never goes backwards,
-    /// so it may be ahead of the wall clock.
+    /// so it might be ahead of the wall clock.
     var wallTime: Instant { now + (.zero - spec.windows.clockOffset) }
 
     /// The next time, on the run's internal clock, when a pod has been Ready for its `minReadySeconds`.
@@ -265,7 +265,7 @@ package struct RunStateMachine: Sendable {
         isAdmitted ? nil : waitingSince.map { watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
     }
 
-    /// The nodes that the run has cordoned, or may have cordoned, and has not uncordoned.
+    /// The nodes that the run has cordoned, or might have cordoned, and has not uncordoned.
     package var cordonedNodes: [String] { nodes.filter(\.value.needsUncordon).map(\.key).sorted() }
 }
 

@@ -7,11 +7,11 @@ package struct Playbook: Codable, Hashable, Sendable {
     /// A script that decides whether a node needs maintenance: exit code 0 means yes, 1 means no. Nil if every node
     /// needs it.
     package var needed: String?
-    package var stages: [StepsForNodeRoles]
+    package var stages: [RoleSpecificPlaybookSteps]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
     /// The only nodes that the playbook may run on. Nil allows all nodes.
-    package var nodes: [NodeNameInPlaybook]?
+    package var nodes: [NodeNameMentionedInPlaybook]?
     /// True if the playbook needs target versions with a patch number: `1.36.2`, not `1.36`. This also applies to the
     /// intermediate versions of an upgrade.
     package var needsPatch: Bool
@@ -20,7 +20,7 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var requires = PlaybookRequirements()
     /// The included files of shell functions. Every script of the playbook loads them in this order.
     package var functions: [PlaybookShellLibrary] = []
-    package var onceSteps: [PlaybookOnceStep] = []
+    package var onceSteps: [ClusterLevelPlaybookStep] = []
 
     package static let defaultRebootTimeout: Duration = .seconds(600)
 
@@ -29,9 +29,9 @@ package struct Playbook: Codable, Hashable, Sendable {
         description: String = "",
         inputs: [PlaybookInput] = [],
         needed: String? = nil,
-        stages: [StepsForNodeRoles],
+        stages: [RoleSpecificPlaybookSteps],
         rebootTimeout: Duration = defaultRebootTimeout,
-        nodes: [NodeNameInPlaybook]? = nil,
+        nodes: [NodeNameMentionedInPlaybook]? = nil,
         needsPatch: Bool = false,
         file: String = ""
     ) {
@@ -88,7 +88,7 @@ package struct Playbook: Codable, Hashable, Sendable {
 }
 
 /// The steps of a playbook for a set of node roles.
-package struct StepsForNodeRoles: Codable, Hashable, Sendable {
+package struct RoleSpecificPlaybookSteps: Codable, Hashable, Sendable {
     package var roles: Set<PlaybookNodeRole>
     /// Read-only checks. They run in `plan --ssh`, and at the start of a run.
     package var preflight: [PlaybookStep]
@@ -111,7 +111,7 @@ package struct StepsForNodeRoles: Codable, Hashable, Sendable {
 }
 
 /// A node name in a playbook, with its line and column.
-package struct NodeNameInPlaybook: Codable, Hashable, Sendable {
+package struct NodeNameMentionedInPlaybook: Codable, Hashable, Sendable {
     package var name: String
     package var line: Int
     package var column: Int
@@ -141,7 +141,8 @@ extension Playbook {
 
     private var stageSteps: [PlaybookStep] { stages.flatMap { $0.preflight + $0.prepare + $0.steps } }
 
-    /// All roles of cluster nodes. A role of external machines is included only if the playbook has steps for it.
+    /// All roles of cluster nodes. A role of machines that are no Nodes is included only if the playbook has steps for
+    /// it.
     package var roles: [PlaybookNodeRole] {
         PlaybookNodeRole.allCases.filter { PlaybookNodeRole.ofNodes.contains($0) || !steps(for: $0).isEmpty }
     }
@@ -151,7 +152,7 @@ extension Playbook {
 
     /// The `needed` script runs here, and the programs in `requires` must be installed here. Normally this is the node.
     /// It is the local computer if all checks and steps run locally.
-    package var mainLocation: PlaybookStep.Location {
+    package var mainLocation: PlaybookStep.ExecutionHost {
         operatorSteps.isEmpty || stageSteps.contains { $0.location == .node } ? .node : .operator
     }
 

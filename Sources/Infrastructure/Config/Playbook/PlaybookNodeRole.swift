@@ -15,7 +15,7 @@ package enum PlaybookNodeRole: String, CaseIterable, Codable, Hashable, Sendable
     /// The roles that a Node can have.
     package static let ofNodes: [PlaybookNodeRole] = [.firstControlPlane, .controlPlane, .worker]
 
-    package init(of machine: ExternalMachine) { self = machine.role == .etcd ? .etcd : .controller }
+    package init(of machine: NonNodeControlPlaneMachine) { self = machine.role == .etcd ? .etcd : .controller }
 
     package init(of node: String, firstControlPlaneNode: String?, runsAPIServer: Bool) {
         self = node == firstControlPlaneNode ? .firstControlPlane : runsAPIServer ? .controlPlane : .worker

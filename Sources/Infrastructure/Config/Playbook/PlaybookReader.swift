@@ -33,7 +33,7 @@ struct PlaybookReader {
     let isIncluded: Bool
 
     /// The steps for a set of node roles, with each step's YAML position for error messages.
-    private typealias LocatedStepsForRoles = (stage: StepsForNodeRoles, places: [YAMLValueWithLocation])
+    private typealias LocatedStepsForRoles = (stage: RoleSpecificPlaybookSteps, places: [YAMLValueWithLocation])
 
     func read(_ text: String) throws(YAMLValidationError) -> Playbook {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .refused)
@@ -97,16 +97,16 @@ struct PlaybookReader {
         return name
     }
 
-    private static func nodeNames(_ node: YAMLValueWithLocation) -> [NodeNameInPlaybook]? {
+    private static func nodeNames(_ node: YAMLValueWithLocation) -> [NodeNameMentionedInPlaybook]? {
         guard let items = node.items(of: "node names") else { return nil }
         guard !items.isEmpty else {
             return node.reportProblem("names no node", fix: "take the key out to allow every node")
         }
-        var names: [NodeNameInPlaybook] = []
+        var names: [NodeNameMentionedInPlaybook] = []
         for item in items {
             guard let name = item.singleLine("the node's name") else { continue }
             if names.contains(where: { $0.name == name }) { item.reportProblem("node `\(name)` is named twice") }
-            names.append(NodeNameInPlaybook(name: name, line: item.line, column: item.column))
+            names.append(NodeNameMentionedInPlaybook(name: name, line: item.line, column: item.column))
         }
         return names
     }
@@ -131,17 +131,17 @@ struct PlaybookReader {
             stages = items.compactMap { stage($0, reader) }
         case (false, true):
             guard let steps = document["steps"].flatMap(reader.steps) else { return nil }
-            stages = [(StepsForNodeRoles(steps: steps.map(\.step)), steps.map(\.name))]
+            stages = [(RoleSpecificPlaybookSteps(steps: steps.map(\.step)), steps.map(\.name))]
         }
         let everyRole = Set(PlaybookNodeRole.allCases)
         if let prepare = document["prepare"].flatMap(reader.preparations) {
             stages.insert(
-                (StepsForNodeRoles(roles: everyRole, prepare: prepare.map(\.step)), prepare.map(\.name)),
+                (RoleSpecificPlaybookSteps(roles: everyRole, prepare: prepare.map(\.step)), prepare.map(\.name)),
                 at: 0
             )
         }
         if let preflight = document["preflight"].flatMap(reader.preflight) {
-            stages.insert((StepsForNodeRoles(roles: everyRole, preflight: preflight), []), at: 0)
+            stages.insert((RoleSpecificPlaybookSteps(roles: everyRole, preflight: preflight), []), at: 0)
         }
         return stages
     }
@@ -157,7 +157,7 @@ struct PlaybookReader {
             ? stage["steps"].map(reader.steps) ?? [] : stage.required("steps").flatMap(reader.steps)
         guard let roles, let steps else { return nil }
         return (
-            StepsForNodeRoles(
+            RoleSpecificPlaybookSteps(
                 roles: roles,
                 preflight: preflight,
                 prepare: prepare.map(\.step),

@@ -2,7 +2,7 @@
 /// An empty list sets no restriction.
 package struct PlaybookRequirements: Codable, Hashable, Sendable {
     /// A kind of plan that a playbook can declare support for.
-    package enum SupportedPlanKind: String, CaseIterable, Codable, Sendable {
+    package enum SupportedNodeOperation: String, CaseIterable, Codable, Sendable {
         case upgrade, maintenance, replace
     }
 
@@ -10,7 +10,7 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
         case kubeadm, k3s, rke2, k0s, microk8s, talos, kops, openshift, eks, gke, aks
     }
 
-    package var purposes: [SupportedPlanKind] = []
+    package var purposes: [SupportedNodeOperation] = []
     package var distributions: [KubernetesDistributionName] = []
     package var systems: [OSFamily] = []
     /// The programs that a node must have. Each inner list holds alternatives, of which the node needs at least one.
@@ -40,7 +40,9 @@ extension PlaybookRequirements {
     /// playbook.
     mutating func read(_ node: YAMLValueWithLocation) {
         guard let keys = node.mapping(keys: PlaybookYAMLSection.requires.keys) else { return }
-        if let node = keys["purpose"] { purposes = node.oneOrMore.compactMap { $0.choice(SupportedPlanKind.self) } }
+        if let node = keys["purpose"] {
+            purposes = node.oneOrMore.compactMap { $0.choice(SupportedNodeOperation.self) }
+        }
         if let node = keys["distributions"] {
             distributions = node.oneOrMore.compactMap { $0.choice(KubernetesDistributionName.self) }
         }

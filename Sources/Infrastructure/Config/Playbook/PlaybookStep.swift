@@ -20,10 +20,10 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
     package var retries: Int
     /// If true, the step's scripts run as root. The setting `ssh.become` says how, for example with sudo.
     package var become: Bool
-    package var location: Location
+    package var location: ExecutionHost
 
     /// Where the scripts of a step run.
-    package enum Location: String, CaseIterable, Codable, Hashable, Sendable {
+    package enum ExecutionHost: String, CaseIterable, Codable, Hashable, Sendable {
         case node
         /// The computer that runs Evenkeel. Scripts run there as the current user, with that user's keys.
         case `operator`
@@ -43,7 +43,7 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
         timeout: Duration = defaultTimeout,
         retries: Int = 0,
         become: Bool = true,
-        location: Location = .node
+        location: ExecutionHost = .node
     ) {
         self.name = name
         self.check = check

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Parses the steps of a playbook.
 final class PlaybookStepReader {
-    private let uploads: PlaybookUploadReader
+    private let uploads: PlaybookUploadSectionParser
     private let includes: PlaybookIncludeResolver
     /// The playbooks from which steps were included. The included steps need the inputs and shell functions of those
     /// playbooks.
@@ -13,7 +13,7 @@ final class PlaybookStepReader {
     /// - Parameter inputs: the parameters that the playbook declares. The paths of uploads may use them as variables.
     init(inputs: [PlaybookInput], includes: PlaybookIncludeResolver) {
         self.includes = includes
-        uploads = PlaybookUploadReader(variables: ScriptEnvironmentVariables.names + inputs.map(\.name))
+        uploads = PlaybookUploadSectionParser(variables: ScriptEnvironmentVariables.names + inputs.map(\.name))
     }
 
     /// Parses a list of steps. Returns each with the YAML position of its name.
@@ -44,7 +44,7 @@ final class PlaybookStepReader {
         guard let node = keys["include"], let content = includes.content(node) else { return nil }
         guard case .playbook(let other) = content, other.needed == nil, other.nodes == nil,
             other.requires == PlaybookRequirements(), other.onceSteps.isEmpty,
-            other.stages.allSatisfy({ $0 == StepsForNodeRoles(steps: $0.steps) })
+            other.stages.allSatisfy({ $0 == RoleSpecificPlaybookSteps(steps: $0.steps) })
         else {
             return node.reportProblem(
                 "only a file with `steps`, `inputs` and functions can be included among steps",
@@ -78,7 +78,7 @@ final class PlaybookStepReader {
             timeout: keys["timeout"]?.duration() ?? PlaybookStep.defaultTimeout,
             retries: keys["retries"]?.integer(in: 0...PlaybookStep.maxRetries) ?? 0,
             become: keys["become"]?.boolean() ?? true,
-            location: keys["on"]?.choice(PlaybookStep.Location.self) ?? .node
+            location: keys["on"]?.choice(PlaybookStep.ExecutionHost.self) ?? .node
         )
         if step.location == .operator { refuseNodeKeys(keys, of: step) }
         if !step.reboot, !["check", "upload", "run", "verify"].contains(where: keys.has) {
@@ -105,19 +105,22 @@ final class PlaybookStepReader {
     /// Parses the steps under `once`.
     ///
     /// - Parameter included: the steps of included playbooks. A new step must not reuse one of their names.
-    func onceSteps(_ node: YAMLValueWithLocation, after included: [PlaybookOnceStep]) -> [PlaybookOnceStep]? {
+    func onceSteps(
+        _ node: YAMLValueWithLocation,
+        after included: [ClusterLevelPlaybookStep]
+    ) -> [ClusterLevelPlaybookStep]? {
         guard let items = node.items(of: "steps") else { return nil }
         guard !items.isEmpty else { return node.reportProblem("has no step") }
         var names = Set(included.map(\.step.name))
         return items.compactMap { item in
             guard let keys = item.mapping(keys: PlaybookYAMLSection.once.keys) else { return nil }
-            let point = keys.required("when")?.choice(PointInRun.self)
-            let minors = keys["minors"].flatMap(PlaybookOnceStep.MinorSelection.read)
+            let point = keys.required("when")?.choice(RolloutMilestone.self)
+            let minors = keys["minors"].flatMap(ClusterLevelPlaybookStep.KubernetesMinorVersionFilter.read)
             guard let (step, name) = step(keys), let point else { return nil }
             guard names.insert(step.name).inserted else {
                 return name.reportProblem("`once` has a step `\(step.name)` already", fix: "name it otherwise")
             }
-            return PlaybookOnceStep(step, at: point, minors: minors)
+            return ClusterLevelPlaybookStep(step, at: point, minors: minors)
         }
     }
 

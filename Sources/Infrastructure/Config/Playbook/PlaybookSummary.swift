@@ -32,11 +32,11 @@ package struct PlaybookSummary: Encodable, Sendable {
         var retries: Int
         var become: Bool
         /// Nil for a step that runs on the node.
-        var on: PlaybookStep.Location?
+        var on: PlaybookStep.ExecutionHost?
     }
 
-    struct OnceStep: Encodable, Sendable {
-        var when: PointInRun
+    struct ClusterLevelStep: Encodable, Sendable {
+        var when: RolloutMilestone
         /// The step runs for these minor versions. `["each"]` means all of them.
         var minors: [String]?
         var step: Step
@@ -62,7 +62,7 @@ package struct PlaybookSummary: Encodable, Sendable {
     var needed: String?
     var rebootTimeout: String
     var roles: [NodeRoleSteps]
-    var once: [OnceStep]?
+    var once: [ClusterLevelStep]?
 
     /// Creates the printable summary of a playbook.
     ///
@@ -84,7 +84,7 @@ package struct PlaybookSummary: Encodable, Sendable {
                 secret: $0.secret
             )
         }
-        once = playbook.onceSteps.isEmpty ? nil : playbook.onceSteps.map(OnceStep.init)
+        once = playbook.onceSteps.isEmpty ? nil : playbook.onceSteps.map(ClusterLevelStep.init)
         roles = wanted.map { role in
             NodeRoleSteps(
                 role: role.rawValue,
@@ -122,8 +122,8 @@ extension PlaybookSummary.Step {
     }
 }
 
-extension PlaybookSummary.OnceStep {
-    fileprivate init(_ once: PlaybookOnceStep) {
+extension PlaybookSummary.ClusterLevelStep {
+    fileprivate init(_ once: ClusterLevelPlaybookStep) {
         let minors: [String]? =
             switch once.minors {
             case .each: ["each"]

@@ -7,7 +7,7 @@ package struct InvalidOptionValueError: Error, CustomStringConvertible {
 
 /// Parses the value of a policy option, from the settings file and from the command line.
 struct PolicyValueParser<Value: Sendable>: Sendable {
-    var form = PolicyOption.FlagSyntax.value(choices: [])
+    var form = PolicySettingDefinition.FlagSyntax.value(choices: [])
     /// Reads the value from YAML. Returns nil after reporting a problem.
     var read: @Sendable (YAMLValueWithLocation) -> Value?
     /// Parses the values from the command line, and combines them with the option's current value. Returns nil if the
@@ -18,7 +18,7 @@ struct PolicyValueParser<Value: Sendable>: Sendable {
 extension PolicyValueParser {
     /// Creates a parser whose command-line value replaces the value from the settings.
     init(
-        _ form: PolicyOption.FlagSyntax = .value(choices: []),
+        _ form: PolicySettingDefinition.FlagSyntax = .value(choices: []),
         read: @escaping @Sendable (YAMLValueWithLocation) -> Value?,
         typed: @escaping @Sendable (String) throws -> Value
     ) {

@@ -2,7 +2,7 @@ import Support
 import Yams
 
 extension Settings {
-    private struct ReportSettingsDocument: Encodable {
+    private struct SLOAndReportSettingsYAML: Encodable {
         struct SLOEntry: Encodable {
             var workload: String
             var selector: String?
@@ -11,22 +11,22 @@ extension Settings {
             var maintenance: String
         }
 
-        struct Report: Encodable {
+        struct CustomerAndContract: Encodable {
             var customer: String?
             var contract: String?
         }
 
         var objectives: [SLOEntry]
-        var report: Report
+        var report: CustomerAndContract
     }
 
     /// The SLOs and the report settings as YAML, to be stored next to the recorded availability data. Nil if there are
     /// none.
     package var reportSettingsYAML: String? {
         if objectives.isEmpty, report == ReportSettings() { return nil }
-        let document = ReportSettingsDocument(
+        let document = SLOAndReportSettingsYAML(
             objectives: objectives.map {
-                ReportSettingsDocument.SLOEntry(
+                SLOAndReportSettingsYAML.SLOEntry(
                     workload: $0.workload.description,
                     selector: $0.selectorText,
                     // Round to remove floating-point noise.
@@ -35,7 +35,7 @@ extension Settings {
                     maintenance: $0.maintenance.rawValue
                 )
             },
-            report: ReportSettingsDocument.Report(customer: report.customer, contract: report.contract)
+            report: SLOAndReportSettingsYAML.CustomerAndContract(customer: report.customer, contract: report.contract)
         )
         return tryOrLog { try YAMLEncoder().encode(document) }
     }

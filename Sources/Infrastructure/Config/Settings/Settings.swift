@@ -18,7 +18,7 @@ package struct Settings: Hashable, Sendable {
     /// Settings for specific nodes. If several entries match a node and set the same option, the first of them wins.
     package var nodes: [NodeSettings]
     /// The machines of the control plane that are no Nodes.
-    package var machines: [ExternalMachine] = []
+    package var machines: [NonNodeControlPlaneMachine] = []
     package var policy: PolicySettings
     /// When maintenance is allowed; empty means always.
     package var windows: [MaintenanceWindowSettings]

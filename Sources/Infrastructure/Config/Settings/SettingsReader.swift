@@ -57,7 +57,7 @@ private enum SettingsReader {
         settings.maintenance = document["maintenance"].map(ScheduledMaintenanceSettingsReader.all) ?? []
         settings.allowOperatorSteps = document["allowOperatorSteps"]?.boolean() ?? false
         settings.deadMachines = deadMachines(document)
-        settings.machines = document["machines"].map(ExternalMachineSettingsReader.all) ?? []
+        settings.machines = document["machines"].map(NonNodeMachineSettingsReader.all) ?? []
         if !settings.machines.isEmpty, !others.isEmpty {
             document["machines"]?.reportProblem("has no effect here: it is for Kubernetes only", fix: "remove it")
         }

@@ -48,7 +48,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .nodeMatch: ["name", "label"]
         case .nodeSSH: ["host", "port", "user", "identity", "jump"]
         case .machine: ["name", "address", "role"]
-        case .policy: PolicyOption.table.map(\.key)
+        case .policy: PolicySettingDefinition.table.map(\.key)
         case .pool: ["label", "maxOut"]
         case .canary: ["nodes", "soak"]
         case .waiver: ["rule", "subject", "until", "reason"]

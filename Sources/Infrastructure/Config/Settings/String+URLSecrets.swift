@@ -1,5 +1,5 @@
 extension String {
-    /// The URL in a form that is safe to print and store: without credentials, and without query values that may be
+    /// The URL in a form that is safe to print and store: without credentials, and without query values that might be
     /// secrets. A text that is not a URL is unchanged.
     package var urlWithoutSecrets: String {
         guard let scheme = firstRange(of: "://") else { return self }

@@ -32,8 +32,8 @@ final class RemoteCommandOperation: SSHChannelOperation {
     var isFinished: Bool { promise == nil }
     func fail(_ error: any Error) { complete(.failure(error)) }
 
-    /// Passes the command's result to the caller. Only the first call has an effect. The SSH channel may still be open
-    /// afterwards.
+    /// Passes the command's result to the caller. Only the first call has an effect. The SSH channel might still be
+    /// open afterwards.
     private func complete(_ outcome: Result<SSHCommandResult, any Error>) {
         promise?.completeWith(outcome)
         promise = nil

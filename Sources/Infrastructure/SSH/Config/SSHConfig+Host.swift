@@ -64,8 +64,8 @@ extension SSHConfig {
         try lookup.read(sources)
         let known = host ?? (lookup.first(.hostName) == nil ? address : nil)
         if let known, known != name {
-            // Read the configuration files again, now with the address as the host name. Other `Host` blocks may match
-            // the address.
+            // Read the configuration files again, now with the address as the host name. Other `Host` blocks might
+            // match the address.
             (lookup.name, lookup.fixedHost) = (known, known)
             try lookup.read(sources)
         }
@@ -86,7 +86,7 @@ extension ResolvedSSHHost.Proxy {
     }
 }
 
-extension SSHConfigSystemAccess {
+extension SSHConfigLocalEnvironment {
     /// True if the installed `ssh` includes the jump host in its connection hash (`%C`), as OpenSSH does since 9.6.
     var includesJumpHostInHash: Bool {
         guard let version = sshVersion(), let start = version.firstRange(of: "OpenSSH_") else { return true }

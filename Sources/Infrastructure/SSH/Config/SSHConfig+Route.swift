@@ -14,15 +14,18 @@ extension SSHConfig {
         try route(to: host, passed: [])
     }
 
-    private struct VisitedHost: Hashable {
+    private struct ProxyJumpLoopDetectionKey: Hashable {
         let name: String
         let port: Int
         let user: String
         let proxy: ResolvedSSHHost.Proxy
     }
 
-    private func route(to host: ResolvedSSHHost, passed: [VisitedHost]) throws(SSHConfigError) -> SSHProxyChain {
-        let visited = VisitedHost(name: host.name, port: host.port, user: host.user, proxy: host.proxy)
+    private func route(
+        to host: ResolvedSSHHost,
+        passed: [ProxyJumpLoopDetectionKey]
+    ) throws(SSHConfigError) -> SSHProxyChain {
+        let visited = ProxyJumpLoopDetectionKey(name: host.name, port: host.port, user: host.user, proxy: host.proxy)
         if passed.contains(visited) {
             let names = (passed.drop { $0 != visited } + [visited]).map(\.name).joined(separator: " through ")
             let fix = "write `ProxyJump none` in a `Host \(host.name)` block above the others"

@@ -4,14 +4,14 @@
 /// named explicitly replaces both.
 package struct SSHConfig: Sendable {
     /// A top-level configuration file with all files that it includes.
-    struct RootFile: Sendable {
+    struct TopLevelConfigFile: Sendable {
         let statements: [SSHConfigStatement]
         /// False for the system file, `/etc/ssh/ssh_config`.
         let isUserConfig: Bool
     }
 
-    let sources: [RootFile]
-    let environment: SSHConfigSystemAccess
+    let sources: [TopLevelConfigFile]
+    let environment: SSHConfigLocalEnvironment
     /// The file that is read instead of the default files. Nil if the default files are read.
     let file: String?
 
@@ -21,19 +21,19 @@ package struct SSHConfig: Sendable {
     ///
     /// - Parameter file: a file to read instead of the default files, as with `ssh -F`. `none` reads no file.
     /// - Throws: ``SSHConfigError`` for a line that `ssh` would also reject.
-    package init(file: String? = nil, _ environment: SSHConfigSystemAccess) throws(SSHConfigError) {
+    package init(file: String? = nil, _ environment: SSHConfigLocalEnvironment) throws(SSHConfigError) {
         self.file = file
         self.environment = environment
         let files =
             file.map { $0.lowercased() == "none" ? [] : [$0] } ?? [
                 "\(environment.home)/.ssh/config", Self.systemFile,
             ]
-        var sources: [RootFile] = []
+        var sources: [TopLevelConfigFile] = []
         for path in files {
             let isUsers = path != Self.systemFile
             var reader = SSHConfigReader(environment, isUserConfig: isUsers)
             let statements = try reader.read(path, isNamed: file != nil)
-            sources.append(RootFile(statements: statements, isUserConfig: isUsers))
+            sources.append(TopLevelConfigFile(statements: statements, isUserConfig: isUsers))
         }
         self.sources = sources
     }

@@ -1,7 +1,7 @@
 // Turns the lines of configuration files into statements.
 
 struct SSHConfigReader {
-    private let environment: SSHConfigSystemAccess
+    private let environment: SSHConfigLocalEnvironment
     private let isUserConfig: Bool
     private var includedFileCount = 0
 
@@ -11,7 +11,7 @@ struct SSHConfigReader {
     /// almost forever.
     private static let maxIncludedFiles = 4_096
 
-    init(_ environment: SSHConfigSystemAccess, isUserConfig: Bool) {
+    init(_ environment: SSHConfigLocalEnvironment, isUserConfig: Bool) {
         self.environment = environment
         self.isUserConfig = isUserConfig
     }
@@ -63,7 +63,7 @@ struct SSHConfigReader {
                 throw SSHConfigError(location: location, text: error.text)
             }
         case "include":
-            // Since OpenSSH 9.9, an included file's name may contain variables or tokens such as `%h`. Read such a file
+            // Since OpenSSH 9.9, an included file's name can contain variables or tokens such as `%h`. Read such a file
             // later, when the server is known.
             guard words.contains(where: { $0.contains("%") || $0.contains("${") }) else {
                 return .include(try include(words, location, depth))

@@ -8,7 +8,7 @@ struct SSHConfigResolver {
         let isUserConfig: Bool
     }
 
-    let environment: SSHConfigSystemAccess
+    let environment: SSHConfigLocalEnvironment
     /// The server's name as the user wrote it.
     let originalName: String
     /// The name to compare with `Host` patterns. The first pass uses the name as the user wrote it. A second pass uses
@@ -28,7 +28,7 @@ struct SSHConfigResolver {
     private let hasExplicitUser: Bool
 
     /// Whether the lines of a `Host` or `Match` block apply.
-    private enum BlockState {
+    private enum HostBlockMatchResult {
         case off
         case on
         /// Evenkeel cannot evaluate the condition of this `Match` block. The error is thrown only if the block would
@@ -41,7 +41,7 @@ struct SSHConfigResolver {
     /// Creates a resolver for the server `name`.
     ///
     /// - Parameter settings: options that override all configuration files, like the command line of `ssh`.
-    init(_ name: String, _ settings: [SSHConfigSetting], _ environment: SSHConfigSystemAccess) {
+    init(_ name: String, _ settings: [SSHConfigSetting], _ environment: SSHConfigLocalEnvironment) {
         originalName = name
         self.name = name
         self.environment = environment
@@ -49,9 +49,9 @@ struct SSHConfigResolver {
         for setting in settings { apply(setting, isUserConfig: true) }
     }
 
-    mutating func read(_ sources: [SSHConfig.RootFile]) throws(SSHConfigError) {
+    mutating func read(_ sources: [SSHConfig.TopLevelConfigFile]) throws(SSHConfigError) {
         for source in sources {
-            var state = BlockState.on
+            var state = HostBlockMatchResult.on
             try applyStatements(source.statements, &state, within: .on, isUserConfig: source.isUserConfig)
         }
     }
@@ -62,8 +62,8 @@ struct SSHConfigResolver {
     ///   line applies.
     private mutating func applyStatements(
         _ statements: [SSHConfigStatement],
-        _ state: inout BlockState,
-        within outer: BlockState,
+        _ state: inout HostBlockMatchResult,
+        within outer: HostBlockMatchResult,
         isUserConfig: Bool
     ) throws(SSHConfigError) {
         for statement in statements {
@@ -135,8 +135,8 @@ struct SSHConfigResolver {
     private mutating func evaluateMatch(
         _ criteria: [SSHMatchCriterion],
         _ location: SSHConfigLocation,
-        within outer: BlockState
-    ) throws(SSHConfigError) -> BlockState {
+        within outer: HostBlockMatchResult
+    ) throws(SSHConfigError) -> HostBlockMatchResult {
         var state = outer
         for criterion in criteria {
             if case .final = criterion.kind, !isFinalPass { wantsFinalPass = true }

@@ -106,7 +106,7 @@ final class LibSSH2Session: SSHChannelProvider {
     func authenticate(user: String, with signer: some LibSSH2Signer) -> NonBlockingResult<Void> {
         if !isLoggingIn {
             let banner = libssh2_session_banner_get(raw).map { String(cString: $0) } ?? ""
-            buffers.authWorkaround = LibSSH2AuthWorkaround(offering: signer.offeredKey, serverBanner: banner)
+            buffers.authWorkaround = LibSSH2AlgorithmNameWorkaround(offering: signer.offeredKey, serverBanner: banner)
         }
         let step = step(signer.authenticate(user, raw, buffers.authWorkaround))
         if case .wouldBlock = step { isLoggingIn = true } else { (isLoggingIn, buffers.authWorkaround) = (false, nil) }

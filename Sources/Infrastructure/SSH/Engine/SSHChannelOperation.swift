@@ -7,7 +7,7 @@ protocol SSHChannelOperation: AnyObject {
     /// (sshd_config(5)).
     var isCommand: Bool { get }
     var stage: SSHChannelState { get }
-    /// True if the result of the command or stream is known. Its SSH channel may still be open.
+    /// True if the result of the command or stream is known. Its SSH channel might still be open.
     var isFinished: Bool { get }
     /// The timer that ends the command or stream at its timeout.
     var timeoutTask: Scheduled<Void>? { get set }

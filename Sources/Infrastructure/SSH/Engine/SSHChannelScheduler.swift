@@ -89,7 +89,7 @@ final class SSHChannelScheduler {
     /// Handles the server's refusal to open a channel for `job`.
     ///
     /// Usually too many channels are open, so the job waits for one to close. If none is open, the job retries a few
-    /// times, because the server may still be cleaning up.
+    /// times, because the server might still be cleaning up.
     private func handleRefusal(_ job: any SSHChannelOperation, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
         let sessions = open.count(where: \.isCommand)
         guard sessions == 0 else {

@@ -4,7 +4,7 @@ import NIOCore
 
 /// An operation on an SSH session, such as the handshake or a login. libssh2 allows only one such operation at a time
 /// on a session.
-protocol SSHSessionOperation: AnyObject {
+protocol NonBlockingLibSSH2Operation: AnyObject {
     /// Advances as far as the received bytes allow. Returns true when finished.
     func advance(_ session: LibSSH2Session) -> Bool
     /// Aborts the operation with this error.
@@ -13,7 +13,7 @@ protocol SSHSessionOperation: AnyObject {
 
 /// Repeats a non-blocking call, such as the handshake or a login, until it is done. Passes the result to the waiting
 /// caller.
-final class SSHConnectionSetupOperation<Value: Sendable>: SSHSessionOperation {
+final class SSHConnectionSetupOperation<Value: Sendable>: NonBlockingLibSSH2Operation {
     private let promise: EventLoopPromise<Value>
     private let step: (LibSSH2Session) -> NonBlockingResult<Result<Value, SSHError>>
     private let mapError: (LibSSH2Error, LibSSH2Session) -> SSHError

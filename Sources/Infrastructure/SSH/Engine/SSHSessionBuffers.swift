@@ -19,7 +19,7 @@ final class SSHSessionBuffers {
     var handshakeParser: SSHHandshakeParser?
 
     /// Corrects the algorithm names in the login packet that libssh2 is writing. Needed only for libssh2 before 1.11.
-    var authWorkaround: LibSSH2AuthWorkaround?
+    var authWorkaround: LibSSH2AlgorithmNameWorkaround?
 
     /// True while the underlying connection cannot take more data, so that writing should pause.
     var isCongested = false

@@ -16,7 +16,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
     var onEnd: (() -> Void)?
     let jobs: SSHChannelScheduler
     private var session: (any SSHChannelProvider)?
-    private var setup: [any SSHSessionOperation] = []
+    private var setup: [any NonBlockingLibSSH2Operation] = []
     private var isDriving = false
     private var needsAnotherPass = false
     private var isTransportClosed = false
@@ -166,8 +166,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
         guard let first = setup.first, let session = session as? LibSSH2Session, first.advance(session) else {
             return false
         }
-        // Remove the finished operation from the queue. The queue may already be empty, because the operation's
-        // callback may have closed the connection.
+        // Remove the finished operation from the queue. The queue might already be empty, because the operation's
+        // callback might have closed the connection.
         if !setup.isEmpty { setup.removeFirst() }
         return true
     }

@@ -10,7 +10,7 @@ final class RemoteShell {
         let status: Int?
     }
 
-    let input: RemoteShellWriter
+    let input: RemoteShellStdinWriter
     private let output: AsyncThrowingStream<ByteBuffer, any Error>
     private var unread = ByteBuffer()
 
@@ -22,7 +22,7 @@ final class RemoteShell {
     init(on connection: SSHConnection, variables: [String: String], limit: Duration) async throws {
         let (output, arrivals) = AsyncThrowingStream<ByteBuffer, any Error>.makeStream()
         self.output = output
-        input = try await RemoteShellWriter(on: connection, arrivals)
+        input = try await RemoteShellStdinWriter(on: connection, arrivals)
         let values = variables.map { "\($0)='\($1.unicodeScalars.map { $0 == "'" ? #"'\''"# : "\($0)" }.joined())'" }
         // Ask the shell for a first reply (`printf '\0'`). Reading that reply also discards any output of the user's
         // shell startup files.
@@ -64,15 +64,15 @@ final class RemoteShell {
 }
 
 /// Writes to a remote shell. Can be used while another task reads the shell's output.
-struct RemoteShellWriter: Sendable {
+struct RemoteShellStdinWriter: Sendable {
     let connection: SSHConnection
-    private let channel: NIOLoopBound<RemoteShellStreamAdapter>
+    private let channel: NIOLoopBound<RemoteShellAsyncIOBridge>
 
-    fileprivate init(on connection: SSHConnection, _ arrivals: RemoteShellStreamAdapter.OutputContinuation) async throws
+    fileprivate init(on connection: SSHConnection, _ arrivals: RemoteShellAsyncIOBridge.OutputContinuation) async throws
     {
         self.connection = connection
         channel = try await connection.loop.submit {
-            let (engine, channel) = (connection.driver.value, RemoteShellStreamAdapter(connection.endpoint, arrivals))
+            let (engine, channel) = (connection.driver.value, RemoteShellAsyncIOBridge(connection.endpoint, arrivals))
             let stream = SSHByteStream(id: connection.nextID(), to: .command("sh -s"), on: engine, consumer: channel)
             channel.stream = stream
             engine.start(stream)
@@ -99,7 +99,7 @@ struct RemoteShellWriter: Sendable {
 }
 
 /// Connects the shell's SSH stream to async code. Use it only on the connection's event loop.
-private final class RemoteShellStreamAdapter: SSHStreamConsumer {
+private final class RemoteShellAsyncIOBridge: SSHStreamConsumer {
     typealias OutputContinuation = AsyncThrowingStream<ByteBuffer, any Error>.Continuation
 
     var stream: SSHByteStream?

@@ -9,7 +9,7 @@ extension SSHConnection {
     /// resumed. If `target` already has this content, only its permissions are set.
     ///
     /// - Parameter target: absolute, or relative to the login folder.
-    /// - Throws: ``SSHError``, or `CancellationError`. The partial file may remain, unless the disk is full.
+    /// - Throws: ``SSHError``, or `CancellationError`. The partial file might remain, unless the disk is full.
     package func upload(
         _ file: LocalFileToUpload,
         to target: String,
@@ -124,7 +124,7 @@ private struct FileUpload {
     /// Returns the script that writes an upload to the partial file on the server, and prints the file's size every
     /// second.
     ///
-    /// - It writes at `offset` instead of appending, because an interrupted upload may still be writing.
+    /// - It writes at `offset` instead of appending, because an interrupted upload might still be writing.
     /// - It discards its input after a failure, because the shell would run that input as commands.
     /// - It uses descriptor 3, because Bash 5.2 turns `1<>` into `0<>` inside `$(…)`.
     /// - It checks the size and `df`, because BusyBox's `head` does not report a full disk.
@@ -150,7 +150,7 @@ private struct FileUpload {
     private static func send(
         _ file: LocalFileToUpload,
         from start: UInt64,
-        to input: RemoteShellWriter,
+        to input: RemoteShellStdinWriter,
         _ limiter: TransferRateLimiter
     ) async {
         var limiter = limiter

@@ -14,7 +14,7 @@ extension SSHConnection {
     private func openStream(to host: String, port: Int, limit: Duration) async throws {
         let id = nextID()
         try await perform { (engine: SSHSessionDriver, promise: EventLoopPromise<Void>) in
-            let observer = StreamOpenObserver(promise)
+            let observer = SSHForwardingProbe(promise)
             let stream = SSHByteStream(id: id, to: .address(host: host, port: port), on: engine, consumer: observer)
             observer.stream = stream
             engine.start(stream, limit: limit, timeout: SSHError.timedOut(engine.endpoint, .forwarding, after: limit))
@@ -25,7 +25,7 @@ extension SSHConnection {
 }
 
 /// Reports whether a stream opens, then closes it. Use it only on the session's event loop.
-private final class StreamOpenObserver: SSHStreamConsumer {
+private final class SSHForwardingProbe: SSHStreamConsumer {
     weak var stream: SSHByteStream?
     private var promise: EventLoopPromise<Void>?
 

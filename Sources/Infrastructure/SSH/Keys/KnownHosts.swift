@@ -63,7 +63,7 @@ package struct KnownHosts: Sendable {
     /// Checks a server's host key.
     ///
     /// As in OpenSSH, an entry without a port is trusted for all ports. But on a port other than 22, that entry never
-    /// causes a mismatch. Another SSH server may run there.
+    /// causes a mismatch. Another SSH server might run there.
     package func verify(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
         let listed = entries(for: Self.name(host: host, port: port))
         let bareHostEntries = port == 22 ? [] : entries(for: host)

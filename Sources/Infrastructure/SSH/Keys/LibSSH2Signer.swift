@@ -12,8 +12,8 @@ protocol LibSSH2Signer: AnyObject {
 /// Gives libssh2's C signing callback access to the `LibSSH2Signer`.
 private final class LibSSH2SignerContext {
     let signer: any LibSSH2Signer
-    let patch: LibSSH2AuthWorkaround?
-    init(_ signer: any LibSSH2Signer, _ patch: LibSSH2AuthWorkaround?) {
+    let patch: LibSSH2AlgorithmNameWorkaround?
+    init(_ signer: any LibSSH2Signer, _ patch: LibSSH2AlgorithmNameWorkaround?) {
         (self.signer, self.patch) = (signer, patch)
     }
 }
@@ -21,7 +21,7 @@ private final class LibSSH2SignerContext {
 extension LibSSH2Signer {
     /// Starts or continues the login of `user` with this key, without blocking. `workaround` is needed only for old
     /// libssh2 versions.
-    func authenticate(_ user: String, _ session: OpaquePointer, _ workaround: LibSSH2AuthWorkaround?) -> CInt {
+    func authenticate(_ user: String, _ session: OpaquePointer, _ workaround: LibSSH2AlgorithmNameWorkaround?) -> CInt {
         guard let workaround else {
             return offeredKey.blob.withUnsafeBufferPointer {
                 authenticate(user, session, $0, LibSSH2SignerContext(self, nil))
@@ -80,7 +80,7 @@ extension LibSSH2SignerContext {
 }
 
 /// Parses the data that a client signs to log in (RFC 4252, section 7).
-enum SSHLoginRequestParser {
+enum SSHUserAuthPacketParser {
     /// Reads the algorithm name from an SSH login request. The name follows the session ID, message number, user,
     /// service, method and a Boolean.
     static func algorithm(in data: UnsafeRawBufferPointer) -> String? {

@@ -50,7 +50,7 @@ struct CachedSSHSigningKey: Sendable {
     /// Signs the data in SSH format. An ECDSA signature consists of two numbers (RFC 5656, section 3.1.2).
     func signature(of data: UnsafeRawBufferPointer) -> [UInt8]? {
         let hash: SigningKey.HashAlgorithm =
-            switch SSHLoginRequestParser.algorithm(in: data) {
+            switch SSHUserAuthPacketParser.algorithm(in: data) {
             case .some(let name) where name.hasPrefix("rsa-sha2-512"): .sha512
             case .some(let name) where name.hasPrefix("rsa-sha2-256"): .sha256
             default: .sha1

@@ -117,7 +117,7 @@ final class SSHAgentConnection: ChannelInboundHandler {
     /// Returns the flags that select the agent's RSA hash function. It must match the algorithm in the login request
     /// `data` (RFC 8332).
     private static func flags(forSigning data: ByteBuffer) -> UInt32 {
-        let algorithm = data.withUnsafeReadableBytes { SSHLoginRequestParser.algorithm(in: $0) } ?? ""
+        let algorithm = data.withUnsafeReadableBytes { SSHUserAuthPacketParser.algorithm(in: $0) } ?? ""
         return algorithm.hasPrefix("rsa-sha2-256") ? 2 : algorithm.hasPrefix("rsa-sha2-512") ? 4 : 0
     }
 

@@ -22,8 +22,8 @@ extension SSHPublicKey {
 }
 
 extension SSHPrivateKey {
-    /// Returns the public key from an SSH identity file, or else from its `.pub` file. The identity file may be missing
-    /// if an agent holds the private key.
+    /// Returns the public key from an SSH identity file, or else from its `.pub` file. The identity file might be
+    /// missing if an agent holds the private key.
     package static func publicKey(of path: String) -> SSHPublicKey? {
         if let key = tryOrLog({ try publicInfo(path).publicKey }) { return key }
         for file in [path, path + ".pub"] {

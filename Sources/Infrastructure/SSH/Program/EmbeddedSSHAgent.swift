@@ -95,7 +95,7 @@ final class EmbeddedSSHAgent {
             return .failed(.noKey)
         }
         return data.withUnsafeReadableBytes { bytes in
-            guard let name = SSHLoginRequestParser.algorithm(in: bytes) else { return .failed(.noKey) }
+            guard let name = SSHUserAuthPacketParser.algorithm(in: bytes) else { return .failed(.noKey) }
             let isCertificate = name.hasSuffix(SSHUserCertificate.suffix)
             return signer.sign(bytes).map { signature in
                 var answer = ByteBuffer()

@@ -30,7 +30,7 @@ extension SSHConnection {
         _ files: OpenSSHTempFiles,
         _ keys: SSHLoginKeys,
         _ hostKeys: HostKeyPolicy
-    ) async throws -> NIOLoopBound<HostKeyCheckingRelay> {
+    ) async throws -> NIOLoopBound<HostKeyVerifyingSSHProxy> {
         let (endpoint, loop, timeouts) = (route.endpoint, route.loop, route.timeouts)
         let agent = try await loop.submit { NIOLoopBound(EmbeddedSSHAgent(keys), eventLoop: loop) }.get()
         let (tried, identities) = try await loop.submit { (agent.value.triedCredentials, agent.value.keyFiles) }.get()
@@ -39,7 +39,7 @@ extension SSHConnection {
         let listener = try await EmbeddedSSHAgent.listen(agent, at: files.agentSocket, on: loop)
         defer { listener.close(promise: nil) }
         let relay = try await route.open { loop in
-            let relay = HostKeyCheckingRelay(endpoint, on: loop) { key in
+            let relay = HostKeyVerifyingSSHProxy(endpoint, on: loop) { key in
                 // If the server sends a host certificate instead of a plain key, skip Evenkeel's check. The `ssh`
                 // program checks host certificates itself.
                 guard !key.type.hasSuffix(SSHUserCertificate.suffix) else { return }
@@ -69,7 +69,7 @@ extension SSHConnection {
     /// connection ends the `ssh` process.
     private static func open(
         _ master: String,
-        of relay: NIOLoopBound<HostKeyCheckingRelay>
+        of relay: NIOLoopBound<HostKeyVerifyingSSHProxy>
     ) async throws -> SSHConnection {
         let loop = relay.eventLoop
         let engine = try await loop.flatSubmit {

@@ -72,7 +72,7 @@ private struct LineLogHandler: LogHandler {
             guard case .stringConvertible(let duration as Duration) = value else { return "\(value)" }
             return LogLine.text(of: duration)
         }
-        fields["error"] = event.error.map(ErrorSummary.text)
+        fields["error"] = event.error.map(RedactedErrorFormatter.text)
         let line = LogLine(
             time: Date(),
             process: getpid(),

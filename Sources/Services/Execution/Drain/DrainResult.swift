@@ -15,7 +15,7 @@ package struct DrainResult: Encodable, Sendable {
     var seconds: Double
     /// The orchestrator's own words for pods, PDBs and so on, for use in messages. For example, Docker Swarm calls a
     /// pod a task.
-    private let terms: OrchestratorWording
+    private let terms: PlatformSpecificTerminology
 
     private enum CodingKeys: CodingKey {
         case apiVersion, kind, node, podsGone, podsDeleted, refusals, seconds
@@ -23,9 +23,9 @@ package struct DrainResult: Encodable, Sendable {
 
     package init(
         _ node: String,
-        _ events: [RecordedEvent],
+        _ events: [TimestampedRunEvent],
         since start: Instant,
-        in terms: OrchestratorWording = OrchestratorWording()
+        in terms: PlatformSpecificTerminology = PlatformSpecificTerminology()
     ) {
         (self.node, self.terms) = (node, terms)
         podsGone = events.compactMap { if case .podGone(_, let pod, _) = $0.event { "\(pod)" } else { nil } }

@@ -9,7 +9,7 @@ package import Support
 package struct NodeDrain: Sendable {
     package let record: RunMetadata
     /// The input for the run's state machine.
-    package let spec: RunSpec
+    package let spec: RunStateMachineConfiguration
     private let node: String
     private let plan: Plan
     private let timeout: Duration
@@ -21,7 +21,7 @@ package struct NodeDrain: Sendable {
     ///   - podTimeout: for one pod to terminate. If nil, only `timeout` applies.
     package init(_ node: String, _ plan: Plan, as record: RunMetadata, timeout: Duration, podTimeout: Duration?) {
         (self.node, self.plan, self.record, self.timeout) = (node, plan, record, timeout)
-        spec = RunSpec(
+        spec = RunStateMachineConfiguration(
             waves: [plan.wave(draining: node)],
             steps: [:],
             defaultBudget: plan.policy.defaultBudget,
@@ -38,7 +38,7 @@ package struct NodeDrain: Sendable {
         journal: any RunJournal,
         time: any WallClock,
         wasCordoned: Bool,
-        report: @escaping @Sendable (RunUpdate) -> Void
+        report: @escaping @Sendable (RunProgressUpdate) -> Void
     ) -> RunExecutor {
         let proof = LiveWaveValidator(
             policy: plan.policy,
@@ -48,8 +48,8 @@ package struct NodeDrain: Sendable {
             drainLimit: timeout
         )
         return RunExecutor(
-            RunSetup(run: record, spec: spec, jobs: [:]),
-            control: ManualDrainClient(
+            RunExecutorConfiguration(run: record, spec: spec, jobs: [:]),
+            control: ManualDrainClusterClient(
                 base: control,
                 node: node,
                 user: record.startedBy,
@@ -115,7 +115,7 @@ private struct NoOpNodeShell: NodeShell {
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        stepGuard: StepGuard
+        stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         throw UserError("\(node.node): a drain has no steps")
     }

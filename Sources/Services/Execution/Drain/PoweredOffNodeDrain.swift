@@ -38,7 +38,7 @@ package struct PoweredOffNodeDrain: Sendable {
             createdAt: time.now,
             waves: [Wave(number: 1, rounds: 1, nodes: [node.name], moves: [])],
             findings: [],
-            bounds: PlanLowerBounds(waves: 1, rounds: 1, evictions: 0)
+            bounds: WaveAndEvictionLowerBounds(waves: 1, rounds: 1, evictions: 0)
         )
         record = try RunMetadata(drainOf: node.name, plan, cluster: cluster, by: person, process: process, at: time.now)
     }

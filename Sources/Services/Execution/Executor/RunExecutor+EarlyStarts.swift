@@ -32,12 +32,12 @@ extension RunExecutor {
     private func safeEarlyStarts(
         among candidates: [String],
         in cluster: WatchedClusterCache
-    ) async throws -> [EarlyStart] {
+    ) async throws -> [NodeDrainableAheadOfSchedule] {
         func nodes(_ phases: Set<NodePhase>) -> [String] {
             stateMachine.nodes.filter { phases.contains($0.value.phase) }.map(\.key).sorted()
         }
         let out = stateMachine.nodes.filter { $0.value.isCordoned || $0.value.phase == .admitted }.map(\.key).sorted()
-        let request = EarlyStartInput(
+        let request = DrainAheadOfScheduleCandidates(
             candidates: candidates.filter { stateMachine.nodes[$0]?.phase == .pending },
             cordoned: out,
             draining: nodes([.admitted, .draining]),
@@ -55,7 +55,10 @@ extension RunExecutor {
     }
 
     /// Returns the health of the workloads that have pods on the node of `earlyStart`.
-    private func health(around earlyStart: EarlyStart, in cluster: WatchedClusterCache) -> [WorkloadHealth] {
+    private func health(
+        around earlyStart: NodeDrainableAheadOfSchedule,
+        in cluster: WatchedClusterCache
+    ) -> [WorkloadHealth] {
         let concerned = Set(cluster.pods(on: earlyStart.node).filter(\.isEvictable).compactMap(\.workload))
         let healthy = cluster.healthyPods
         let waiting = podsWaitingForNode(on: [earlyStart.node], in: cluster, earlyStart.podsLeftPending)

@@ -43,7 +43,7 @@ extension RunExecutor {
         if wave.nodes.isEmpty { return [admission(of: number, in: cluster, [])] }
         let settled = Set(stateMachine.nodes.filter { $0.value.phase == .recovered }.map(\.key))
         let remaining = wave.nodes + stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
-        let question = CachedWaveValidationFailure.ValidationInput(
+        let question = LastFailedWaveSafetyCheck.CheckedWaveAndCluster(
             wave: wave,
             remaining: remaining,
             settled: settled,
@@ -69,7 +69,7 @@ extension RunExecutor {
             }
             return [.replanned(reason: "\(reason): \(difference)", waves: waves)]
         case .blocked(let reason, let fix):
-            lastFailedValidation = CachedWaveValidationFailure(input: question, reason: reason, fix: fix, at: time.now)
+            lastFailedValidation = LastFailedWaveSafetyCheck(input: question, reason: reason, fix: fix, at: time.now)
             return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason, fix: fix)
         }
     }
@@ -104,7 +104,7 @@ extension RunExecutor {
     private func admission(of number: Int, in cluster: WatchedClusterCache, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
         let waiting = podsWaitingForNode(on: stateMachine.currentWave?.nodes ?? [], in: cluster, waiting)
-        // A resumed run may already have evicted pods, so a new count of healthy pods would be too low. If nodes are
+        // A resumed run might already have evicted pods, so a new count of healthy pods would be too low. If nodes are
         // cordoned, keep the earlier counts.
         let before = stateMachine.cordonedNodes.isEmpty ? [:] : stateMachine.healthyPodsAtWaveStart
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
@@ -145,7 +145,7 @@ extension RunExecutor {
                 report(.notice("\(node) was uncordoned during its drain: it is cordoned again"))
                 return [.foundUncordoned(node: node), .cordoned(node: node)]
             case .cordoned, .alreadyOurs:
-                // Ask autoscalers not to remove the node. Ignore errors: the user may lack the permission to write
+                // Ask autoscalers not to remove the node. Ignore errors: the user might lack the permission to write
                 // annotations.
                 if stateMachine.spec.returnsNodes { await tryOrLog { try await control.disableScaleDown(node: node) } }
                 if let wait = stateMachine.jobWaitMessage(on: node) { report(.notice(wait)) }
@@ -291,7 +291,7 @@ extension RunExecutor {
             return refusedError.events
         } catch is PlaybookStepSkippedError {
             return []
-        } catch is StepSupersededError {
+        } catch is SupersededByNewerRunError {
             return try await handleLargerToken(on: node)
         } catch let error where error is CancellationError || error is FatalRunError || error is ClusterAPIError {
             throw error
@@ -334,7 +334,7 @@ extension RunExecutor {
         let next = max(last + 1, time.now.milliseconds)
         guard next - last > 1000 else {
             let reason =
-                "its machine has served a later run, by the record in .evenkeel-locks there: \(StepSupersededError())"
+                "its machine has served a later run, by the record in .evenkeel-locks there: \(SupersededByNewerRunError())"
             return [failure(on: node, reason)]
         }
         fencingToken = next

@@ -10,14 +10,14 @@ extension RunExecutor {
 
     /// Handles an API error during an action. Retries if the API was unreachable.
     ///
-    /// Any other error stops the run in an orderly way, because the API may refuse further requests too.
+    /// Any other error stops the run in an orderly way, because the API might refuse further requests too.
     func handleError(_ error: ClusterAPIError, of effect: RunEffect) async throws {
         if case .unreachable(let reason) = error {
             reportWait(.watchLost(reason: reason))
             DebugLog.retry("run-action", delay: Self.pause, error: error)
             try await time.sleep(until: time.now + Self.pause)
         } else {
-            // Check the Lease first. The API request may have failed because another run has taken the Lease in the
+            // Check the Lease first. The API request might have failed because another run has taken the Lease in the
             // meantime.
             let outcome = await tryOrLog {
                 try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)

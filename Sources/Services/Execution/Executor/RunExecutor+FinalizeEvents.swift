@@ -22,7 +22,7 @@ extension RunExecutor {
     }
 
     /// Returns the playbook script that an earlier Evenkeel process left running on the node, if any.
-    private func leftoverScript(on node: String) async -> RunningScript? {
+    private func leftoverScript(on node: String) async -> RunningScriptProcess? {
         guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node],
             let step = job.steps.dropFirst(stateMachine.nodes[node]?.stepsDone ?? 0).first ?? job.steps.last
         else {
@@ -36,7 +36,7 @@ extension RunExecutor {
     }
 
     /// Stops whatever still runs on a node before its permanent removal, such as Amazon ECS daemon tasks. Normally the
-    /// first playbook step triggers this cleanup, but a removal may have no steps.
+    /// first playbook step triggers this cleanup, but a removal might have no steps.
     private func prepareForRemoval(_ node: String) async throws -> RunEvent {
         do {
             try await control.closeForMaintenance(node: node, owner: setup.run.id)

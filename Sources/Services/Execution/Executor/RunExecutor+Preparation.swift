@@ -44,7 +44,7 @@ extension RunExecutor {
         )
     }
 
-    /// Returns each version in the node's upgrade, including intermediate versions. Each version may need its own
+    /// Returns each version in the node's upgrade, including intermediate versions. Each version might need its own
     /// images and packages.
     private func versions(of node: String) -> [Version?] {
         let versions = stateMachine.spec.waves.filter { $0.nodes.contains(node) }.map(\.version)

@@ -13,8 +13,8 @@ extension RunExecutor {
         }
     }
 
-    /// Deletes the Node object, but only if it is still cordoned by this run. Otherwise the object may belong to a new
-    /// server that has joined the cluster under the same name.
+    /// Deletes the Node object, but only if it is still cordoned by this run. Otherwise the object might belong to a
+    /// new server that has joined the cluster under the same name.
     func delete(_ node: String) async throws -> [RunEvent] {
         guard let nodeReplacement else { return [Self.unsupportedFailure(node, .returning)] }
         if try await nodeReplacement.deleteNode(node, cordonedBy: setup.run.id) { return [.deleted(node: node)] }

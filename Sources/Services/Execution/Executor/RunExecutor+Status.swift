@@ -34,13 +34,13 @@ extension RunExecutor {
         )
     }
 
-    var runningTaskStatus: RunningTaskStatus? {
+    var runningTaskStatus: RunningBetweenWavesTaskStatus? {
         guard let task = stateMachine.runningTask else { return nil }
-        if let wait = stepWaits[task.name] { return RunningTaskStatus(task: task, wait: wait) }
+        if let wait = stepWaits[task.name] { return RunningBetweenWavesTaskStatus(task: task, wait: wait) }
         var step = steps.runningStep(on: task.name)
         // A step that runs once has no other nodes to compare with.
         if task.machine == nil { step?.medianDuration = nil }
-        return RunningTaskStatus(task: task, runningStep: step)
+        return RunningBetweenWavesTaskStatus(task: task, runningStep: step)
     }
 
     private func status(of node: String) -> NodeRunStatus? {

@@ -7,7 +7,7 @@ import Support
 
 /// The safety checks before a script runs on a node, for example that the node is still cordoned.
 ///
-/// They are repeated for each script, because the previous script may have taken a long time.
+/// They are repeated for each script, because the previous script might have taken a long time.
 extension RunExecutor {
     /// A script may start only if the Lease was confirmed within this time. The limit is short, so that the Lease
     /// cannot expire before the script has started.
@@ -18,8 +18,13 @@ extension RunExecutor {
     ///
     /// - Parameter isInService: true if the script runs while the node still has its pods. The checks that the node is
     ///   cordoned and drained are then skipped.
-    func makeStepGuard(for work: String, step: Int, on node: String, isInService: Bool = false) -> StepGuard {
-        StepGuard(
+    func makeStepGuard(
+        for work: String,
+        step: Int,
+        on node: String,
+        isInService: Bool = false
+    ) -> PlaybookStepPermissionCallbacks {
+        PlaybookStepPermissionCallbacks(
             fencingToken: fencingToken.map {
                 ScriptFencingToken(token: $0, stepID: "\(setup.run.id)/\(work)", skipsIfSucceeded: true)
             },
@@ -184,7 +189,7 @@ struct SSHAddressMismatchError: Error, CustomStringConvertible {
 }
 
 extension MachineIdentity {
-    /// True if these IDs, read over SSH, match those in the Node object. Servers made from one image may share a
+    /// True if these IDs, read over SSH, match those in the Node object. Servers made from one image might share a
     /// machine ID, so the boot ID is compared too.
     ///
     /// - Parameter expectsSameBootID: true if the run cannot have rebooted the node yet.

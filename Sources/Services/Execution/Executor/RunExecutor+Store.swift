@@ -10,14 +10,14 @@ extension RunExecutor {
     ///
     /// - Throws: `FatalRunError.takenOver` if another computer has continued this run, or `.journalTruncated` if this
     ///   journal has lost entries.
-    func refuseStaleJournal(_ past: [RecordedEvent]) async throws {
+    func refuseStaleJournal(_ past: [TimestampedRunEvent]) async throws {
         guard let store, let stored = await tryOrLog({ try await store.loadRunState() }) else { return }
         try await rejectIfStale(stored, past)
     }
 
-    private func rejectIfStale(_ stored: StoredRunState, _ past: [RecordedEvent]) async throws {
+    private func rejectIfStale(_ stored: StoredRunState, _ past: [TimestampedRunEvent]) async throws {
         if setup.takesOver { return }
-        guard let state = tryOrLog({ try SharedRunState(text: stored.text) }) else {
+        guard let state = tryOrLog({ try RunStateStoredInCluster(text: stored.text) }) else {
             throw FatalRunError.unreadableCopy
         }
         if state.run.id == setup.run.id, !state.isWritten(by: setup.holder), try await state.isLatest(in: journal) {
@@ -40,14 +40,14 @@ extension RunExecutor {
     /// Prepares to save copies of the run's state in the cluster.
     ///
     /// - Throws: `FatalRunError.takenOver` if another computer has continued this run.
-    func openStore(_ past: [RecordedEvent]) async throws {
+    func openStore(_ past: [TimestampedRunEvent]) async throws {
         guard let store else { return }
         do {
             let stored = try await store.loadRunState()
             if let stored { try await rejectIfStale(stored, past) }
-            let last = stored.flatMap { stored in tryOrLog { try SharedRunState(text: stored.text) } }
+            let last = stored.flatMap { stored in tryOrLog { try RunStateStoredInCluster(text: stored.text) } }
             endedRuns = last?.run.id == setup.run.id ? last?.ended ?? [] : last?.endedRuns ?? []
-            stateWriter = SharedRunStateWriter(store, time: time, version: stored?.version)
+            stateWriter = InClusterRunStateWriter(store, time: time, version: stored?.version)
         } catch let error as ClusterAPIError {
             report(
                 .notice(
@@ -58,8 +58,8 @@ extension RunExecutor {
     }
 
     func saveSharedState(_ event: RunEvent, at instant: Instant) async throws {
-        guard let stateWriter, SharedRunState.mustStore(event) else { return }
-        var state = SharedRunState(
+        guard let stateWriter, RunStateStoredInCluster.mustStore(event) else { return }
+        var state = RunStateStoredInCluster(
             run: setup.storedRun,
             holder: setup.holder,
             user: setup.session?.user ?? setup.run.startedBy,

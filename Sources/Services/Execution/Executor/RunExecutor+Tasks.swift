@@ -11,7 +11,7 @@ extension RunExecutor {
     /// Runs the remaining steps of the task.
     ///
     /// - Returns: the event that ends the task. Empty if the task was interrupted, and can be continued.
-    func run(_ task: RunTask) async throws -> [RunEvent] {
+    func run(_ task: BetweenWavesTask) async throws -> [RunEvent] {
         guard let job = job(for: task) else {
             return [.taskFailed(task: task, reason: "the playbook does not have it")]
         }
@@ -38,7 +38,7 @@ extension RunExecutor {
             return refusedError.events
         } catch is PlaybookStepSkippedError {
             return []
-        } catch is StepSupersededError {
+        } catch is SupersededByNewerRunError {
             return try await handleLargerToken(on: task.name)
         } catch let error where error is CancellationError || error is FatalRunError || error is ClusterAPIError {
             throw error
@@ -48,7 +48,7 @@ extension RunExecutor {
     }
 
     /// Returns the steps of the task, with the variables of its version.
-    func job(for task: RunTask) -> NodePlaybookSteps? {
+    func job(for task: BetweenWavesTask) -> NodePlaybookSteps? {
         let isOfTask = { (step: PlaybookStep) in task.machine != nil || step.name == task.name }
         let candidates = task.machine == nil ? setup.onceJobs : [setup.jobs[task.name]].compactMap(\.self)
         guard var job = candidates.first(where: { $0.steps.contains(where: isOfTask) }) else { return nil }
@@ -60,7 +60,7 @@ extension RunExecutor {
     /// Asks a machine whether it needs maintenance. Before its first work, also prepares it for the remaining versions.
     ///
     /// - Returns: the event that ends the task before its first step. Nil if the task may start.
-    private func prepare(_ task: RunTask, _ job: NodePlaybookSteps) async throws -> RunEvent? {
+    private func prepare(_ task: BetweenWavesTask, _ job: NodePlaybookSteps) async throws -> RunEvent? {
         let tasksOfMachine = stateMachine.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
         let isFirstWork = tasksOfMachine.allSatisfy { stateMachine.progress(of: $0).startedAt == nil }
         if task.machine != nil, isFirstWork, let reason = setup.unreachableNodes[task.name] {
@@ -88,7 +88,7 @@ extension RunExecutor {
 
     private func performStep(
         _ index: Int,
-        of task: RunTask,
+        of task: BetweenWavesTask,
         _ job: NodePlaybookSteps
     ) async throws -> PlaybookStepResult {
         let stepGuard = makeStepGuard(for: task, step: index)
@@ -107,7 +107,7 @@ extension RunExecutor {
 
     /// Creates the safety checks that run before each script of a task (work between waves). If the task maintains a
     /// machine, the etcd quorum is checked too.
-    private func makeStepGuard(for task: RunTask, step: Int) -> StepGuard {
+    private func makeStepGuard(for task: BetweenWavesTask, step: Int) -> PlaybookStepPermissionCallbacks {
         var stepGuard = makeStepGuard(
             for: "task/\(task.scriptID)/\(step)",
             step: step,
@@ -117,7 +117,7 @@ extension RunExecutor {
         let hasChangedAnything = Atomic(false)
         stepGuard.requestPermission = { [check = stepGuard.requestPermission] in
             try await check()
-            // A skip may have ended the step's `check`. The step must not start then, but an `undo` may still run.
+            // A skip might have ended the step's `check`. The step must not start then, but an `undo` may still run.
             let isFirstChange = !hasChangedAnything.exchange(true, ordering: .relaxed)
             if isFirstChange, await !self.shouldRunSteps(on: task.name) { throw PlaybookStepSkippedError() }
         }
@@ -165,7 +165,7 @@ extension RunExecutor {
     }
 }
 
-extension RunTask {
+extension BetweenWavesTask {
     /// The ID of this task's scripts. A machine stores the ID of the last script it ran.
     fileprivate var scriptID: String {
         // That record drops spaces, so they are encoded.

@@ -6,7 +6,7 @@ package import Support
 /// Executes a run by driving the run's state machine. The state machine requests actions (effects), such as a cordon or
 /// an eviction. The executor writes each intended change to the journal, performs the action, and records the outcome.
 package actor RunExecutor {
-    let setup: RunSetup
+    let setup: RunExecutorConfiguration
     let control: any ClusterMaintenanceAPI
     /// Checks that the API still answers, because a watch can hang without an error. Nil if the watch always reports
     /// its failures.
@@ -22,7 +22,7 @@ package actor RunExecutor {
     let quorum: (any QuorumChecker)?
     let probePods: (any ProbePodAPI)?
     let switchOver: PrimarySwitchover?
-    let report: @Sendable (RunUpdate) -> Void
+    let report: @Sendable (RunProgressUpdate) -> Void
     /// Waits until a burst of inputs is fully queued, so that the state machine decides once for all of them.
     private let waitForPendingInputs: @Sendable () async -> Void
 
@@ -30,7 +30,7 @@ package actor RunExecutor {
     var healthSampler = WorkloadHealthSampler()
     private var readiness = NodeReadyConditionTracker()
     var waitThrottle = WaitMessageThrottle()
-    private var conditions: MaintenanceConditions
+    private var conditions: MaintenanceNodeConditionTracker
     /// A compact form of the run's events. It is stored in the cluster, so that another computer can continue the run.
     var checkpoint = RunCheckpoint()
     var waits = CurrentWaitReasons()
@@ -38,20 +38,20 @@ package actor RunExecutor {
     /// is resumed.
     var stepWaits: [String: WaitDescription] = [:]
     /// How far the run had progressed at the moment when this Evenkeel process started or resumed it.
-    var start: RunStatus.SessionStart?
+    var start: RunStatus.ProgressAtStartOrResume?
     nonisolated let steps = RunningStepTracker()
-    var stateWriter: SharedRunStateWriter?
+    var stateWriter: InClusterRunStateWriter?
     /// The last failed validation of the next wave. Kept only in memory.
-    var lastFailedValidation: CachedWaveValidationFailure?
+    var lastFailedValidation: LastFailedWaveSafetyCheck?
     /// Why the next wave failed its validation. Kept only in memory.
     var validationFailureReason: String?
     var hasReportedPreparation = false
-    /// The UIDs of database pods that have handed their primary role over to another pod. Their labels may still mark
+    /// The UIDs of database pods that have handed their primary role over to another pod. Their labels might still mark
     /// them as primary. Kept only in memory.
     var formerPrimaries: Set<String> = []
     /// All nodes seen so far, used to detect nodes that join the cluster. Nil before the first snapshot.
     var knownNodes: Set<String>?
-    var watchFreshness = WatchFreshness()
+    var watchFreshness = WatchStalenessTracker()
     var lease = RunLeaseState.held
     /// When the API last confirmed that this run holds the Lease. Kept only in memory.
     var leaseConfirmedAt = Instant(milliseconds: 0)
@@ -67,7 +67,7 @@ package actor RunExecutor {
     private var ticks: [Instant] = []
 
     package init(
-        _ setup: RunSetup,
+        _ setup: RunExecutorConfiguration,
         control: any ClusterMaintenanceAPI,
         livenessCheck: (@Sendable () async throws -> Void)? = nil,
         shell: any NodeShell,
@@ -82,7 +82,7 @@ package actor RunExecutor {
         probePods: (any ProbePodAPI)? = nil,
         switchOver: PrimarySwitchover? = nil,
         waitForPendingInputs: @escaping @Sendable () async -> Void = {},
-        report: @escaping @Sendable (RunUpdate) -> Void
+        report: @escaping @Sendable (RunProgressUpdate) -> Void
     ) {
         self.waitForPendingInputs = waitForPendingInputs
         self.setup = setup
@@ -103,14 +103,14 @@ package actor RunExecutor {
         var spec = setup.spec
         spec.run = setup.run.id
         stateMachine = RunStateMachine(spec)
-        conditions = MaintenanceConditions(of: setup.run.id)
+        conditions = MaintenanceNodeConditionTracker(of: setup.run.id)
     }
 
-    private let inputQueue = InputQueue()
+    private let inputQueue = RunExecutorMessageQueue()
     /// Signals each request to stop, such as Ctrl-C.
-    let stop = StopOrSkipNotifier()
+    let stop = StopOrSkipRequestBroadcaster()
     /// Signals each request of a user to skip a node.
-    let skips = StopOrSkipNotifier()
+    let skips = StopOrSkipRequestBroadcaster()
     /// How often a user has asked to skip each node, by node name. Kept only in memory.
     var skipRequests: [String: Int] = [:]
     /// The delay before the next attempt to acquire a Lease that another run holds.
@@ -120,7 +120,7 @@ package actor RunExecutor {
     ///
     /// - Throws: `FatalRunError` if another run holds the Lease or the journal is outdated, and errors from the backend
     ///   and the journal.
-    package func run() async throws -> RunConclusion {
+    package func run() async throws -> RunFinalStatus {
         let past = try await journal.events(of: setup.run.id)
         try await refuseStaleJournal(past)
         try await takeLease()
@@ -151,7 +151,7 @@ package actor RunExecutor {
     }
 
     /// Halts the run because the API is unreachable or refuses its requests. A later process can resume the run.
-    private func halt(because error: ClusterAPIError) async throws -> RunConclusion {
+    private func halt(because error: ClusterAPIError) async throws -> RunFinalStatus {
         let code: HaltReasonCode = if case .unreachable = error { .clusterUnreachable } else { .other }
         try await recordEvent(.halted(reason: "\(error)", code: code))
         await tryOrLog { try await control.releaseLease(holder: setup.holder) }
@@ -160,8 +160,8 @@ package actor RunExecutor {
 
     /// Keeps the journal's timestamps from going backwards if the system clock is set back. Maintenance windows and
     /// expiry dates still use the system clock.
-    private func useMonotonicTime(after past: [RecordedEvent]) {
-        let steady = JournalAlignedClock(time, notBefore: past.map(\.at).max())
+    private func useMonotonicTime(after past: [TimestampedRunEvent]) {
+        let steady = MonotonicJournalClock(time, notBefore: past.map(\.at).max())
         time = steady
         stateMachine = RunStateMachine(stateMachine.spec.convertedToRunClock(aheadBy: steady.ahead))
         if steady.ahead <= .seconds(60) { return }
@@ -238,8 +238,8 @@ package actor RunExecutor {
     /// Runs the main loop and its background tasks.
     ///
     /// A `DiscardingTaskGroup` frees finished tasks, which would otherwise cost 0.5 MiB for each node.
-    private func runMainLoop() async throws -> RunConclusion {
-        try await withDiscardingTaskGroup { group -> Result<RunConclusion, any Error> in
+    private func runMainLoop() async throws -> RunFinalStatus {
+        try await withDiscardingTaskGroup { group -> Result<RunFinalStatus, any Error> in
             group.addTask { await tryOrLog { try await self.watchCluster() } }
             group.addTask { await tryOrLog { try await self.renewLeaseRepeatedly() } }
             group.addTask { await tryOrLog { try await self.watchWaits() } }
@@ -248,8 +248,8 @@ package actor RunExecutor {
         }.get()
     }
 
-    private func loop(in group: inout DiscardingTaskGroup) async throws -> RunConclusion {
-        start = RunStatus.SessionStart(at: time.now, done: stateMachine.nodeCounts().done)
+    private func loop(in group: inout DiscardingTaskGroup) async throws -> RunFinalStatus {
+        start = RunStatus.ProgressAtStartOrResume(at: time.now, done: stateMachine.nodeCounts().done)
         var pending = stateMachine.handle(.tick, at: time.now)
         while true {
             let conclusion = try await start(pending, in: &group)
@@ -263,7 +263,7 @@ package actor RunExecutor {
                 )
             }
             if livenessCheck != nil, watchFreshness.isStale(at: time.now) {
-                // This computer may have been asleep, so decide nothing until the watch is up to date. Otherwise the
+                // This computer might have been asleep, so decide nothing until the watch is up to date. Otherwise the
                 // run could report a false timeout.
                 pending = []
             } else if try await hasLease() {
@@ -280,7 +280,7 @@ package actor RunExecutor {
     private func start(
         _ effects: [RunEffect],
         in group: inout DiscardingTaskGroup
-    ) async throws -> RunConclusion? {
+    ) async throws -> RunFinalStatus? {
         var effects = effects
         while !effects.isEmpty {
             var hasRecorded = false
@@ -317,7 +317,7 @@ package actor RunExecutor {
         }
     }
 
-    private func handleInput(_ input: RunInput) async throws {
+    private func handleInput(_ input: RunExecutorMessage) async throws {
         switch input {
         case .tick: if !ticks.isEmpty { ticks.removeFirst() }
         case .upToDate: break
@@ -373,7 +373,7 @@ package actor RunExecutor {
         let instant = time.now
         reportEviction(event, at: instant)
         try await journal.record(event, run: setup.run.id, at: instant)
-        applyToState(RecordedEvent(at: instant, event: event))
+        applyToState(TimestampedRunEvent(at: instant, event: event))
         if setup.showsWaitReasons {
             let changes = conditions.apply(event, at: instant, in: stateMachine)
             if !changes.isEmpty { report(.conditions(changes)) }
@@ -388,7 +388,7 @@ package actor RunExecutor {
         report(.event(event, at: instant))
     }
 
-    private func applyToState(_ entry: RecordedEvent) {
+    private func applyToState(_ entry: TimestampedRunEvent) {
         if store != nil { checkpoint.add(entry, in: stateMachine.currentWave) }
         readiness.apply(entry.event)
         stateMachine.apply(entry.event, at: entry.at)
@@ -407,7 +407,7 @@ package actor RunExecutor {
         }
     }
 
-    nonisolated func enqueue(_ input: RunInput) { inputQueue.put(input) }
+    nonisolated func enqueue(_ input: RunExecutorMessage) { inputQueue.put(input) }
 }
 
 /// Shows whether a run holds the cluster's Lease.

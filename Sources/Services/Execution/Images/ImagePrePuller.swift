@@ -11,21 +11,21 @@ import Synchronization
 /// have the image.
 package final class ImagePrePuller: Sendable {
     /// A planned move of a workload's only healthy pod to another node.
-    struct OnlyHealthyPodMove: Hashable, Sendable {
+    struct PodMoveNeedingImagePull: Hashable, Sendable {
         var workload: WorkloadID
         var from: String
         var to: String
     }
 
-    private struct State: Sendable {
+    private struct MutexProtectedState: Sendable {
         /// The planned pod moves that still need an image pull on their target node, in the plan's order.
-        var pending: [OnlyHealthyPodMove]
+        var pending: [PodMoveNeedingImagePull]
         /// The nodes that are cordoned.
         var cordonedNodes: Set<String> = []
         var reportedSubjects: Set<String> = []
     }
 
-    private let state: Mutex<State>
+    private let state: Mutex<MutexProtectedState>
     private let source: any WorkloadImageLookup
     private let puller: any ImagePuller
     private let targets: [String: NodeSSHTarget]
@@ -48,7 +48,7 @@ package final class ImagePrePuller: Sendable {
         note: @escaping @Sendable (String) -> Void
     ) {
         let coming = Self.singleReplicaMoves(of: plan, in: cluster)
-        state = Mutex(State(pending: coming))
+        state = Mutex(MutexProtectedState(pending: coming))
         targets = Set(coming.map(\.to)).reduce(into: [:]) { targets, name in
             targets[name] = cluster.node(name).map(target)
         }
@@ -60,23 +60,23 @@ package final class ImagePrePuller: Sendable {
     package var isEmpty: Bool { state.withLock { $0.pending.isEmpty } }
 
     /// Returns the planned pod moves that affect the only healthy pod of a workload.
-    static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [OnlyHealthyPodMove] {
+    static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [PodMoveNeedingImagePull] {
         var healthy: [WorkloadID: Int] = [:]
         for pod in cluster.pods where pod.isHealthy {
             if let workload = pod.workload { healthy[workload, default: 0] += 1 }
         }
-        var seen: Set<OnlyHealthyPodMove> = []
+        var seen: Set<PodMoveNeedingImagePull> = []
         return plan.waves.flatMap(\.moves).compactMap { move in
             guard move.to != move.from, let pod = cluster.pod(move.pod), !pod.startsFirst else { return nil }
             guard let workload = pod.workload, workload.keepsReplicas, healthy[workload, default: 0] <= 1 else {
                 return nil
             }
-            let podMove = OnlyHealthyPodMove(workload: workload, from: move.from, to: move.to)
+            let podMove = PodMoveNeedingImagePull(workload: workload, from: move.from, to: move.to)
             return seen.insert(podMove).inserted ? podMove : nil
         }
     }
 
-    package func handle(_ update: RunUpdate) {
+    package func handle(_ update: RunProgressUpdate) {
         guard case .event(let event, _) = update else { return }
         state.withLock { state in
             switch event {
@@ -109,7 +109,7 @@ package final class ImagePrePuller: Sendable {
         }
     }
 
-    private func takeNext() -> OnlyHealthyPodMove? {
+    private func takeNext() -> PodMoveNeedingImagePull? {
         if Task.isCancelled { return nil }
         return state.withLock { state in
             guard let index = state.pending.firstIndex(where: { !state.cordonedNodes.contains($0.to) }) else {
@@ -119,7 +119,7 @@ package final class ImagePrePuller: Sendable {
         }
     }
 
-    private func prepare(_ podMove: OnlyHealthyPodMove) async {
+    private func prepare(_ podMove: PodMoveNeedingImagePull) async {
         guard let target = targets[podMove.to],
             let images = await tryOrLog({ try await source.images(of: podMove.workload) })
         else {

@@ -7,8 +7,8 @@ import Synchronization
 /// Publishes the maintenance of nodes and workloads to the cluster, as events and node conditions.
 package struct MaintenanceEventPublisher: Sendable {
     private let run: String
-    private let outbox: MessageOutbox<NodeMaintenanceEvent>
-    private let conditions: (keeper: NodeConditionWriter, bell: MessageOutbox<Void>)?
+    private let outbox: BackgroundNotificationSender<NodeMaintenanceEvent>
+    private let conditions: (keeper: NodeConditionWriter, bell: BackgroundNotificationSender<Void>)?
     private let workloads = WorkloadEventDeduplicator()
 
     /// Creates the publisher for one run.
@@ -16,16 +16,18 @@ package struct MaintenanceEventPublisher: Sendable {
     /// - Parameter setsConditions: whether nodes get maintenance conditions. If nil, the cluster's version decides.
     package init(of run: String, by announcer: (any EventRecorder)?, setsConditions: Bool? = nil, time: any WallClock) {
         self.run = run
-        outbox = MessageOutbox(time: time) { notice in await tryOrLog { try await announcer?.recordEvent(notice) } }
+        outbox = BackgroundNotificationSender(time: time) { notice in
+            await tryOrLog { try await announcer?.recordEvent(notice) }
+        }
         guard let announcer else {
             conditions = nil
             return
         }
         let writer = NodeConditionWriter(on: announcer, isWanted: setsConditions)
-        conditions = (writer, MessageOutbox(time: time) { await writer.writeAll() })
+        conditions = (writer, BackgroundNotificationSender(time: time) { await writer.writeAll() })
     }
 
-    package func handle(_ update: RunUpdate) {
+    package func handle(_ update: RunProgressUpdate) {
         switch update {
         case .event(let event, let instant):
             if let notice = event.nodeEvent(of: run, at: instant) { outbox.put(notice) }

@@ -5,7 +5,7 @@ import Synchronization
 /// Writes the conditions that show the progress of maintenance into the status of nodes. Writes in the background. If
 /// the API server is slow, only the latest conditions of a node are written.
 final class NodeConditionWriter: Sendable {
-    private struct State: Sendable {
+    private struct MutexProtectedState: Sendable {
         /// The conditions that still have to be written, by node.
         var due: [String: [MaintenanceNodeCondition]] = [:]
         /// True if the cluster supports maintenance conditions. Nil until that was checked.
@@ -14,7 +14,7 @@ final class NodeConditionWriter: Sendable {
         var isRefused = false
     }
 
-    private let state: Mutex<State>
+    private let state: Mutex<MutexProtectedState>
     private let recorder: any EventRecorder
 
     /// Creates a writer of node conditions.
@@ -22,7 +22,7 @@ final class NodeConditionWriter: Sendable {
     /// - Parameter isWanted: whether to write the conditions. If nil, they are written only if the cluster's version
     ///   supports them.
     init(on recorder: any EventRecorder, isWanted: Bool?) {
-        state = Mutex(State(isSupported: isWanted == true ? true : nil, isRefused: isWanted == false))
+        state = Mutex(MutexProtectedState(isSupported: isWanted == true ? true : nil, isRefused: isWanted == false))
         self.recorder = recorder
     }
 
@@ -55,8 +55,8 @@ final class NodeConditionWriter: Sendable {
         }
     }
 
-    /// True if the cluster supports maintenance conditions. A result of false is not cached, because the API server may
-    /// be upgraded during the run.
+    /// True if the cluster supports maintenance conditions. A result of false is not cached, because the API server
+    /// might be upgraded during the run.
     private func isSupported() async -> Bool {
         let (isSupported, isRefused) = state.withLock { ($0.isSupported, $0.isRefused) }
         if isRefused { return false }

@@ -4,13 +4,13 @@ package import Planning
 import Support
 
 extension Plan {
-    /// Adds the work between the waves: run-once playbook steps, and the maintenance of external machines.
+    /// Adds the work between the waves: run-once playbook steps, and the maintenance of machines that are no Nodes.
     ///
     /// - Throws: ``UserError`` if a step needs a control-plane node, and the cluster has none.
     package mutating func addTasks(of playbook: Playbook, in cluster: Cluster) throws {
         if waves.isEmpty, request.machines.isEmpty { return }
-        // A rollback cannot undo `once` steps or work on external machines. So a reversible upgrade runs them only in
-        // its final phase.
+        // A rollback cannot undo `once` steps or work on machines that are no Nodes. So a reversible upgrade runs them
+        // only in its final phase.
         if let phase = request.trialPhase, phase.kind != .confirm { return }
         let controlPlane = cluster.controlPlane
         let hops: [Version?] = versions.isEmpty ? [nil] : versions
@@ -18,15 +18,21 @@ extension Plan {
         let startVersion = cluster.nodes.filter(request.includes).compactMap(\.kubeletVersion).min()
         for (index, version) in hops.enumerated() {
             let fromVersion = index == 0 ? startVersion : hops[index - 1]
-            func onceTasks(at point: PointInRun, isDefaultHop: Bool) -> [RunTask] {
+            func onceTasks(at point: RolloutMilestone, isDefaultHop: Bool) -> [BetweenWavesTask] {
                 playbook.onceSteps.filter { $0.point == point && $0.minors?.contains(version) ?? isDefaultHop }.map {
-                    RunTask(name: $0.step.name, point: point, version: version, fromVersion: fromVersion)
+                    BetweenWavesTask(name: $0.step.name, point: point, version: version, fromVersion: fromVersion)
                 }
             }
             let isLast = index == hops.count - 1
             tasks += onceTasks(at: .beforeFirstNode, isDefaultHop: index == 0)
             tasks += request.machines.map {
-                RunTask(name: $0.name, point: .beforeFirstNode, version: version, fromVersion: fromVersion, machine: $0)
+                BetweenWavesTask(
+                    name: $0.name,
+                    point: .beforeFirstNode,
+                    version: version,
+                    fromVersion: fromVersion,
+                    machine: $0
+                )
             }
             tasks += onceTasks(at: .afterControlPlane, isDefaultHop: lastOfControlPlane.map { $0 == version } ?? isLast)
             tasks += onceTasks(at: .afterLastNode, isDefaultHop: isLast)

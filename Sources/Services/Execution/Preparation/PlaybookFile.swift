@@ -17,7 +17,7 @@ package struct PlaybookFile: Sendable {
     package init(_ name: String) throws {
         if let builtIn = Self.builtInText(name, named: name) {
             try self.init(name: name, text: builtIn, folder: nil)
-        } else if let data = try UserInputFile.contents(of: name) {
+        } else if let data = try UserSpecifiedFileReader.contents(of: name) {
             try self.init(file: name, text: try TextFileDecoder.decode(data, of: name))
         } else {
             let stem = URL(fileURLWithPath: name).deletingPathExtension().lastPathComponent
@@ -57,7 +57,8 @@ package struct PlaybookFile: Sendable {
         let resolved = try Playbook.resolve(file: name, text: text) { include in
             guard let folder else { return nil }
             let path = include.hasPrefix("/") ? include : "\(folder)/\(include)"
-            guard !LocalFolderToUpload.exists(at: path), let data = try UserInputFile.contents(of: path) else {
+            guard !UploadDirectoryScanner.exists(at: path), let data = try UserSpecifiedFileReader.contents(of: path)
+            else {
                 return nil
             }
             return try TextFileDecoder.decode(data, of: path)
@@ -68,7 +69,7 @@ package struct PlaybookFile: Sendable {
     /// Returns the text of the built-in playbook `name`. Nil if there is no such playbook, or if a file exists at
     /// `path`.
     package static func builtInText(_ path: String, named name: String) -> String? {
-        FileManager.default.fileExists(atPath: path) && !LocalFolderToUpload.exists(at: path)
+        FileManager.default.fileExists(atPath: path) && !UploadDirectoryScanner.exists(at: path)
             ? nil : PlaybookCatalog.text(named: name)
     }
 }

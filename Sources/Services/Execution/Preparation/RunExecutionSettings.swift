@@ -6,7 +6,7 @@ package import Rollout
 package struct RunExecutionSettings: Hashable, Sendable {
     /// The maintenance windows in which waves may start.
     package var windows: MaintenanceWindowSchedule
-    package var gates: HealthGateNames
+    package var gates: HealthGatesByTrigger
     package var pace: NextWaveStartPolicy
     /// How many extra nodes may be drained in advance. These nodes are in addition to the maximum number of nodes in
     /// maintenance. Nil means none.
@@ -23,13 +23,13 @@ package struct RunExecutionSettings: Hashable, Sendable {
     /// The settings that the journal records at the start of the run, such as its maintenance windows.
     package var startSettings = RunStartSettings()
     /// True if the run only finishes the nodes that are already in maintenance, and then halts. See
-    /// ``RunSpec/startsNoWave``.
+    /// ``RunStateMachineConfiguration/startsNoWave``.
     package var startsNoWave = false
 
     /// Creates the execution settings from the values in the settings file.
     package init(_ policy: PolicySettings, gates: [HealthGateSettings], windows: MaintenanceWindowSchedule) {
         self.windows = windows
-        self.gates = HealthGateNames(gates)
+        self.gates = HealthGatesByTrigger(gates)
         pace = policy.pace == .eager ? .eager : .wave
         drainAhead = policy.drainAhead
         maxConcurrentEvictions = policy.maxConcurrentEvictions
@@ -67,7 +67,7 @@ extension RunExecutionSettings {
     }
 }
 
-extension HealthGateNames {
+extension HealthGatesByTrigger {
     fileprivate init(_ gates: [HealthGateSettings]) {
         func names(_ phase: HealthGateSettings.TimeOfCheck) -> [String] {
             gates.filter { $0.phases.contains(phase) }.map(\.name)

@@ -3,9 +3,9 @@ package import Config
 package import Planning
 
 extension WaveDurationEstimates {
-    /// Estimates the duration of work between waves. An external machine takes as long as a node's maintenance. A
+    /// Estimates the duration of work between waves. A machine that is no Node takes as long as a node's maintenance. A
     /// `once` step is capped by that time and by its own timeout.
-    package func duration(of task: RunTask, in playbook: Playbook) -> EstimatedDurationRange {
+    package func duration(of task: BetweenWavesTask, in playbook: Playbook) -> EstimatedDurationRange {
         if task.machine != nil { return maintenanceByNode[task.name] ?? maintenance }
         let timeout = playbook.onceSteps.first { $0.step.name == task.name }?.step.timeout
         return EstimatedDurationRange(low: 0, high: min(maintenance.high, timeout.map { $0 / .seconds(1) } ?? 0))

@@ -12,14 +12,14 @@ package protocol NodeShell: Sendable {
     /// Performs one playbook step, with its retries and its timeout. A failed step is reported in the result.
     ///
     /// - Parameter rebootedFrom: the old boot ID, if an interrupted attempt has already started the reboot.
-    /// - Throws: a connection error, an error from the ``StepGuard``, or ``StepSupersededError``.
+    /// - Throws: a connection error, an error from the ``PlaybookStepPermissionCallbacks``, or ``SupersededByNewerRunError``.
     func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        stepGuard: StepGuard
+        stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult
 
     /// Runs a playbook's `needed` script to find out whether the node needs maintenance.
@@ -37,14 +37,18 @@ package protocol NodeShell: Sendable {
     /// - Parameters:
     ///   - step: the check runs as the same user as this step.
     ///   - terminate: true to also end the script and its child processes.
-    func runningScript(like step: PlaybookStep, on node: NodeSSHTarget, terminate: Bool) async throws -> RunningScript?
+    func runningScript(
+        like step: PlaybookStep,
+        on node: NodeSSHTarget,
+        terminate: Bool
+    ) async throws -> RunningScriptProcess?
 
     /// Closes the SSH connection to a node. Called when the run has no more work on the node for now.
     func disconnect(_ node: NodeSSHTarget) async
 }
 
 /// A playbook script that is executing on a node.
-package struct RunningScript: Hashable, Sendable {
+package struct RunningScriptProcess: Hashable, Sendable {
     /// The process ID. Nil if the machine does not report it.
     package var process: Int?
 
@@ -61,7 +65,7 @@ extension NodeShell {
         like step: PlaybookStep,
         on node: NodeSSHTarget,
         terminate: Bool
-    ) async throws -> RunningScript? {
+    ) async throws -> RunningScriptProcess? {
         nil
     }
 

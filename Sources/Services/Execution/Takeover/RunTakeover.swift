@@ -12,15 +12,15 @@ package enum RunTakeover {
     /// - Throws: ``UserError`` if there is no run to take over.
     package static func importRun(
         from store: any RunStateStore,
-        into journal: any TransferableRunJournal,
+        into journal: any JournalResumableOnAnotherComputer,
         note: (String) -> Void,
-        approve: (Plan, SharedRunState) async throws -> Void = { _, _ in }
+        approve: (Plan, RunStateStoredInCluster) async throws -> Void = { _, _ in }
     ) async throws {
         guard let stored = try await store.loadRunState() else {
             throw UserError("no run is kept in the cluster (\(store.location))")
         }
-        let state: SharedRunState
-        do { state = try SharedRunState(text: stored.text) } catch {
+        let state: RunStateStoredInCluster
+        do { state = try RunStateStoredInCluster(text: stored.text) } catch {
             DebugLog.dropped(error)
             throw UserError("\(store.location): cannot be read: was it edited by hand?")
         }
@@ -28,20 +28,21 @@ package enum RunTakeover {
             throw UserError("\(state.run.id): this machine had it last: continue with `evenkeel resume`")
         }
         note("takes over \(state.run.id), which \(state.user) kept last at \(state.savedAt)")
-        try await approve(PlanWithFileText(of: state.run).plan, state)
+        try await approve(ParsedPlanWithRawJSON(of: state.run).plan, state)
         try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 
     /// True if this computer's last run has ended on another computer, after a takeover. Also copies the run's events
     /// from the cluster into the local journal.
     package static func hasEndedElsewhere(
-        _ last: LastRun?,
+        _ last: LatestLocalRunRecord?,
         from store: any RunStateStore,
-        in journal: any TransferableRunJournal,
+        in journal: any JournalResumableOnAnotherComputer,
         note: (String) -> Void
     ) async throws -> Bool {
         guard let last, !last.isOver, let stored = await tryOrLog({ try await store.loadRunState() }),
-            let state = tryOrLog({ try SharedRunState(text: stored.text) }), state.endedRuns.contains(last.record.id)
+            let state = tryOrLog({ try RunStateStoredInCluster(text: stored.text) }),
+            state.endedRuns.contains(last.record.id)
         else { return false }
         if let term = state.ownershipID, state.run.id == last.record.id {
             try await journal.recordRemoteEnd(state.run, events: state.replayEvents, of: term, until: state.savedAt)
@@ -62,19 +63,20 @@ package enum RunTakeover {
         if let lock, lock.holder != holder, lock.holder.hasPrefix("\(run) ") {
             return lock.holder.split(separator: " ").dropFirst().first.map(String.init)
         }
-        guard let state = stored.flatMap({ stored in tryOrLog { try SharedRunState(text: stored.text) } }) else {
+        guard let state = stored.flatMap({ stored in tryOrLog { try RunStateStoredInCluster(text: stored.text) } })
+        else {
             return nil
         }
         return state.run.id == run && !state.isWritten(by: holder) ? state.user : nil
     }
 
     /// Throws if an unfinished run from another computer has left nodes cordoned. A new run would overwrite that run's
-    /// state in the cluster. That state may be the only record of these nodes.
+    /// state in the cluster. That state might be the only record of these nodes.
     package static func requireNoAbandonedRun(in cluster: Cluster, _ backend: any ClusterBackend) async throws {
         // No check is needed if the previous run is still active: its Lease already prevents a new run.
         if let lock = try await backend.lock(), !lock.isExpired { return }
         guard let stored = await tryOrLog({ try await backend.runStateStore?.loadRunState() }) else { return }
-        guard let left = tryOrLog({ try SharedRunState(text: stored.text) }) else {
+        guard let left = tryOrLog({ try RunStateStoredInCluster(text: stored.text) }) else {
             throw FatalRunError.unreadableCopy
         }
         if left.isOver { return }
@@ -91,7 +93,7 @@ package enum RunTakeover {
     ///
     /// The caller must hold the journal's lock, so that no other process is executing the run.
     package static func releaseLeftoverLease(
-        in journal: any TransferableRunJournal,
+        in journal: any JournalResumableOnAnotherComputer,
         of control: any ClusterMaintenanceAPI,
         holder: String
     ) async throws {

@@ -4,7 +4,7 @@ package import ClusterModel
 package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
     /// The result of the maintenance window. The raw values are visible to users: in notifications (hooks), `evenkeel
     /// status`, metrics and the reports of `evenkeel agent`.
-    package enum Result: String, CaseIterable, Hashable, Sendable, Codable {
+    package enum CompletionStatus: String, CaseIterable, Hashable, Sendable, Codable {
         case done, nothingNeeded, skipped, partlyDone, failed
 
         /// True if all nodes of this scheduled maintenance are up to date: they were maintained, or needed nothing.
@@ -28,7 +28,7 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
     package var closing: Instant
     /// The time when the outcome was recorded.
     package var at: Instant
-    package var result: Result
+    package var result: CompletionStatus
     /// A description of the outcome for users.
     package var text: String
     package var nodesDone: Int
@@ -39,7 +39,7 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
         maintenance: String,
         closing: Instant,
         at: Instant,
-        result: Result,
+        result: CompletionStatus,
         text: String,
         nodesDone: Int = 0,
         nodesLeft: Int = 0
@@ -174,8 +174,8 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     package var done: [String: Instant] = [:]
     /// For each maintenance name: the notifications already sent. They are not repeated until the next window opens.
     package var sentNotifications: [String: Set<String>] = [:]
-    /// For each maintenance name: the nodes that are already finished. The list is kept because finishing all nodes may
-    /// take several windows.
+    /// For each maintenance name: the nodes that are already finished. The list is kept because finishing all nodes
+    /// might take several windows.
     package var maintainedNodes: [String: [String]]?
     /// True if the run was interrupted by a shutdown of Evenkeel, not by a user's pause. Only older releases set this
     /// field.
@@ -192,10 +192,10 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     package var lastSuccess: [String: Instant]?
     package var notices: [PendingHookNotification]?
     package var pause: PendingPauseRequest?
-    /// The last discarded run. The cluster may still show it as unfinished, but the scheduler must ignore it.
+    /// The last discarded run. The cluster might still show it as unfinished, but the scheduler must ignore it.
     package var discardedRun: LastSeenProgress?
     package var lastRun: LastSeenProgress?
-    /// True if a run may have nodes cordoned now: it is starting, is active, or has left nodes cordoned.
+    /// True if a run might have nodes cordoned now: it is starting, is active, or has left nodes cordoned.
     package var mayHaveNodesOut: Bool?
     /// The backoff after the scheduler has failed to finish or abort the last run.
     package var retry: RetryBackoff?

@@ -35,8 +35,8 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     package var doneNodes: [String] = []
     /// The nodes of the run whose maintenance is not complete, sorted.
     package var otherNodes: [String] = []
-    /// The nodes that the run has cordoned, sorted. Includes nodes that the run may have cordoned without recording the
-    /// cordon.
+    /// The nodes that the run has cordoned, sorted. Includes nodes that the run might have cordoned without recording
+    /// the cordon.
     package var cordonedNodes: [String] = []
     /// The nodes that the run could not maintain, each with the reason.
     package var skippedNodes: [String: String] = [:]
@@ -52,8 +52,8 @@ package struct UnattendedRunSummary: Hashable, Sendable {
 }
 
 extension UnattendedRunSummary {
-    /// Two stop requests within this time count as one. When `evenkeel maintain` is stopped, its child run may get both
-    /// the signal and a request from the parent.
+    /// Two stop requests within this time count as one. When `evenkeel maintain` is stopped, its child run might get
+    /// both the signal and a request from the parent.
     private static let sameStopTolerance: Duration = .seconds(5)
 
     /// Summarizes a run from its events.
@@ -61,14 +61,14 @@ extension UnattendedRunSummary {
     /// - Parameters:
     ///   - stateMachine: the state after `events`.
     ///   - isRunning: true if a process holds the run's lock or Lease.
-    package init(id: String, _ events: [RecordedEvent], _ stateMachine: RunStateMachine, isRunning: Bool) {
+    package init(id: String, _ events: [TimestampedRunEvent], _ stateMachine: RunStateMachine, isRunning: Bool) {
         self.init(id: id, state: .running)
-        var last = LastSessionEvents()
-        var next: LastSessionEvents?
+        var last = RunStopCauses()
+        var next: RunStopCauses?
         for entry in events {
             switch entry.event {
             case .sessionStarted(let session):
-                (sessionCount, startSettings, next) = (sessionCount + 1, session.conditions, LastSessionEvents())
+                (sessionCount, startSettings, next) = (sessionCount + 1, session.conditions, RunStopCauses())
             case .skipped(let node, let reason, let code):
                 skippedNodes[node] = code?.leavesNothingToDo == true ? nil : reason
             case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason
@@ -84,8 +84,8 @@ extension UnattendedRunSummary {
             if entry.event.session == nil, let fresh = next { (last, next) = (fresh, nil) }
             last.add(entry)
         }
-        // The last process may have done work after its resume, although no event shows it. The cluster does not store
-        // all events. So do not ignore that process, unless the run has stopped.
+        // The last process might have done work after its resume, although no event shows it. The cluster does not
+        // store all events. So do not ignore that process, unless the run has stopped.
         if let next, stateMachine.conclusion == nil, stateMachine.stopReason == nil { last = next }
         let hasBrokenOff = stateMachine.conclusion == nil || last.halt?.code == .clusterUnreachable
         for (name, node) in stateMachine.nodes.sorted(by: { $0.key < $1.key }) {
@@ -106,13 +106,13 @@ extension UnattendedRunSummary {
     }
 
     /// The stop requests that the run's last process received, and its reason for halting.
-    private struct LastSessionEvents {
+    private struct RunStopCauses {
         var halt: (reason: String, code: HaltReasonCode?)?
         var requests: [(source: StopRequester, who: String?, at: Instant)] = []
         var isInterrupted = false
         var taskFailure: String?
 
-        mutating func add(_ entry: RecordedEvent) {
+        mutating func add(_ entry: TimestampedRunEvent) {
             switch entry.event {
             case .halted(let reason, let code): halt = (reason, code)
             case .stopRequested(let source, let who): requests.append((source, who, entry.at))
@@ -136,8 +136,7 @@ extension UnattendedRunSummary {
     }
 
     /// Determines why the run has stopped. A failure or a user's stop request takes precedence over a later crash.
-    private static func stopCause(of process: LastSessionEvents, _ stateMachine: RunStateMachine) -> (StopCause, String)
-    {
+    private static func stopCause(of process: RunStopCauses, _ stateMachine: RunStateMachine) -> (StopCause, String) {
         if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, stateMachine) { return (.failure, failure) }
         if let who = process.requestingUser { return (.person, "it was paused by \(who)") }
@@ -151,7 +150,7 @@ extension UnattendedRunSummary {
     }
 
     /// Returns the failure that a user must check. Nil if there is none.
-    private static func failure(of process: LastSessionEvents, _ stateMachine: RunStateMachine) -> String? {
+    private static func failure(of process: RunStopCauses, _ stateMachine: RunStateMachine) -> String? {
         if let (name, node) = stateMachine.nodes.filter(\.value.hasFailedAfterDrain).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }
@@ -169,5 +168,7 @@ extension UnattendedRunSummary {
 
 extension RunEvent {
     /// The user and the process that started or resumed the run, from a `sessionStarted` event. Nil for other events.
-    package var session: RunSession? { if case .sessionStarted(let session) = self { session } else { nil } }
+    package var session: RunStartOrResumeRecord? {
+        if case .sessionStarted(let session) = self { session } else { nil }
+    }
 }

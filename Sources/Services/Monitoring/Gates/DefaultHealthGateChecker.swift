@@ -64,7 +64,7 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
     }
 
     private func checkHTTP(_ url: String) async throws -> String? {
-        let response = try await fetch(url, of: url, logAs: HTTPLogLabel("gate"))
+        let response = try await fetch(url, of: url, logAs: HTTPRequestLogDescription("gate"))
         return (200..<400).contains(response.status) ? nil : "\(url.urlWithoutSecrets) answers \(response.status)"
     }
 
@@ -80,7 +80,11 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
         }
     }
 
-    private func fetch(_ url: String, of server: String, logAs label: HTTPLogLabel) async throws -> HTTPResponse {
+    private func fetch(
+        _ url: String,
+        of server: String,
+        logAs label: HTTPRequestLogDescription
+    ) async throws -> HTTPResponse {
         do {
             let client = HTTPClient(.forQueries(extraCAFile: authorities))
             let request = HTTPRequest(.GET, url, timeout: .seconds(Self.timeoutSeconds), logLabel: label)
@@ -101,7 +105,11 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
         parts?.queryItems = [URLQueryItem(name: "query", value: query)]
         // Escape plus signs in the URL's query. The server would otherwise read them as spaces.
         guard let url = parts?.string?.replacing("+", with: "%2B") else { return "\(displayURL) is no URL" }
-        let response = try await fetch(url, of: server, logAs: HTTPLogLabel("prometheus", path: "/api/v1/query"))
+        let response = try await fetch(
+            url,
+            of: server,
+            logAs: HTTPRequestLogDescription("prometheus", path: "/api/v1/query")
+        )
         guard response.status == 200 else { return "\(displayURL) answers \(response.status)" }
         guard let values = PrometheusInstantQuery.values(in: Data(response.bytes)) else {
             return "\(displayURL) gives no instant vector for the query"

@@ -17,7 +17,7 @@ struct HTTPProbe: Sendable {
             url,
             headers: [("User-Agent", "evenkeel-probe")],
             timeout: Self.requestTimeout,
-            logLabel: HTTPLogLabel("probe")
+            logLabel: HTTPRequestLogDescription("probe")
         )
         return try await HTTPClient(options).stream(request) { head, stream in
             guard statuses.contains(head.status) else { return false }

@@ -8,7 +8,7 @@ import SystemPackage
 package enum ShellCommandRunner {
     private static let maxOutputBytes = 1 << 20
 
-    /// Pipes the input to the user's script. The script may exit without reading it. Then this wrapper shell gets the
+    /// Pipes the input to the user's script. The script might exit without reading it. Then this wrapper shell gets the
     /// SIGPIPE instead of Evenkeel.
     private static let pipeWrapper = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
 

@@ -103,7 +103,7 @@ package struct PrometheusHistoryReader: Sendable {
     private func fetch(_ url: String, _ server: String) async throws -> (Int, Data) {
         do {
             let client = HTTPClient(.forQueries(extraCAFile: authorities))
-            let label = HTTPLogLabel("prometheus", path: "/api/v1/query_range")
+            let label = HTTPRequestLogDescription("prometheus", path: "/api/v1/query_range")
             let request = HTTPRequest(.GET, url, timeout: Self.timeout, logLabel: label)
             let response = try await client.send(request, maxResponseBytes: 1 << 26)
             return (response.status, Data(response.bytes))

@@ -106,7 +106,7 @@ package actor HealthWatcher {
     private func applyClockChange(_ change: ClockChangedError) async throws {
         notify(.clockChanged(by: change.shift - appliedShift))
         appliedShift = change.shift
-        time = OffsetWallClock(base: clock, shift: change.shift)
+        time = TimeChangeCompensatingClock(base: clock, shift: change.shift)
         confirmedUntil = nil
         try await readLog()
     }
@@ -115,7 +115,9 @@ package actor HealthWatcher {
     package func finish() async throws {
         if let checkLiveness, let known = confirmedUntil, state.isWatching {
             let checkedAt = time.now
-            if checkedAt.since(known) <= MonitoredWatch.watchTimeout, await respondsQuickly(checkLiveness) {
+            if checkedAt.since(known) <= ClusterWatchWithLivenessCheck.watchTimeout,
+                await respondsQuickly(checkLiveness)
+            {
                 confirmedUntil = checkedAt
             }
         }
@@ -172,7 +174,7 @@ package actor HealthWatcher {
             notify(.watching(workloads: state.workloads, nodes: state.nodes))
         case .change(let change): state.apply([change], now: time.now)
         case .relisted(let changes): state.apply(changes, now: time.now)
-        // Keep the later time, because the responses to liveness checks may arrive out of order.
+        // Keep the later time, because the responses to liveness checks might arrive out of order.
         case .upToDate(let moment): confirmedUntil = max(confirmedUntil ?? moment, moment)
         case .interrupted(let reason, let since):
             confirmedUntil = since ?? confirmedUntil

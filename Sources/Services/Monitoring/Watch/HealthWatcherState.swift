@@ -104,7 +104,7 @@ struct HealthWatcherState {
 
     /// Records the current health of all workloads, PDBs and nodes.
     ///
-    /// - Parameter includesUnchanged: true to write unchanged values too. If the clock was once ahead, the log may
+    /// - Parameter includesUnchanged: true to write unchanged values too. If the clock was once ahead, the log might
     ///   already hold other values for this time.
     private mutating func recordAll(_ now: Instant, includesUnchanged: Bool = false) {
         guard var currentHealth else { return }

@@ -1,7 +1,7 @@
 package import ClusterModel
 
 extension Cluster {
-    /// The API server nodes that may run an etcd member which the Kubernetes API does not show.
+    /// The API server nodes that might run an etcd member which the Kubernetes API does not show.
     ///
     /// etcd can run as a system service on a separate network, whose addresses appear in no Node object.
     package var possibleEtcdMembers: Set<String> {

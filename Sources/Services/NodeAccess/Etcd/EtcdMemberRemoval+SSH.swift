@@ -48,8 +48,8 @@ extension EtcdMemberRemoval {
         return removal
     }
 
-    /// Checks whether the etcd member still answers on its client URLs. The member may be running even though its node
-    /// is unreachable.
+    /// Checks whether the etcd member still answers on its client URLs. The member might be running even though its
+    /// node is unreachable.
     private func answeringAddress(_ machines: ParallelNodeRunner) async throws -> String? {
         let answers = await machines.only(viaNode).runOnEach { shell, target in
             try await EtcdGatewayClient.answeringAddress(of: member, from: target, over: shell, timeout: Self.timeout)
@@ -84,7 +84,7 @@ extension EtcdMemberRemoval {
         }
         switch try answers.first?.outcome.get() {
         case .report(let report): return report.members.contains { $0.id == member.id } ? "it still counts it" : nil
-        // Treat "member not found" as success. An earlier attempt may have removed the member, although its response
+        // Treat "member not found" as success. An earlier attempt might have removed the member, although its response
         // was lost.
         case .failed(let reason): return reason.contains("member not found") ? nil : reason
         case .down(let reason): return reason

@@ -49,7 +49,7 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         return "etcd's member \(member.text) \(isDone ? "is" : "would be") removed through \(viaNode); \(left)"
     }
 
-    /// Finds the node's etcd member by address or by name. The address alone is not enough, because etcd may use a
+    /// Finds the node's etcd member by address or by name. The address alone is not enough, because etcd might use a
     /// separate network.
     ///
     /// kubeadm names a member after its node. k3s and RKE2 append a dash and eight hexadecimal digits to the node's

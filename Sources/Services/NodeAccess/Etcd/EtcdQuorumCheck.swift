@@ -29,7 +29,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
     /// Creates a health check for the etcd members on the given nodes.
     ///
     /// - Parameters:
-    ///   - possibleMembers: these `members` may not run etcd. They count only if etcd is found there.
+    ///   - possibleMembers: these `members` might not run etcd. They count only if etcd is found there.
     ///   - machines: these `members` are not Kubernetes nodes.
     ///   - isWaived: returns true if the user has accepted the quorum risk for this node.
     package init(
@@ -79,12 +79,12 @@ package final class EtcdQuorumCheck: QuorumChecker {
         case .none:
             if cache.withLock({ $0.seenMembers.contains(machine) }) { return "etcd does not answer on \(machine)" }
             if isWaived(machine) { return nil }
-            // This machine's etcd member may not have started yet. So look for a member that is in the member list, but
-            // does not answer.
+            // This machine's etcd member might not have started yet. So look for a member that is in the member list,
+            // but does not answer.
             return try await firstSilent(of: Self.membersWithoutAnswer(in: others), askedFrom: others)
         case .report(let report):
-            // The user has accepted the problems of the other etcd members. They may never recover, so do not wait for
-            // them.
+            // The user has accepted the problems of the other etcd members. They might never recover, so do not wait
+            // for them.
             if isWaived(machine), !report.leader.isEmpty { return nil }
             let reports = others.filter { $0.value.report != nil }
             return Self.reasonToStayUp(leaving: [:], staying: reports.merging([machine: own]) { $1 })
@@ -102,17 +102,17 @@ package final class EtcdQuorumCheck: QuorumChecker {
         targets.filter { !names.contains($0.key) && (cluster.node($0.key) != nil || machines.contains($0.key)) }
     }
 
-    /// Reports a failed etcd query to an external machine. Such a machine has no Node status, so only this query shows
-    /// that it is down.
+    /// Reports a failed etcd query to a machine that is no Node. Such a machine has no Node status, so only this query
+    /// shows that it is down.
     private func machineFailure(in answers: [String: EtcdQueryResult]) -> String? {
         Self.failures(answers).first { machines.contains($0.node) }
             .map { "the machine \($0.node) could not be asked about its etcd: \($0.why)" }
     }
 
-    /// Looks for a dead etcd member among the members without an SSH answer. For example, a member's machine may be
+    /// Looks for a dead etcd member among the members without an SSH answer. For example, a member's machine might be
     /// missing from the settings.
     ///
-    /// Ignores the members on `leaving`, because their own maintenance may have stopped them.
+    /// Ignores the members on `leaving`, because their own maintenance might have stopped them.
     private func silentMember(
         besides leaving: [String: NodeSSHTarget],
         _ others: [String: EtcdQueryResult],

@@ -11,7 +11,7 @@ package struct AnsibleHost: Sendable {
     /// The host's groups, including their parent groups.
     package let groups: Set<String>
     package private(set) var ssh = NodeSSHSettings()
-    /// Other names and addresses of the host. Its Node object may use one of them.
+    /// Other names and addresses of the host. Its Node object might use one of them.
     package private(set) var aliases: Set<String> = []
     /// One sentence for each variable that matters for the login, but that Evenkeel cannot use.
     package private(set) var notes: [String] = []

@@ -23,7 +23,7 @@ package struct AnsibleInventory: Sendable {
         guard path == "-" || FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
             throw UserError("\(path): there is no such inventory: correct --inventory", isUsageError: true)
         }
-        let data = isFolder.boolValue ? nil : try UserInputFile.contents(of: path, takesInput: true)
+        let data = isFolder.boolValue ? nil : try UserSpecifiedFileReader.contents(of: path, takesInput: true)
         if let text = data.flatMap({ TextFileDecoder.decode($0) }), let listed = AnsibleInventory(listing: text) {
             return listed
         }
@@ -54,9 +54,9 @@ package struct AnsibleInventory: Sendable {
             environment: .inherit.updating(["ANSIBLE_INVENTORY_UNPARSED_FAILED": "true", "LC_ALL": "C.UTF-8"]),
             input: .none,
             output: .string(limit: 1 << 30),
-            error: .string(limit: UserInputFile.defaultMaxBytes)
+            error: .string(limit: UserSpecifiedFileReader.defaultMaxBytes)
         )
-        // Ansible's messages are never passed on: they quote the faulty line, which may contain a password.
+        // Ansible's messages are never passed on: they quote the faulty line, which might contain a password.
         let messages = result.standardError.lowercased()
         guard result.terminationStatus.isSuccess, var inventory = AnsibleInventory(listing: result.standardOutput)
         else {

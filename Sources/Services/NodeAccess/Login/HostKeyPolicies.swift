@@ -5,7 +5,7 @@ import Support
 
 /// Loads and caches host key policies. Nodes with the same `known_hosts` files share one policy.
 struct HostKeyPolicies {
-    private struct CacheKey: Hashable {
+    private struct KnownHostsOptions: Hashable {
         let files: [String]
         let acceptsNew: Bool
     }
@@ -14,9 +14,9 @@ struct HostKeyPolicies {
     /// the SSH configuration names.
     private let explicitFile: String?
     private let acceptsNew: Bool
-    private var policies: [CacheKey: HostKeyPolicy] = [:]
+    private var policies: [KnownHostsOptions: HostKeyPolicy] = [:]
 
-    init(_ settings: SSHSettings, _ flags: SSHAccessFlags) {
+    init(_ settings: SSHSettings, _ flags: SSHCommandLineOverrides) {
         explicitFile = flags.knownHosts ?? (settings.explicitKeys.contains("knownHosts") ? settings.knownHosts : nil)
         acceptsNew = flags.acceptNewHostKeys || settings.acceptNewHostKeys
     }
@@ -31,14 +31,14 @@ struct HostKeyPolicies {
 
     mutating func policy(for host: ResolvedSSHHost) throws -> HostKeyPolicy {
         let accepts = acceptsNew || (explicitFile == nil && host.acceptsNewHostKeys)
-        let request = CacheKey(files: explicitFile.map { [$0] } ?? host.knownHostsFiles, acceptsNew: accepts)
+        let request = KnownHostsOptions(files: explicitFile.map { [$0] } ?? host.knownHostsFiles, acceptsNew: accepts)
         if let known = policies[request] { return known }
         let policy = try Self.policy(request)
         policies[request] = policy
         return policy
     }
 
-    private static func policy(_ request: CacheKey) throws -> HostKeyPolicy {
+    private static func policy(_ request: KnownHostsOptions) throws -> HostKeyPolicy {
         let first = request.files.first ?? "/dev/null"
         if request.acceptsNew {
             return .acceptNew(try KnownHostsFile(first, others: Array(request.files.dropFirst())))

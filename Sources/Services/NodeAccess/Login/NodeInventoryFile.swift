@@ -12,7 +12,7 @@ package enum NodeInventoryFile {
     /// - Parameter path: the path of the file, or `-` for standard input.
     /// - Throws: `UserError` for a line that is not a host name or address.
     package static func read(_ path: String) throws -> [String] {
-        guard let data = try UserInputFile.contents(of: path, takesInput: true, limit: maxBytes) else {
+        guard let data = try UserSpecifiedFileReader.contents(of: path, takesInput: true, limit: maxBytes) else {
             throw UserError("\(path): cannot be read: give a file with one address a line")
         }
         var seen: Set<String> = []

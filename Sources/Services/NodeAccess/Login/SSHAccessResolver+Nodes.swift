@@ -36,7 +36,10 @@ extension SSHAccessResolver {
     }
 
     /// Creates a runner that works on these nodes and machines in parallel.
-    package func parallelRunner(_ nodes: [Node], machines: [ExternalMachine] = []) async throws -> ParallelNodeRunner {
+    package func parallelRunner(
+        _ nodes: [Node],
+        machines: [NonNodeControlPlaneMachine] = []
+    ) async throws -> ParallelNodeRunner {
         var access = self
         var targets = nodes.map { access.target(of: $0) }
         targets += machines.map { access.target(of: $0) }

@@ -12,7 +12,7 @@ package struct SSHAccessResolver: Sendable {
     /// Environment variables such as `KUBECONFIG`. They make local playbook scripts use the same cluster as Evenkeel.
     package var clusterVariables: [String: String] = [:]
     private let settings: Settings
-    private let flags: SSHAccessFlags
+    private let flags: SSHCommandLineOverrides
     private let config: SSHConfig
     private let agentSocket: String?
     private var hosts: [String: ResolvedNodeSettings] = [:]
@@ -39,15 +39,15 @@ package struct SSHAccessResolver: Sendable {
     /// - Throws: `UserError` for invalid flags or settings.
     package init(
         _ settings: Settings,
-        _ flags: SSHAccessFlags,
+        _ flags: SSHCommandLineOverrides,
         ask: (@Sendable (_ question: String) throws -> String)?,
         note: @escaping @Sendable (String) -> Void
     ) throws {
         (self.settings, self.flags, self.ask, self.note) = (settings, flags, ask, note)
         agentSocket = ProcessInfo.processInfo.environment["SSH_AUTH_SOCK"].flatMap { $0.isEmpty ? nil : $0 }
-        let environment = SSHConfigSystemAccess.current(
+        let environment = SSHConfigLocalEnvironment.current(
             home: NSHomeDirectory(),
-            isInNetwork: ThisComputerNetworks.contain
+            isInNetwork: LocalSubnetMatcher.contain
         )
         var file = settings.ssh.explicitKeys.contains("config") ? settings.ssh.config : nil
         if let named = file, named != "none", !FileManager.default.fileExists(atPath: named) {
@@ -85,9 +85,9 @@ package struct SSHAccessResolver: Sendable {
         }
     }
 
-    /// Resolves the SSH host, port and user of an external machine. The local settings override the plan's address,
-    /// because the plan may come from another computer.
-    package mutating func target(of machine: ExternalMachine) -> NodeSSHTarget {
+    /// Resolves the SSH host, port and user of a machine that is no Node. The local settings override the plan's
+    /// address, because the plan might come from another computer.
+    package mutating func target(of machine: NonNodeControlPlaneMachine) -> NodeSSHTarget {
         let local = settings.machines.first { $0.name == machine.name } ?? machine
         return target(local.name, labels: local.labels, address: local.address)
     }

@@ -55,7 +55,7 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     mutating func parse(_ output: String, version: String) -> (hasObstacle: Bool, lastLine: String?) {
         var (hasObstacle, lastLine) = (false, String?.none)
         for line in output.split(whereSeparator: \.isNewline) where !line.allSatisfy(\.isWhitespace) {
-            // The script may report a finding with too few arguments. Fill the missing fields with empty strings, so
+            // The script might report a finding with too few arguments. Fill the missing fields with empty strings, so
             // that the finding is still recorded.
             let fields =
                 line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init) + ["", "", "", ""]

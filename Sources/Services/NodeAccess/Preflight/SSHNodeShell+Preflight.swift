@@ -43,7 +43,7 @@ extension SSHNodeShell {
     package func preflight(_ job: NodePreflightChecks) async throws -> PlaybookPreflightResult {
         var result = PlaybookPreflightResult()
         do {
-            for location in PlaybookStep.Location.allCases {
+            for location in PlaybookStep.ExecutionHost.allCases {
                 try await checkRequirements(of: job, at: location, &result)
             }
             // Stop after a finding about the operating system or a missing program. All further checks would fail for
@@ -62,7 +62,7 @@ extension SSHNodeShell {
 
     private func checkRequirements(
         of job: NodePreflightChecks,
-        at location: PlaybookStep.Location,
+        at location: PlaybookStep.ExecutionHost,
         _ result: inout PlaybookPreflightResult
     ) async throws {
         let isMain = location == options.mainLocation
@@ -113,7 +113,7 @@ extension SSHNodeShell {
         // Without preflight scripts, nothing needs the files yet. A run follows, so it will upload them and detect
         // missing ones.
         if job.checks.isEmpty, job.keepsUploads { return }
-        let links: PreflightFilesFolder?
+        let links: PreflightUploadStagingDirectory?
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
             let text = redacted("a file of the playbook cannot be sent: \(problem)")
             return result.add(

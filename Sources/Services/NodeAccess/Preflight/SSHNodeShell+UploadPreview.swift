@@ -4,7 +4,7 @@ import SSH
 
 /// A temporary folder on a node, in which preflight scripts can inspect the files to be installed. For example,
 /// `/etc/app.conf` is linked as `FOLDER/etc/app.conf`.
-struct PreflightFilesFolder {
+struct PreflightUploadStagingDirectory {
     var folder: String
     /// The files that were newly uploaded to the node for the checks. Paths are relative to the login user's home
     /// folder.
@@ -20,7 +20,7 @@ extension SSHNodeShell {
     ///
     /// - Returns: nil if the job has no files or no preflight scripts.
     /// - Throws: ``UploadError`` for a file that is missing locally or does not fit on the node.
-    func makeUploadPreview(for job: NodePreflightChecks) async throws -> PreflightFilesFolder? {
+    func makeUploadPreview(for job: NodePreflightChecks) async throws -> PreflightUploadStagingDirectory? {
         var links: [String: String] = [:]
         var sent: [String] = []
         do {
@@ -42,12 +42,16 @@ extension SSHNodeShell {
             }
         } catch let error where error is UploadError || (error as? SSHError)?.isFileError == true {
             if !sent.isEmpty {
-                try await remove(PreflightFilesFolder(folder: "", uploadedPaths: sent), of: job)
+                try await remove(PreflightUploadStagingDirectory(folder: "", uploadedPaths: sent), of: job)
             }
             throw UploadError("\(error)")
         }
         return links.isEmpty
-            ? nil : PreflightFilesFolder(folder: try await makeLinkFolder(links, on: job.target), uploadedPaths: sent)
+            ? nil
+            : PreflightUploadStagingDirectory(
+                folder: try await makeLinkFolder(links, on: job.target),
+                uploadedPaths: sent
+            )
     }
 
     /// Creates a temporary folder of symbolic links on the node, and returns its path.
@@ -69,7 +73,7 @@ extension SSHNodeShell {
         return folder
     }
 
-    func remove(_ preview: PreflightFilesFolder, of job: NodePreflightChecks) async throws {
+    func remove(_ preview: PreflightUploadStagingDirectory, of job: NodePreflightChecks) async throws {
         let paths = [preview.folder].filter { !$0.isEmpty } + (job.keepsUploads ? [] : preview.uploadedPaths)
         // Remove the staging folders only if they are empty. `rmdir` fails for a folder that still has uploaded files,
         // and that failure is ignored.

@@ -41,11 +41,11 @@ package struct DeadMachineController: Sendable {
     private static let day = Duration.seconds(86_400)
 
     private let settings: DeadMachineSettings
-    private let actions: any DeadMachineOperations
+    private let actions: any DeadMachineRemediationActions
     private let time: any WallClock
     private var record = PersistedState()
 
-    package init(_ settings: DeadMachineSettings, _ actions: any DeadMachineOperations, time: any WallClock) {
+    package init(_ settings: DeadMachineSettings, _ actions: any DeadMachineRemediationActions, time: any WallClock) {
         (self.settings, self.actions, self.time) = (settings, actions, time)
     }
 
@@ -84,7 +84,7 @@ package struct DeadMachineController: Sendable {
                 try await removePods(released, node)
             }
         }
-        // Save the state before and after delivering the notifications. After a crash, a notification may be sent
+        // Save the state before and after delivering the notifications. After a crash, a notification might be sent
         // twice, but is never lost.
         try await save()
         await record.notices?.deliver(through: actions)
@@ -143,7 +143,7 @@ package struct DeadMachineController: Sendable {
     /// cluster. Nil otherwise.
     private static func reasonToKeepPods(on node: Node, _ lockHolder: String?, at now: Instant) -> String? {
         if let hold = node.externalMaintenance, hold.state == .holding, !hold.isOver(at: now) {
-            return "it has the annotation \(MaintenanceHoldAnnotation.annotation)"
+            return "it has the annotation \(KeepNodeInServiceAnnotation.annotation)"
         }
         return lockHolder.map { "\($0) has the cluster's lock" }
     }

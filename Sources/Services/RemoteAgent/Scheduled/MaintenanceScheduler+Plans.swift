@@ -4,7 +4,7 @@ import Support
 
 /// Makes a plan while a maintenance window is open, and starts the run.
 ///
-/// Finishing all nodes may take several windows, so the finished nodes are saved. No node is maintained twice in one
+/// Finishing all nodes might take several windows, so the finished nodes are saved. No node is maintained twice in one
 /// window.
 extension MaintenanceScheduler {
     /// The maximum number of blocking findings to send as notifications. `evenkeel plan` shows all of them.
@@ -24,8 +24,8 @@ extension MaintenanceScheduler {
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }
         let finishedNodes = Set(record.maintainedNodes?[entry.name] ?? [])
         let plan = try await actions.plan(entry, excluding: finishedNodes.union(window.skippedNodes).sorted())
-        // Decide whether to start over with all nodes, because those finished in an earlier window may need maintenance
-        // again.
+        // Decide whether to start over with all nodes, because those finished in an earlier window might need
+        // maintenance again.
         let startsOver =
             !finishedNodes.isSubset(of: window.nodesDone) && (plan.usesNeededScript || window.nodesDone.isEmpty)
         if plan.nodes.isEmpty, startsOver {
@@ -44,8 +44,8 @@ extension MaintenanceScheduler {
             return endWindow(of: entry.name, .failed, "no node is chosen\(selector): correct the entry", notifies: true)
         }
         await saveAndDeliver()
-        // Check again that the run may start. During planning, the user may have changed the settings or requested a
-        // pause, or the maintenance window may have closed.
+        // Check again that the run may start. During planning, the user might have changed the settings or requested a
+        // pause, or the maintenance window might have closed.
         guard try await refreshState() == waiting, entries.contains(where: entry.isSame), mayStart(entry),
             record.open?[entry.name]?.closing == window.closing, record.pause == nil
         else { return }

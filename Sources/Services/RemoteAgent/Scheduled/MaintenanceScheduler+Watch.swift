@@ -85,8 +85,8 @@ extension MaintenanceScheduler {
         if max(actions.clockShift - shift, shift - actions.clockShift) > Self.maxClockShift {
             return "the clock was set"
         }
-        // Stop the run when the next maintenance window opens. The `skip` setting may forbid maintenance on that date,
-        // but the run cannot check this setting.
+        // Stop the run when the next maintenance window opens. The `skip` setting might forbid maintenance on that
+        // date, but the run cannot check this setting.
         if let nextOpening, time.now >= nextOpening { return "the next window has opened" }
         let entries: [ScheduledMaintenance]
         do { entries = try await entriesRetryingOnce() } catch { return Task.isCancelled ? nil : "\(error)" }
@@ -95,9 +95,9 @@ extension MaintenanceScheduler {
         return current.isSame(as: entry) ? nil : "its entry has changed"
     }
 
-    /// Reads the scheduled maintenances. Retries once, because an editor may be saving the file.
+    /// Reads the scheduled maintenances. Retries once, because an editor might be saving the file.
     ///
-    /// A second failure stops the run. The user may have tried to pause the run, and made a typo.
+    /// A second failure stops the run. The user might have tried to pause the run, and made a typo.
     private func entriesRetryingOnce() async throws -> [ScheduledMaintenance] {
         do { return try await actions.entries() } catch  where !(error is WorkOrderRejectedError) {
             DebugLog.dropped(error)

@@ -85,7 +85,7 @@ extension MaintenanceScheduler {
     ///
     /// - Returns: when the next window of `entry` opens.
     private mutating func endMissedWindows(of entry: ScheduledMaintenance, at now: Instant) -> Instant? {
-        // The clock may have been set back, so never start the search in the future. The clock may also have jumped
+        // The clock might have been set back, so never start the search in the future. The clock might also have jumped
         // forward from 1970, so look back at most `lookback`.
         var cursor = max(
             min(record.accountedUntil?[entry.name] ?? now, now),
@@ -106,7 +106,7 @@ extension MaintenanceScheduler {
             let isSkipped = entry.entry.isPaused || entry.skippedDay(at: opening) != nil
             let text = "the window of \(entry.schedule.text(opening)) has passed while the service was down or busy"
             if !isSkipped { notifyBlocked(text, of: entry.name, once: "missed \(now)") }
-            let result: MaintenanceWindowOutcome.Result = isSkipped ? .skipped : .failed
+            let result: MaintenanceWindowOutcome.CompletionStatus = isSkipped ? .skipped : .failed
             add(
                 MaintenanceWindowOutcome(maintenance: entry.name, closing: closing, at: now, result: result, text: text)
             )
@@ -144,7 +144,7 @@ extension MaintenanceScheduler {
     ///   - isFinal: true to record `result` unchanged.
     mutating func endWindow(
         of name: String,
-        _ result: MaintenanceWindowOutcome.Result,
+        _ result: MaintenanceWindowOutcome.CompletionStatus,
         _ text: String,
         notifies: Bool = false,
         isFinal: Bool = false

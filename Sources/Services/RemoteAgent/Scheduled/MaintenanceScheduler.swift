@@ -15,7 +15,7 @@ package struct MaintenanceScheduler: Sendable {
     /// General notifications show this name instead of the name of a scheduled maintenance.
     static let generalNoticeName = "unattended maintenance"
 
-    let actions: any MaintenanceSchedulerOperations
+    let actions: any MaintenanceSchedulerDependencies
     let time: any WallClock
     var record = UnattendedMaintenanceState()
     private var isLoaded = false
@@ -34,14 +34,14 @@ package struct MaintenanceScheduler: Sendable {
     /// Creates the scheduler.
     ///
     /// - Parameter time: the clock to use. It must follow changes of the system clock.
-    package init(_ actions: any MaintenanceSchedulerOperations, time: any WallClock) {
+    package init(_ actions: any MaintenanceSchedulerDependencies, time: any WallClock) {
         (self.actions, self.time) = (actions, time)
     }
 
     /// Does all maintenance that is due now. Failures are notified and recorded; only `CancellationError` is thrown.
     ///
     /// - Returns: when the next work is due. Call again within ``pollInterval`` anyway, because settings, clock and
-    ///   runs may change.
+    ///   runs might change.
     package mutating func reconcile() async throws -> Instant {
         failure = nil
         while true {
@@ -62,7 +62,7 @@ package struct MaintenanceScheduler: Sendable {
 
     /// Handles an unfinished run, or starts a maintenance that is due.
     ///
-    /// - Returns: true if an action was taken. More maintenance may then be due.
+    /// - Returns: true if an action was taken. More maintenance might then be due.
     private mutating func takeNextAction() async throws -> Bool {
         let run = try await refreshState()
         if let run {
@@ -99,7 +99,7 @@ package struct MaintenanceScheduler: Sendable {
             }
             throw error
         }
-        // Record the run's progress first. It may belong to a maintenance window that `updateWindows()` is about to
+        // Record the run's progress first. It might belong to a maintenance window that `updateWindows()` is about to
         // end.
         recordProgress(for: last)
         updateWindows()
@@ -110,7 +110,7 @@ package struct MaintenanceScheduler: Sendable {
         return run
     }
 
-    /// Loads the saved state once. Results of maintenance windows are recorded only afterwards, because the state may
+    /// Loads the saved state once. Results of maintenance windows are recorded only afterwards, because the state might
     /// already contain them.
     private mutating func loadRecord() async throws {
         if isLoaded { return }
@@ -208,7 +208,7 @@ package struct MaintenanceScheduler: Sendable {
     }
 
     /// Saves the scheduler's state, delivers the queued notifications, and saves the state again. After a crash, a
-    /// notification may be sent twice, but is never lost.
+    /// notification might be sent twice, but is never lost.
     mutating func saveAndDeliver() async {
         await save()
         guard var notices = record.notices else { return }

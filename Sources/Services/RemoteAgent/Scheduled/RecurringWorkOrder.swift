@@ -117,9 +117,9 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     }
 
     /// Returns the playbook and inputs of each scheduled maintenance, for people to review before they sign.
-    package func playbooks(named file: String) throws -> [EmbeddedPlaybook] {
+    package func playbooks(named file: String) throws -> [PlaybookStoredInPlan] {
         try entries(named: file).map { entry in
-            EmbeddedPlaybook(file: entry.playbook, text: playbooks[entry.playbook] ?? "", inputs: entry.inputs)
+            PlaybookStoredInPlan(file: entry.playbook, text: playbooks[entry.playbook] ?? "", inputs: entry.inputs)
         }
     }
 

@@ -50,7 +50,7 @@ package struct HTMLPageFormatter: Sendable {
 
     /// Renders a number of the report as a `<data>` element. The attributes contain the exact value, and the number's
     /// path in the report's JSON data.
-    func figure(_ figure: ReportNumericValue, at path: String) -> HTMLMarkup {
+    func figure(_ figure: ReportNumberWithFormat, at path: String) -> HTMLMarkup {
         guard let value = figure.value, let text = figure.text else { return "—" }
         let number = if case .count(let count) = figure { "\(count)" } else { "\(value)" }
         return "<data value=\"\(number)\" data-path=\"\(path)\">\(language.translate(text))</data>"

@@ -158,7 +158,7 @@ extension HTMLReportPage {
         return "<h3>\(page.localize(title))</h3>\(table)"
     }
 
-    private func row(of task: TaskSummary, in run: AvailabilityReport.Run, at path: String) -> HTMLMarkup {
+    private func row(of task: BetweenWavesTaskSummary, in run: AvailabilityReport.Run, at path: String) -> HTMLMarkup {
         let style = task.state == .done ? "good" : task.needsAttention ? "bad" : "plain"
         let note = [run.id, task.reason.map(page.translate)].compactMap(\.self).joined(separator: ": ")
         let began: HTMLMarkup = task.startedAt.map(page.time) ?? ""

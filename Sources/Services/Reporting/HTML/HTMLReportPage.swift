@@ -90,7 +90,7 @@ package struct HTMLReportPage {
         let (totals, before) = (report.totals, report.previous?.totals)
         let seen = page.localize("seen … of the time", page.coverage(totals.coverage ?? 0, at: "totals.coverage"))
         let availabilityMarkup = page.percent(totals.availability, at: "totals.availability")
-        func earlier(_ figure: ReportNumericValue, _ key: String) -> HTMLMarkup {
+        func earlier(_ figure: ReportNumberWithFormat, _ key: String) -> HTMLMarkup {
             before == nil ? "" : "<br>\(page.localize("Period before")): \(page.figure(figure, at: "before.\(key)"))"
         }
         let count: HTMLMarkup =

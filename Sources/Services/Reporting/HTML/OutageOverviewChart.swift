@@ -14,7 +14,7 @@ struct OutageOverviewChart {
 
     private struct Row {
         var name: String
-        var segments: [WorkloadReadinessPeriod]
+        var segments: [PeriodOfUnchangedReadiness]
     }
 
     /// The chart as HTML. Empty if no workload was down or violated its PDB.

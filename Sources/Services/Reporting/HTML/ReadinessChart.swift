@@ -48,7 +48,7 @@ struct ReadinessChart {
     }
 
     /// Returns the time range to draw: from the workload's first to its last degraded moment, plus a margin.
-    private func degradedInterval(_ pieces: [WorkloadReadinessPeriod]) -> TimeRange? {
+    private func degradedInterval(_ pieces: [PeriodOfUnchangedReadiness]) -> TimeRange? {
         let bad = pieces.filter(\.isDegraded)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
         let margin = max(.seconds(15), last.since(first) / 8)
@@ -73,7 +73,7 @@ struct ReadinessChart {
 
     /// Draws one period as a block whose height is the number of healthy pods. Grey means unobserved, and red means
     /// down.
-    private func block(_ piece: WorkloadReadinessPeriod, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
+    private func block(_ piece: PeriodOfUnchangedReadiness, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
         let width = max(piece.isDegraded ? 3 : 1, axis.x(piece.interval.end) - x)
         let top = piece.isDown ? Self.top : piece.healthy.map { y($0, maxCount) } ?? Self.top

@@ -8,7 +8,7 @@ package enum KoreanProgressTranslations {
     }
 
     /// Translates a phrase or a duration, including the values in its placeholders. Single words stay unchanged,
-    /// because they may be names, such as node names.
+    /// because they might be names, such as node names.
     private static func phrase(of text: String) -> String? {
         if let length = KoreanHTMLTranslations.duration(text) { return length }
         for phrase in phrases {

@@ -60,9 +60,9 @@ extension AvailabilityHistory {
         let availability = objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned
         guard let availability else { return nil }
         if !budget.isMet { return false }
-        // Unobserved time may hide outages. So also require enough observed time, and an observed availability that
+        // Unobserved time might hide outages. So also require enough observed time, and an observed availability that
         // reaches the target.
-        return MonitoringCoverageThreshold.isEnough(tally.coverage) && availability >= objective.availability
+        return MinimumMonitoredTimeCheck.isEnough(tally.coverage) && availability >= objective.availability
             ? true : nil
     }
 

@@ -17,7 +17,7 @@ package struct WorkloadSLO: Sendable {
 }
 
 /// The customer and contract for which a report is made.
-package struct CustomerContractInfo: Hashable, Sendable {
+package struct AvailabilityReportRecipient: Hashable, Sendable {
     package var customer: String?
     package var contract: String?
 

@@ -6,10 +6,10 @@ package import Rollout
 /// All records of a cluster from runs and from `evenkeel watch`. Reports for any period are computed from them.
 package struct AvailabilityHistory: Sendable {
     /// A run as stored in its journal.
-    package struct JournaledRun: Sendable {
+    package struct RunLoadedFromJournal: Sendable {
         package var run: RunMetadata
         package var plan: Plan
-        package var events: [RecordedEvent]
+        package var events: [TimestampedRunEvent]
         package var samples: [RunHealthSample]
         /// The run's requests to evict or delete pods, the earliest first.
         package var evictionRequests: [EvictionRequest] = []
@@ -18,7 +18,7 @@ package struct AvailabilityHistory: Sendable {
         /// True for a manual drain of one node, without a plan.
         package var isManualDrain: Bool { plan.request.awaitsUncordon }
 
-        package init(run: RunMetadata, plan: Plan, events: [RecordedEvent], samples: [RunHealthSample]) {
+        package init(run: RunMetadata, plan: Plan, events: [TimestampedRunEvent], samples: [RunHealthSample]) {
             self.run = run
             self.plan = plan
             self.events = events
@@ -43,13 +43,13 @@ package struct AvailabilityHistory: Sendable {
     let cluster: String
     let now: Instant
     /// The customer and contract to name in reports.
-    package var recipient = CustomerContractInfo()
+    package var recipient = AvailabilityReportRecipient()
     /// The number of runs that were removed from the journal.
     package var missingRuns = 0
     /// If set, reports list only the run with this ID. If nil, reports list every run of their period.
     private(set) var onlyRun: String?
     /// All recorded runs, the earliest first.
-    let runs: [AnalyzedRun]
+    let runs: [RunAvailabilityData]
     /// The intervals in which runs had any node out of service. Each interval is slightly extended, because it is
     /// compared with times from other clocks.
     private let outOfServiceIntervals: [TimeRange]
@@ -79,7 +79,7 @@ package struct AvailabilityHistory: Sendable {
         cluster: String,
         watch: RecordedClusterHealth = RecordedClusterHealth(),
         probes: [ProbeMeasurements] = [],
-        runs: [JournaledRun],
+        runs: [RunLoadedFromJournal],
         now: Instant
     ) {
         let accounts = Self.analyzedRuns(of: runs, now: now)
@@ -112,14 +112,15 @@ package struct AvailabilityHistory: Sendable {
         }
     }
 
-    /// Returns the runs, the earliest first. The active run may not be the last one, if the system clock was set back.
-    private static func analyzedRuns(of runs: [JournaledRun], now: Instant) -> [AnalyzedRun] {
+    /// Returns the runs, the earliest first. The active run might not be the last one, if the system clock was set
+    /// back.
+    private static func analyzedRuns(of runs: [RunLoadedFromJournal], now: Instant) -> [RunAvailabilityData] {
         let ordered = runs.sorted { ($0.run.startedAt, $0.run.id) < ($1.run.startedAt, $1.run.id) }
         let activeIndex = ordered.lastIndex(where: \.isActive)
         return ordered.enumerated().map { index, entry in
             var entry = entry
             entry.isActive = index == activeIndex
-            return AnalyzedRun(entry, now: now)
+            return RunAvailabilityData(entry, now: now)
         }
     }
 
@@ -129,7 +130,7 @@ package struct AvailabilityHistory: Sendable {
         selections: [BudgetID: Set<WorkloadID>]
     )
 
-    private static func merged(_ watch: RecordedClusterHealth, _ runs: [AnalyzedRun]) -> MergedTimelines {
+    private static func merged(_ watch: RecordedClusterHealth, _ runs: [RunAvailabilityData]) -> MergedTimelines {
         var workloads = watch.workloads.mapValues { [$0] }
         var budgets = watch.budgets.mapValues { [$0] }
         var selections = watch.workloadsByPDB.mapValues { Set($0) }
@@ -156,10 +157,10 @@ package struct AvailabilityHistory: Sendable {
 
     /// Returns the earliest time to load records from, for a report that begins at `start`.
     ///
-    /// A run may have been disrupting workloads at `start`. Loading then begins at that run's start, to see whether the
-    /// run caused an outage.
+    /// A run might have been disrupting workloads at `start`. Loading then begins at that run's start, to see whether
+    /// the run caused an outage.
     package static func earliestRelevantInstant(
-        of runs: [JournaledRun],
+        of runs: [RunLoadedFromJournal],
         reachingTo start: Instant,
         now: Instant
     ) -> Instant {
@@ -167,7 +168,7 @@ package struct AvailabilityHistory: Sendable {
         return reach.first { $0.containsInstant(start) }?.start ?? start
     }
 
-    /// Returns the workloads that may have been down at the start or end of `window`. Measuring these outages needs
+    /// Returns the workloads that might have been down at the start or end of `window`. Measuring these outages needs
     /// records from outside `window`.
     package func crossingOutages(of window: TimeRange) -> (start: Set<WorkloadID>, end: Set<WorkloadID>) {
         var (start, end): (Set<WorkloadID>, Set<WorkloadID>) = ([], [])
@@ -193,7 +194,7 @@ package struct AvailabilityHistory: Sendable {
 
     /// Returns the runs to list in a report on the time range `window`. A run is listed even if it crashed at once and
     /// has no duration.
-    func listedRuns(in window: TimeRange) -> [AnalyzedRun] {
+    func listedRuns(in window: TimeRange) -> [RunAvailabilityData] {
         if let onlyRun { return runs.filter { $0.run.id == onlyRun } }
         return runs.filter { !$0.isCordonOnly }.filter {
             $0.window.interval.intersection(window) != nil || window.containsInstant($0.window.interval.start)
@@ -212,7 +213,7 @@ package struct AvailabilityHistory: Sendable {
         )
     }
 
-    /// Returns the part of the time range `window` in which the workload may have existed. Nil if the workload's kind
+    /// Returns the part of the time range `window` in which the workload might have existed. Nil if the workload's kind
     /// has no replica count.
     func existenceInterval(of id: WorkloadID, in window: TimeRange) -> TimeRange? {
         workloads[id]?.possibleLifetime(in: window, observed: observedIntervals)
@@ -247,20 +248,20 @@ package struct AvailabilityHistory: Sendable {
 }
 
 /// The data of one run in the `AvailabilityHistory`: its events, node timelines and health samples.
-struct AnalyzedRun: Sendable {
+struct RunAvailabilityData: Sendable {
     let run: RunMetadata
     let plan: Plan
-    let events: [RecordedEvent]
+    let events: [TimestampedRunEvent]
     let evictionRequests: [EvictionRequest]
     let window: RunTimeSpan
     let nodeTimelines: [NodeTimeline]
-    let taskTimelines: [TaskTimeline]
+    let taskTimelines: [BetweenWavesTaskExecutionHistory]
     private(set) var workloads: [WorkloadID: HealthTimeline] = [:]
     private(set) var budgets: [BudgetID: HealthTimeline] = [:]
     private(set) var selections: [BudgetID: Set<WorkloadID>] = [:]
     private(set) var observedIntervals: [TimeRange] = []
 
-    init(_ entry: AvailabilityHistory.JournaledRun, now: Instant) {
+    init(_ entry: AvailabilityHistory.RunLoadedFromJournal, now: Instant) {
         run = entry.run
         plan = entry.plan
         events = entry.events
@@ -273,7 +274,7 @@ struct AnalyzedRun: Sendable {
             isActive: entry.isActive
         )
         nodeTimelines = NodeTimelines(of: entry.plan, events: entry.events, until: window.interval.end, now: now).all
-        taskTimelines = TaskTimeline.all(of: entry.plan, entry.events, in: window)
+        taskTimelines = BetweenWavesTaskExecutionHistory.all(of: entry.plan, entry.events, in: window)
         for (subject, samples) in Dictionary(grouping: entry.samples, by: \.subject) {
             addSamples(samples, of: subject)
         }
@@ -291,7 +292,7 @@ struct AnalyzedRun: Sendable {
         return outOfServiceIntervals { nodes.contains($0) } + taskPeriods
     }
 
-    /// The intervals of work between waves (see `RunTask`), the earliest first.
+    /// The intervals of work between waves (see `BetweenWavesTask`), the earliest first.
     var taskPeriods: [TimeRange] { taskTimelines.flatMap(\.workPeriods).union }
 
     /// True for a manual drain of one node, without a plan.
@@ -307,7 +308,7 @@ struct AnalyzedRun: Sendable {
         return isManualDrain ? all : all.compactMap { $0.intersection(window.interval) }
     }
 
-    private mutating func addSamples(_ samples: [RunHealthSample], of subject: RunHealthSample.WorkloadOrPDB) {
+    private mutating func addSamples(_ samples: [RunHealthSample], of subject: RunHealthSample.SampledObjectID) {
         let timeline = window.timeline(samples)
         observedIntervals += timeline.observedPeriods(in: window.interval)
         switch subject {
@@ -319,7 +320,7 @@ struct AnalyzedRun: Sendable {
     }
 }
 
-extension [RecordedEvent] {
+extension [TimestampedRunEvent] {
     /// True if the events only cordon and uncordon a node.
     package var isCordonOnly: Bool {
         allSatisfy { entry in

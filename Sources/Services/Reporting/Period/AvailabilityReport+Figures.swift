@@ -2,7 +2,7 @@ package import Availability
 import ClusterModel
 
 /// Decides whether enough of a period was observed for a figure to represent the whole period.
-package enum MonitoringCoverageThreshold {
+package enum MinimumMonitoredTimeCheck {
     /// True if at least 90 % of the time was observed. `share` is a fraction from 0 to 1.
     package static func isEnough(_ share: Double?) -> Bool { share ?? 0 >= 0.9 }
 }
@@ -54,12 +54,12 @@ extension AvailabilityReport {
 
         package var wasAffected: Bool { secondsDown > 0 || secondsBelowBudget > 0 }
         /// True if the availability is known for the whole period, because enough of the period was observed.
-        var isKnown: Bool { availability != nil && MonitoringCoverageThreshold.isEnough(coverage) }
+        var isKnown: Bool { availability != nil && MinimumMonitoredTimeCheck.isEnough(coverage) }
     }
 
     /// An availability objective, and how well it was met.
     package struct SLOResult: Hashable, Sendable, Codable {
-        /// The workload pattern as written in the settings. The pattern may match several workloads.
+        /// The workload pattern as written in the settings. The pattern can match several workloads.
         package var workload: String
         /// The workloads that match the objective's workload pattern.
         package var workloads: [String]

@@ -45,7 +45,7 @@ extension AvailabilityReport {
         }
     }
 
-    /// Response times, to the microsecond. Each percentile may be up to 0.8 % too high.
+    /// Response times, to the microsecond. Each percentile can be up to 0.8 % too high.
     package struct ProbeLatency: Hashable, Sendable, Codable {
         package var secondsP50: Double
         package var secondsP90: Double

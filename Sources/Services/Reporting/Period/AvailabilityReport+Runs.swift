@@ -28,7 +28,7 @@ extension AvailabilityReport {
         /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
         package var nodesUnproven: [String]?
         /// The lines that playbook steps wrote for the report. Nil if there are none.
-        package var notices: [PlaybookStepReportNote]?
+        package var notices: [ReportNoteFromPlaybookStep]?
         package var evictions: Int
         package var refusals: Int
         /// The total number of retries of playbook steps in the run.
@@ -41,9 +41,9 @@ extension AvailabilityReport {
         package var movesPerPod: Double?
         package var waves: [Wave]
         package var maintenances: [NodeMaintenance]
-        /// The work between the waves: run-once playbook steps, and the maintenance of external machines. Nil if the
-        /// run has none.
-        package var tasks: [TaskSummary]?
+        /// The work between the waves: run-once playbook steps, and the maintenance of machines that are no Nodes. Nil
+        /// if the run has none.
+        package var tasks: [BetweenWavesTaskSummary]?
 
         private enum CodingKeys: String, CodingKey {
             case id, purpose, label, startedBy, startedAt, endedAt, state, reason, seconds, nodes, returned, failed
@@ -100,7 +100,7 @@ extension AvailabilityReport {
     }
 }
 
-extension AnalyzedRun {
+extension RunAvailabilityData {
     /// Summarizes this run for a period report.
     ///
     /// - Parameter timelines: the timelines of the nodes that the report covers.
@@ -111,7 +111,7 @@ extension AnalyzedRun {
     ) -> AvailabilityReport.Run {
         let moves = events.filter { focus.includes($0.event, owners) }
         let evicted = SingleRunReport.evictions(moves)
-        let notices = PlaybookStepReportNote.all(
+        let notices = ReportNoteFromPlaybookStep.all(
             in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false }
         )
         return AvailabilityReport.Run(
@@ -145,7 +145,7 @@ extension AnalyzedRun {
         )
     }
 
-    func taskSummaries(about focus: ReportScope) -> [TaskSummary]? {
+    func taskSummaries(about focus: ReportScope) -> [BetweenWavesTaskSummary]? {
         focus.isNode || taskTimelines.isEmpty ? nil : taskTimelines.map(\.summary)
     }
 

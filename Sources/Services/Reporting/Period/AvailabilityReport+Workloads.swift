@@ -31,7 +31,7 @@ extension AvailabilityReport {
         package var cause: OutageCause?
         /// The work between waves that was in progress when the outage began. Nil if there was none, or if `cause` is
         /// set.
-        package var duringTask: TaskReference?
+        package var duringTask: TaskDuringOutage?
         /// The nodes that became NotReady when the outage began. Nil if there were none, or if Evenkeel caused the
         /// outage.
         package var nodesNotReady: [String]?
@@ -43,7 +43,7 @@ extension AvailabilityReport {
         package var node: String
     }
 
-    package struct TaskReference: Hashable, Sendable, Codable {
+    package struct TaskDuringOutage: Hashable, Sendable, Codable {
         package var run: String
         /// The name of the task, with its version.
         package var task: String

@@ -114,7 +114,7 @@ package enum CSVReportRenderer {
             ])
         }
 
-        init(_ task: TaskSummary) {
+        init(_ task: BetweenWavesTaskSummary) {
             self.init([
                 "from": task.startedAt ?? "", "to": task.endedAt ?? "", "state": task.state.label.lowercased(),
                 "seconds_out_of_service": number(task.role == nil ? nil : task.seconds), "reason": task.reason,

@@ -1,7 +1,7 @@
 import Availability
 import ClusterModel
 
-/// A period in which a node was out of service, from its cordon to its uncordon. The cordon may come from Evenkeel, a
+/// A period in which a node was out of service, from its cordon to its uncordon. The cordon can come from Evenkeel, a
 /// user or another tool.
 struct NodeCordonPeriod {
     var interval: TimeRange
@@ -17,7 +17,7 @@ struct NodeCordonPeriod {
 
     /// Returns the periods by node name, combined from runs, manual drains and `evenkeel watch`.
     static func all(
-        _ runs: [AnalyzedRun],
+        _ runs: [RunAvailabilityData],
         _ schedulable: [String: HealthTimeline],
         now: Instant
     ) -> [String: [NodeCordonPeriod]] {
@@ -54,11 +54,11 @@ struct NodeCordonPeriod {
         )
     }
 
-    /// Creates the period from a cordon in a run. The run may have recorded no uncordon. The end then comes from
+    /// Creates the period from a cordon in a run. The run might have recorded no uncordon. The end then comes from
     /// `cordonStates`, the data of `evenkeel watch`.
     private init(
         _ recordedCordon: NodeTimeline.OutOfServicePeriod,
-        in run: AnalyzedRun,
+        in run: RunAvailabilityData,
         _ cordonStates: HealthTimeline?
     ) {
         self.init(interval: recordedCordon.interval, isMaintenance: !run.isCordonOnly, failed: recordedCordon.failed)
@@ -67,8 +67,8 @@ struct NodeCordonPeriod {
         if recordedCordon.isOver || interval.end <= end { return }
         knownCordonedUntil = end
         guard let cordonStates else { return }
-        // Start the search for the uncordon here. Earlier data may show the node before its cordon, and so look like an
-        // uncordon.
+        // Start the search for the uncordon here. Earlier data might show the node before its cordon, and so look like
+        // an uncordon.
         let first = max(end, interval.start + VoluntaryDisruptions.clockTolerance)
         let steps = cordonStates.dataPoints[max(0, cordonStates.indexOfDataPoint(after: first) - 1)...]
         if let open = steps.first(where: { $0.observed && !$0.isDown }) {

@@ -114,7 +114,7 @@ package enum OpenMetricsReportRenderer {
         }
     }
 
-    /// Returns the metric labels of an SLO. They include its settings, because one workload may have several SLOs.
+    /// Returns the metric labels of an SLO. They include its settings, because one workload can have several SLOs.
     private static func labels(
         _ objective: AvailabilityReport.SLOResult,
         _ cluster: (String, String)
@@ -174,7 +174,7 @@ struct OpenMetricsWriter {
         var written: Set<String> = []
         for (labels, value) in values {
             let text = labels.map { "\($0)=\"\(Self.escaped($1))\"" }.joined(separator: ",")
-            // Skip duplicates: the settings may define an objective twice, and Prometheus rejects duplicate series.
+            // Skip duplicates: the settings might define an objective twice, and Prometheus rejects duplicate series.
             if written.insert(text).inserted { lines.append("\(name){\(text)} \(value)") }
         }
     }

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Finds the workload of a pod from the pod's name. A run does not record which workload owns a pod.
 struct PodOwnerResolver {
-    /// The known workloads, keyed by namespace and name. Workloads of different kinds may share a key.
+    /// The known workloads, keyed by namespace and name. Workloads of different kinds can share a key.
     private var workloads: [String: [WorkloadID]] = [:]
     /// The workloads whose names are so long that Kubernetes truncates them in pod names. Keyed by namespace and
     /// truncated name.

@@ -48,7 +48,7 @@ extension ReportColumn {
         at key: String?,
         isExtra: Bool = false,
         alarm: TextStyle = .plain,
-        _ figure: @escaping (Row) -> ReportNumericValue
+        _ figure: @escaping (Row) -> ReportNumberWithFormat
     ) -> ReportColumn {
         ReportColumn(
             terminalColumn: .right(title, isExtra: isExtra),
@@ -63,7 +63,7 @@ extension ReportColumn {
 }
 
 /// A number in a report, together with its display format. The value is nil if it is unknown.
-enum ReportNumericValue {
+enum ReportNumberWithFormat {
     case count(Int)
     case duration(Double?)
     case latency(Double?)

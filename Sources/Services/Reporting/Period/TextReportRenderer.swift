@@ -69,7 +69,7 @@ package enum TextReportRenderer {
         return lines.compactMap(\.self) + notices(report.run?.notices ?? [])
     }
 
-    private static func notices(_ notices: [PlaybookStepReportNote]) -> [(String, TextStyle)] {
+    private static func notices(_ notices: [ReportNoteFromPlaybookStep]) -> [(String, TextStyle)] {
         let limit = 20
         var lines = notices.prefix(limit).map { "notice from \(names($0.nodes)): \($0.step): \($0.text)" }
         if notices.count > limit {

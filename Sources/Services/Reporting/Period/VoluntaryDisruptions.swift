@@ -7,18 +7,18 @@ import Rollout
 package struct VoluntaryDisruptions {
     private var times: [WorkloadID: [TimeRange]] = [:]
     private var causes: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
-    private var tasks: [WorkloadID: [(time: TimeRange, task: AvailabilityReport.TaskReference)]] = [:]
+    private var tasks: [WorkloadID: [(time: TimeRange, task: AvailabilityReport.TaskDuringOutage)]] = [:]
 
     /// The tolerance for comparing the times of health samples and run events. They are recorded independently, so a
     /// sample can show an eviction slightly too early.
     static let clockTolerance: Duration = .seconds(5)
 
-    /// How long a workload may still be affected after a run has finished a node. Equals the default time that a run
+    /// How long a workload might still be affected after a run has finished a node. Equals the default time that a run
     /// waits for workloads to recover.
     static let recoveryTimeout: Duration = .seconds(900)
 
     /// Computes the intervals from the runs' evictions and the recorded health of each workload.
-    init(_ runs: [AnalyzedRun], _ workloads: [WorkloadID: HealthTimeline]) {
+    init(_ runs: [RunAvailabilityData], _ workloads: [WorkloadID: HealthTimeline]) {
         // Ignore workloads that always had zero replicas. Pods are matched by name, so an empty Deployment could claim
         // the pods of an Argo Rollout with the same name.
         let workloadsWithReplicas = workloads.filter { $0.value.dataPoints.contains { $0.wanted > 0 } }
@@ -32,7 +32,7 @@ package struct VoluntaryDisruptions {
         times = times.mapValues(\.union)
         for run in runs {
             for timeline in run.taskTimelines {
-                let task = AvailabilityReport.TaskReference(run: run.run.id, task: timeline.summary.label)
+                let task = AvailabilityReport.TaskDuringOutage(run: run.run.id, task: timeline.summary.label)
                 for period in timeline.workPeriods { add(task, during: period, to: workloadsWithReplicas) }
             }
         }
@@ -42,7 +42,7 @@ package struct VoluntaryDisruptions {
     /// It can affect any workload, until that workload has a healthy pod again. Workloads that were already down are
     /// skipped.
     private mutating func add(
-        _ task: AvailabilityReport.TaskReference,
+        _ task: AvailabilityReport.TaskDuringOutage,
         during period: TimeRange,
         to workloads: [WorkloadID: HealthTimeline]
     ) {
@@ -56,9 +56,9 @@ package struct VoluntaryDisruptions {
 
     func taskIntervals(_ workload: WorkloadID) -> [TimeRange] { tasks[workload, default: []].map(\.time) }
 
-    /// Returns the work between waves, such as a run-once step, that may have disrupted the workload at `moment`. The
+    /// Returns the work between waves, such as a run-once step, that might have disrupted the workload at `moment`. The
     /// latest one wins.
-    func task(affecting workload: WorkloadID, at moment: Instant) -> AvailabilityReport.TaskReference? {
+    func task(affecting workload: WorkloadID, at moment: Instant) -> AvailabilityReport.TaskDuringOutage? {
         tasks[workload, default: []].last { $0.time.containsInstant(moment) }?.task
     }
 
@@ -86,7 +86,7 @@ package struct VoluntaryDisruptions {
         let before = seen.maxHealthy(from: start, through: evictedPod.at)
         if before == 0 { return nil }
         let limit = evictedPod.workedUntil + recoveryTimeout
-        // Find when the number of healthy pods dropped. The replacement may be Ready first, which delays the drop. So
+        // Find when the number of healthy pods dropped. The replacement might be Ready first, which delays the drop. So
         // search until the evicted pod is gone.
         let dropTime = seen.firstDrop(
             below: before,
@@ -110,7 +110,7 @@ private struct RecordedEviction {
     var cause: AvailabilityReport.OutageCause
 }
 
-extension AnalyzedRun {
+extension RunAvailabilityData {
     /// The run's evictions, the latest first. The journal is read backwards, because later events show when each pod
     /// was gone.
     fileprivate var recordedEvictions: [RecordedEviction] {
@@ -148,12 +148,12 @@ extension AnalyzedRun {
     }
 }
 
-extension AnalyzedRun {
+extension RunAvailabilityData {
     /// The maximum time for which the client retries one eviction request, including the timeout of the last attempt.
     private static let maxRequestDuration: Duration = .seconds(200)
 
-    /// The evictions whose response was recorded late or never. Such a pod may have been evicted at any time after the
-    /// request.
+    /// The evictions whose response was recorded late or never. Such a pod might have been evicted at any time after
+    /// the request.
     fileprivate var evictionsWithLateResponses: [RecordedEviction] {
         var answers: [String: [(at: Instant, event: RunEvent)]] = [:]
         for entry in events {

@@ -20,7 +20,7 @@ package enum ReportNumberFormatter {
     /// as met.
     package static func percent(_ share: Double?) -> String {
         guard let share else { return "—" }
-        // Add a tiny value before rounding down. In floating point, 99.95 % may be stored as 99.9499… %, and would
+        // Add a tiny value before rounding down. In floating point, 99.95 % might be stored as 99.9499… %, and would
         // otherwise be shown too low.
         let units = Int64((share * 10_000_000 + 1e-6).rounded(.down))
         let digits = String(units % 100_000)

@@ -2,9 +2,11 @@
 /// reports that version to the fake API server.
 package struct DemoKubelet: Sendable {
     private let server: FakeAPIServer
-    private let folder: DemoFolder
+    private let folder: DemoTemporaryDirectory
 
-    package init(server: FakeAPIServer, folder: DemoFolder) { (self.server, self.folder) = (server, folder) }
+    package init(server: FakeAPIServer, folder: DemoTemporaryDirectory) {
+        (self.server, self.folder) = (server, folder)
+    }
 
     /// Runs until the task is cancelled.
     package func run() async throws {

@@ -4,10 +4,10 @@ import Foundation
 package struct DemoSSHServer: Sendable {
     package let port: Int
     private let program: String
-    private let folder: DemoFolder
+    private let folder: DemoTemporaryDirectory
 
     /// Creates the keys, the configuration and known_hosts. Does not start sshd.
-    package static func prepare(in folder: DemoFolder, addresses: [String]) async throws -> DemoSSHServer {
+    package static func prepare(in folder: DemoTemporaryDirectory, addresses: [String]) async throws -> DemoSSHServer {
         guard
             let program = ["/usr/sbin/sshd", "/usr/local/sbin/sshd"].first(where: FileManager.default.isExecutableFile)
         else { throw DemoError("there is no sshd here: install the package openssh-server") }
@@ -32,7 +32,7 @@ package struct DemoSSHServer: Sendable {
     }
 
     private static func configuration(
-        _ folder: DemoFolder,
+        _ folder: DemoTemporaryDirectory,
         _ addresses: [String],
         _ port: Int,
         _ session: String
@@ -59,7 +59,11 @@ package struct DemoSSHServer: Sendable {
             """
     }
 
-    private static func knownHosts(_ folder: DemoFolder, _ addresses: [String], _ port: Int) throws -> String {
+    private static func knownHosts(
+        _ folder: DemoTemporaryDirectory,
+        _ addresses: [String],
+        _ port: Int
+    ) throws -> String {
         let key = try String(contentsOfFile: folder.path("host_key.pub"), encoding: .utf8)
         return addresses.map { "[\($0)]:\(port) \(key)" }.joined()
     }

@@ -1,5 +1,5 @@
 /// The result of simulating an update that breaks every node, such as a bad image or package.
-package struct BadUpdateBlastRadius: Sendable, Hashable, Encodable {
+package struct BadUpdateSimulationResult: Sendable, Hashable, Encodable {
     package var runs: Int
     /// The number of nodes that the bad update breaks before the run stops. This is the median over all simulated runs.
     package var median: Int
@@ -16,14 +16,14 @@ package struct BadUpdateBlastRadius: Sendable, Hashable, Encodable {
 
 extension PlanSimulator {
     /// Simulates runs in which no node is Ready after its maintenance.
-    package func simulateBadUpdate(runs count: Int) async -> BadUpdateBlastRadius {
+    package func simulateBadUpdate(runs count: Int) async -> BadUpdateSimulationResult {
         progress.begin("simulating an update that is bad for every node", of: count)
         var bad = self
         bad.conditions.rates = .none
         bad.conditions.rates.badUpdate = 1
         let results = await bad.simulateRuns(count)
         let broken = results.map(\.brokenNodeCount).sorted()
-        return BadUpdateBlastRadius(
+        return BadUpdateSimulationResult(
             runs: count,
             median: broken[broken.count / 2],
             worst: broken.last ?? 0,

@@ -1,7 +1,7 @@
 import Planning
 
 /// The first waves of a plan that fit in a maintenance window. Used if the window is too short for the whole plan.
-package struct WavesWithinMaintenanceWindow: Sendable, Hashable, Encodable {
+package struct PartialPlanForShortWindow: Sendable, Hashable, Encodable {
     /// The number of the last wave that still fits in the maintenance window.
     package var wave: Int
     package var nodes: Int
@@ -21,10 +21,10 @@ extension PlanSimulator {
     /// Finds how many of the plan's waves fit in a maintenance window of `window` seconds. Nil if not even one fits.
     ///
     /// Each candidate is simulated `count` times.
-    package func fittingPrefix(within window: Double, runs count: Int) async -> WavesWithinMaintenanceWindow? {
+    package func fittingPrefix(within window: Double, runs count: Int) async -> PartialPlanForShortWindow? {
         progress.begin("looking for the part that is done in time", of: 0)
         var (low, high) = (0, plan.waves.count)
-        var best: WavesWithinMaintenanceWindow?
+        var best: PartialPlanForShortWindow?
         while high - low > 1 {
             let middle = (low + high) / 2
             let wave = plan.waves[middle - 1].number
@@ -35,7 +35,7 @@ extension PlanSimulator {
                 continue
             }
             low = middle
-            best = WavesWithinMaintenanceWindow(
+            best = PartialPlanForShortWindow(
                 wave: wave,
                 nodes: Set(plan.waves.prefix(middle).flatMap(\.nodes)).count,
                 finishRate: Double(lengths.count { $0 <= window }) / Double(count)

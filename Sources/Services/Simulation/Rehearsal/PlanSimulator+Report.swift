@@ -26,7 +26,7 @@ extension PlanSimulator {
     ) async -> (nights: [SimulatedRun], report: SimulationReport) {
         progress.begin("simulating runs", of: count)
         let played = await simulateRuns(count)
-        var part: WavesWithinMaintenanceWindow?
+        var part: PartialPlanForShortWindow?
         if let window, Self.isWindowTooShort(window, for: played) {
             part = await self.fittingPrefix(within: window, runs: min(count, 50))
         }

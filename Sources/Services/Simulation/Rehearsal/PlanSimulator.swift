@@ -57,7 +57,7 @@ package struct PlanSimulator: Sendable {
         _ number: Int,
         until lastWave: Int? = nil
     ) -> (night: SimulatedRun, record: SimulatedRunBackend.JournalContents) {
-        let random = KeyedRandomGenerator(seed: seed &+ UInt64(number) &* 0x1_0000_0001)
+        let random = ReproducibleRandomNumbers(seed: seed &+ UInt64(number) &* 0x1_0000_0001)
         return simulate(SimulatedRunRandomValues(input, conditions, random), number, until: lastWave)
     }
 
@@ -115,7 +115,7 @@ extension PlanSimulator {
         let faultless = SimulatedRunRandomValues(
             input,
             SimulationParameters(times: conditions.times, rates: .none),
-            KeyedRandomGenerator(seed: seed)
+            ReproducibleRandomNumbers(seed: seed)
         )
         let (usual, record) = simulate(faultless, 0)
         let stages: [(node: String, at: Double)] = record.events.compactMap { entry in
@@ -169,18 +169,18 @@ extension PlanSimulator {
 
 // MARK: Suggestions
 
-/// A change that may improve the plan, such as adding a node to the cluster. Includes the results of the simulated runs
-/// with this change.
-package struct SimulatedPlanImprovement: Sendable {
+/// A change that might improve the plan, such as adding a node to the cluster. Includes the results of the simulated
+/// runs with this change.
+package struct SimulatedWhatIfScenario: Sendable {
     package var change: String
     package var runs: [SimulatedRun]
 }
 
 extension PlanSimulator {
     /// Simulates two possible improvements: adding a node, and allowing one more node to be out of service at once.
-    package func simulateAlternatives(runs count: Int) async -> [SimulatedPlanImprovement] {
+    package func simulateAlternatives(runs count: Int) async -> [SimulatedWhatIfScenario] {
         progress.begin("trying what would help", of: 2 * count)
-        var remedies: [SimulatedPlanImprovement] = []
+        var remedies: [SimulatedWhatIfScenario] = []
         if var spare = cluster.nodes.last(where: { !cluster.controlPlane.contains($0.name) && $0.ready }) {
             spare.name += "-more"
             var larger = cluster
@@ -189,7 +189,7 @@ extension PlanSimulator {
             request.skippedNodes.append(spare.name)
             if let other = replanned(on: larger, plan.policy, request) {
                 remedies.append(
-                    SimulatedPlanImprovement(
+                    SimulatedWhatIfScenario(
                         change: "one more node like \(spare.name.dropLast(5))",
                         runs: await other.simulateRuns(count)
                     )
@@ -201,7 +201,7 @@ extension PlanSimulator {
         policy.maxOut = .count(limit)
         if let other = replanned(on: cluster, policy, plan.request) {
             remedies.append(
-                SimulatedPlanImprovement(change: "--max-out \(limit)", runs: await other.simulateRuns(count))
+                SimulatedWhatIfScenario(change: "--max-out \(limit)", runs: await other.simulateRuns(count))
             )
         }
         return remedies

@@ -173,8 +173,8 @@ package struct SimulatedCluster: Sendable {
     mutating func schedulePendingPods() {
         let before = pending.count
         for pod in pending.sorted() where trySchedule(pod) { pending.remove(pod) }
-        // Try to schedule the remaining Pending pods again. A pod that was just scheduled may satisfy the pod affinity
-        // of another pod.
+        // Try to schedule the remaining Pending pods again. A pod that was just scheduled might satisfy the pod
+        // affinity of another pod.
         if pending.count < before, pending.contains(where: input.neighbours.hasRelatedPods) { schedulePendingPods() }
     }
 

@@ -33,7 +33,7 @@ package struct SimulatedRun: Sendable {
     /// The seconds until the last node was back. Nil if the run did not finish.
     package var duration: Double? { end == .done ? returnTimes.last ?? 0 : nil }
 
-    init(_ number: Int, _ simulatedCluster: SimulatedCluster, _ end: RunConclusion?, isDoneForNow: Bool) {
+    init(_ number: Int, _ simulatedCluster: SimulatedCluster, _ end: RunFinalStatus?, isDoneForNow: Bool) {
         self.number = number
         self.end =
             switch end {

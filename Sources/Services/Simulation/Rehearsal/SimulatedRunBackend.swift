@@ -11,7 +11,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     /// The journal of a simulated run, from which its report is made.
     package struct JournalContents: Sendable {
         package var run: RunMetadata
-        package var events: [RecordedEvent] = []
+        package var events: [TimestampedRunEvent] = []
         package var samples: [RunHealthSample] = []
     }
 
@@ -65,9 +65,9 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         until lastWave: Int? = nil,
         sharing validationCache: WaveValidationCache? = nil,
         on simulatedCluster: SimulatedCluster
-    ) -> (fleet: SimulatedCluster, end: RunConclusion?, record: JournalContents) {
+    ) -> (fleet: SimulatedCluster, end: RunFinalStatus?, record: JournalContents) {
         let stage = VirtualTimeExecutor(at: SimulatedCluster.start)
-        func play(_ ports: SimulatedRunBackend, until end: Instant? = nil) -> RunConclusion? {
+        func play(_ ports: SimulatedRunBackend, until end: Instant? = nil) -> RunFinalStatus? {
             let run = ports.makeRunExecutor(plan, pace, drainAhead, expected, until: lastWave, validationCache)
             let result = stage.run(
                 { try await run.run() },
@@ -101,7 +101,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         until lastWave: Int?,
         _ validationCache: WaveValidationCache?
     ) -> RunExecutor {
-        let outline = RunSpec(
+        let outline = RunStateMachineConfiguration(
             waves: plan.waves,
             steps: Dictionary(uniqueKeysWithValues: plan.nodes.map { ($0, ["service"]) }),
             targetVersion: plan.request.targetVersion,
@@ -134,7 +134,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             drainAhead: drainAhead
         )
         return RunExecutor(
-            RunSetup(
+            RunExecutorConfiguration(
                 run: run,
                 spec: outline,
                 jobs: Dictionary(uniqueKeysWithValues: jobs),
@@ -252,7 +252,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        stepGuard: StepGuard
+        stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         guard let node = input.node(target.node) else { return PlaybookStepResult(name: step.name, outcome: .done) }
         let (end, failure) = mutateCluster { simulatedCluster in
@@ -287,12 +287,12 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     package func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
     package func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
         try throwIfKilled()
-        record.withLock { $0.events.append(RecordedEvent(at: instant, event: event)) }
+        record.withLock { $0.events.append(TimestampedRunEvent(at: instant, event: event)) }
     }
     package func recordSamples(_ samples: [RunHealthSample], run: String) async throws {
         record.withLock { $0.samples += samples }
     }
     package func runs() async throws -> [RunMetadata] { [] }
-    package func events(of run: String) async throws -> [RecordedEvent] { record.withLock(\.events) }
+    package func events(of run: String) async throws -> [TimestampedRunEvent] { record.withLock(\.events) }
     package func samples(of run: String) async throws -> [RunHealthSample] { record.withLock(\.samples) }
 }

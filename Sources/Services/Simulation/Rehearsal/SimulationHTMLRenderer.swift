@@ -91,7 +91,7 @@ package struct SimulationHTMLRenderer {
             case .stuck: "\(page.localize("The run waits without end."))"
             }
         let record = worst.record
-        let entry = AvailabilityHistory.JournaledRun(
+        let entry = AvailabilityHistory.RunLoadedFromJournal(
             run: record.run,
             plan: simulator.plan,
             events: record.events,

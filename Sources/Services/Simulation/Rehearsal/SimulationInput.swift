@@ -24,7 +24,7 @@ package struct SimulationInput: Sendable {
     /// For each distinct set of pod constraints (node selector, tolerations and so on): which nodes satisfy it. Ignores
     /// capacity and other pods.
     private(set) var allowedNodeMasks: [[Bool]] = []
-    private(set) var neighbours = PodsAffectingSchedulingIndex()
+    private(set) var neighbours = InterPodConstraintIndex()
     /// The number of pods of each workload. Indexed by workload.
     package private(set) var replicas: [Int] = []
     /// The `NAMESPACE/NAME` of each workload. Indexed by workload.
@@ -58,7 +58,7 @@ package struct SimulationInput: Sendable {
         capacity = cluster.nodes.map { Self.amounts($0.allocatable, resources) }
         var workloads: [String: Int] = [:]
         var masksByRules: [PodPlacementConstraints: Int] = [:]
-        let images = ContainerImageRequirementsFinder(cluster)
+        let images = ImagePlatformDetector(cluster)
         // Count all pods that each PDB selects. This includes DaemonSet pods, although they are never evicted.
         var selected = Array(repeating: 0, count: cluster.budgets.count)
         let budgetsAndTemplates = zip(Self.budgets(in: cluster), cluster.templateNumbers)
@@ -121,7 +121,7 @@ package struct SimulationInput: Sendable {
         replicas.append(0)
     }
 
-    private mutating func add(_ service: NonEvictedWorkload) {
+    private mutating func add(_ service: DaemonSetLikeWorkload) {
         guard let node = service.pod.node.flatMap({ nodeNumbers[$0] }) else { return }
         var pod = service.pod
         pod.workload = service.workload

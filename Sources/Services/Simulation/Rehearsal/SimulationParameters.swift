@@ -122,17 +122,17 @@ extension FaultProbabilities {
 
 /// Random numbers that depend only on the seed and a key, such as "maintenance time of node 3". So simulations of
 /// different plans get the same random events.
-struct KeyedRandomGenerator {
+struct ReproducibleRandomNumbers {
     let seed: UInt64
 
-    enum RandomValuePurpose: UInt64 {
+    enum QuantityToRandomize: UInt64 {
         case service = 1
         case slowNode, trouble, grace, readiness, slowPod, tie, order, death, silence, earlier, update, absence
         case deletion
     }
 
     /// Returns a uniform random number from 0 up to, but not including, 1.
-    func uniform(_ subject: RandomValuePurpose, _ thing: Int = 0, _ time: Int = 0) -> Double {
+    func uniform(_ subject: QuantityToRandomize, _ thing: Int = 0, _ time: Int = 0) -> Double {
         var value = seed &* 0x9E37_79B9_7F4A_7C15
         for part in [subject.rawValue, UInt64(thing), UInt64(time)] {
             value = Self.mix(value ^ (part &+ 0x632B_E59B_D9B4_E019))
@@ -151,7 +151,7 @@ struct KeyedRandomGenerator {
     /// percentiles.
     func seconds(
         _ range: EstimatedDurationRange,
-        _ subject: RandomValuePurpose,
+        _ subject: QuantityToRandomize,
         _ thing: Int,
         _ time: Int = 0
     ) -> Double {
@@ -164,9 +164,9 @@ struct KeyedRandomGenerator {
 
 extension SimulatedRunRandomValues {
     /// Draws the random values of one simulated run.
-    init(_ input: SimulationInput, _ conditions: SimulationParameters, _ random: KeyedRandomGenerator) {
+    init(_ input: SimulationInput, _ conditions: SimulationParameters, _ random: ReproducibleRandomNumbers) {
         let (times, rates, nodes) = (conditions.times, conditions.rates, input.cluster.nodes)
-        func service(_ node: Int, _ subject: KeyedRandomGenerator.RandomValuePurpose) -> Double {
+        func service(_ node: Int, _ subject: ReproducibleRandomNumbers.QuantityToRandomize) -> Double {
             random.seconds(times.maintenanceByNode[nodes[node].name] ?? times.maintenance, subject, node)
         }
         // Split the time from an eviction to a Ready replacement into the old pod's termination and the new pod's

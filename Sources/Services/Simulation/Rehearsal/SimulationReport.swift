@@ -51,10 +51,10 @@ package struct SimulationReport: Sendable, Encodable {
     /// The workloads that had downtime, the worst first.
     package var workloads: [AffectedWorkload]
     package var nodeFailures: NodeFailureSummary?
-    package var badUpdate: BadUpdateBlastRadius?
+    package var badUpdate: BadUpdateSimulationResult?
     /// The first waves of the plan that fit in the maintenance window. Set only if the window is too short for the
     /// whole plan.
-    package var fittingPrefix: WavesWithinMaintenanceWindow?
+    package var fittingPrefix: PartialPlanForShortWindow?
     package var changes: [SuggestedChange] = []
 
     package struct NodeFailureSummary: Hashable, Sendable, Encodable {
@@ -81,10 +81,10 @@ package struct SimulationReport: Sendable, Encodable {
         _ simulator: PlanSimulator,
         _ runs: [SimulatedRun],
         window: Double?,
-        fittingPrefix: WavesWithinMaintenanceWindow? = nil,
+        fittingPrefix: PartialPlanForShortWindow? = nil,
         nodeFailures: NodeFailureAnalysis? = nil,
-        badUpdate: BadUpdateBlastRadius? = nil,
-        remedies: [SimulatedPlanImprovement] = []
+        badUpdate: BadUpdateSimulationResult? = nil,
+        remedies: [SimulatedWhatIfScenario] = []
     ) {
         self.runs = runs.count
         seed = simulator.seed
@@ -103,7 +103,7 @@ package struct SimulationReport: Sendable, Encodable {
         workloads = Self.workloads(runs)
         (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
         self.nodeFailures = nodeFailures.map(NodeFailureSummary.init)
-        // A suggested change may have fewer simulated runs, say 50 instead of 200. Compare it twice with the current
+        // A suggested change might have fewer simulated runs, say 50 instead of 200. Compare it twice with the current
         // plan: with all 200 runs, and with the first 50. It must win both times.
         let present = [runs, Array(runs.prefix(remedies.first?.runs.count ?? 0))].map {
             SuggestedChange("", $0, window)

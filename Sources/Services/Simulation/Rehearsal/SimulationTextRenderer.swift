@@ -18,7 +18,7 @@ package struct SimulationTextRenderer {
     /// Creates the renderer for a simulation report.
     ///
     /// - Parameters:
-    ///   - plan: the path of the plan file, quoted for a shell.
+    ///   - planPath: the path of the plan file, quoted for a shell.
     ///   - command: the command line that repeats this simulation, without `--show-run`.
     package init(
         _ report: SimulationReport,

@@ -10,7 +10,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         var order: Int
     }
 
-    private struct State {
+    private struct MutexProtectedState {
         var jobs: [UnownedJob] = []
         var next = 0
         var sleepers: [Int: CheckedContinuation<Void, any Error>] = [:]
@@ -24,9 +24,9 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         var now: Instant
     }
 
-    private let state: Mutex<State>
+    private let state: Mutex<MutexProtectedState>
 
-    package init(at start: Instant) { state = Mutex(State(now: start)) }
+    package init(at start: Instant) { state = Mutex(MutexProtectedState(now: start)) }
 
     package var now: Instant { state.withLock(\.now) }
 

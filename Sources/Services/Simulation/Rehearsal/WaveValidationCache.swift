@@ -14,7 +14,7 @@ package final class WaveValidationCache: Sendable {
     }
 
     private let verdicts = Mutex<[Key: WaveValidationResult]>([:])
-    private let earlyStarts = Mutex<[Key: [EarlyStart]]>([:])
+    private let earlyStarts = Mutex<[Key: [NodeDrainableAheadOfSchedule]]>([:])
     /// True if the validation uses something that can expire: a finding that the user has accepted, or an
     /// `evenkeel.io/hold` annotation.
     private let dependsOnTime: Bool
@@ -55,7 +55,10 @@ package final class WaveValidationCache: Sendable {
             return verdict
         }
 
-        func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
+        func earlyStarts(
+            for request: DrainAheadOfScheduleCandidates,
+            in cluster: Cluster
+        ) -> [NodeDrainableAheadOfSchedule] {
             let key = key(cluster) { $0.combine(request) }
             if let known = cache.earlyStarts.withLock({ $0[key] }) { return known }
             let guests = validator.earlyStarts(for: request, in: cluster)

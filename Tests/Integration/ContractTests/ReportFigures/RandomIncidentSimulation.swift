@@ -33,7 +33,7 @@ struct RandomIncidentSimulation {
 
     var end: Instant { virtualRun.cluster.now }
     var chronicle: SimulationRecording { virtualRun.recording ?? SimulationRecording(seed: 0) }
-    var events: [RecordedEvent] { virtualRun.events }
+    var events: [TimestampedRunEvent] { virtualRun.events }
 
     mutating func simulate() {
         virtualRun.observe(runIsThere: false)
@@ -62,7 +62,12 @@ struct RandomIncidentSimulation {
 
     /// Returns the availability history from the records of the run and the watcher.
     func ledger(_ watch: RecordedClusterHealth) -> AvailabilityHistory {
-        var entry = AvailabilityHistory.JournaledRun(run: run, plan: plan, events: events, samples: chronicle.samples)
+        var entry = AvailabilityHistory.RunLoadedFromJournal(
+            run: run,
+            plan: plan,
+            events: events,
+            samples: chronicle.samples
+        )
         entry.isActive = false
         return AvailabilityHistory(cluster: "practice", watch: watch, runs: [entry], now: end)
     }
@@ -97,7 +102,7 @@ struct RandomIncidentSimulation {
             createdAt: runStart,
             waves: virtualRun.waves,
             findings: [],
-            bounds: PlanLowerBounds(waves: 1, rounds: 1, evictions: 0)
+            bounds: WaveAndEvictionLowerBounds(waves: 1, rounds: 1, evictions: 0)
         )
     }
 

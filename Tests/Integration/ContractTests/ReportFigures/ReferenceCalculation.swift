@@ -111,7 +111,7 @@ struct ReferenceCalculation {
     }
 
     /// Returns the time of the run's last halt or finish. Nil if there is none, or the run was resumed after it.
-    private static func end(of events: [RecordedEvent]) -> Int64? {
+    private static func end(of events: [TimestampedRunEvent]) -> Int64? {
         guard let last = events.last(where: { ["halted", "finished", "resumed"].contains($0.event.enumCaseName) })
         else {
             return nil

@@ -35,7 +35,7 @@ struct ReferenceNodeTimeline {
     /// - Parameters:
     ///   - end: the end time of the run.
     ///   - now: the time of the report.
-    init(_ name: String, _ events: [RecordedEvent], end: Int64, now: Int64) {
+    init(_ name: String, _ events: [TimestampedRunEvent], end: Int64, now: Int64) {
         let all = events.enumerated().map { IndexedEvent($0.offset, $0.element.at.milliseconds, $0.element.event) }
         let own = all.filter { $0.event.node == name }
         evictions =

@@ -9,7 +9,7 @@ import Testing
 
 /// Tests the unattended handling of dead machines, in virtual time.
 struct DeadMachineControllerTests {
-    private final class FakeDeadMachineEnvironment: DeadMachineOperations, WallClock {
+    private final class FakeDeadMachineEnvironment: DeadMachineRemediationActions, WallClock {
         struct State {
             var cluster: FakeKubernetes
             var freed: [String] = []
@@ -47,7 +47,7 @@ struct DeadMachineControllerTests {
 
         func hold(_ node: String, _ text: String) {
             let patch: FakeAPIJSONValue = [
-                "metadata": ["annotations": [MaintenanceHoldAnnotation.annotation: .string(text)]]
+                "metadata": ["annotations": [KeepNodeInServiceAnnotation.annotation: .string(text)]]
             ]
             state.withLock { _ = $0.cluster.send("PATCH", "/api/v1/nodes/\(node)", patch) }
         }

@@ -9,11 +9,11 @@ struct FakeJournaledRun {
     let entry: String
     /// The playbook revision that the run was planned with.
     let playbook: Int
-    let outline: RunSpec
+    let outline: RunStateMachineConfiguration
     /// The start conditions of the run's last process.
     var terms = RunStartSettings()
     var window: SimulatedMaintenanceWindow?
-    private(set) var events: [RecordedEvent] = []
+    private(set) var events: [TimestampedRunEvent] = []
     /// The state that results from replaying `events`.
     private(set) var rollout: RunStateMachine
     /// True if the state folder has the journal. Otherwise `events` come from the copy in the cluster.
@@ -23,7 +23,7 @@ struct FakeJournaledRun {
     /// Plans the first node as the canary wave, and the others in waves of two.
     init(id: String, of entry: SimulatedMaintenanceEntry, nodes: [String], _ traits: MaintenanceSimulationOptions) {
         let pairs = stride(from: 1, to: nodes.count, by: 2).map { Array(nodes[$0...].prefix(2)) }
-        var outline = RunSpec(
+        var outline = RunStateMachineConfiguration(
             waves: zip(1..., [[nodes[0]]] + pairs).map {
                 Wave(number: $0, rounds: 1, nodes: $1, moves: [], version: nil, isCanary: $0 == 1)
             },
@@ -32,7 +32,7 @@ struct FakeJournaledRun {
             soak: traits.soak,
             pace: traits.pace,
             maxOut: .count(3),
-            gates: HealthGateNames(waves: ["alarms"]),
+            gates: HealthGatesByTrigger(waves: ["alarms"]),
             onWindowClose: traits.onWindowClose,
             expected: ExpectedDurations(maintenance: traits.expectedTime)
         )
@@ -44,7 +44,7 @@ struct FakeJournaledRun {
 
     var isOver: Bool { rollout.conclusion == .finished || rollout.conclusion == .aborted }
 
-    mutating func append(_ entry: RecordedEvent) {
+    mutating func append(_ entry: TimestampedRunEvent) {
         events.append(entry)
         rollout.apply(entry.event, at: entry.at)
         lastSummary = nil
@@ -70,7 +70,7 @@ struct FakeJournaledRun {
         }
         let start = events[0].at
         let record = RunMetadata(id: id, startedAt: start, startedBy: "", cluster: "", plan: "")
-        let copy = SharedRunState(run: record, holder: "", user: "", savedAt: start)
+        let copy = RunStateStoredInCluster(run: record, holder: "", user: "", savedAt: start)
         (events, rollout, isLocal) = ([], RunStateMachine(outline), false)
         for entry in copy.withWaves(of: state, planned: outline.waves).withCheckpoint(digest).replayEvents {
             append(entry)

@@ -50,9 +50,9 @@ extension FakeKubernetes {
         let readiness = json["status", "conditions"]?.array?.first { $0["type"]?.string == "Ready" }
         node.heartbeat = readiness?["lastHeartbeatTime"]?.string.flatMap(Instant.init(text:))
         if !node.ready { node.notReadySince = readiness?["lastTransitionTime"]?.string.flatMap(Instant.init(text:)) }
-        let hold = json["metadata", "annotations", MaintenanceHoldAnnotation.annotation]?.string
+        let hold = json["metadata", "annotations", KeepNodeInServiceAnnotation.annotation]?.string
         node.externalMaintenance = hold.map {
-            MaintenanceHoldAnnotation.parse($0, marker: MaintenanceHoldAnnotation.annotation)
+            KeepNodeInServiceAnnotation.parse($0, marker: KeepNodeInServiceAnnotation.annotation)
         }
         return node
     }

@@ -36,7 +36,7 @@ struct MaintenanceScenario {
 
 extension SimulatedMaintenanceEnvironment {
     var outcomes: [MaintenanceWindowOutcome] { checker.windows.outcomes }
-    var results: [MaintenanceWindowOutcome.Result] { outcomes.map(\.result) }
+    var results: [MaintenanceWindowOutcome.CompletionStatus] { outcomes.map(\.result) }
 
     /// Returns how many `blocked` notifications contain `words`.
     func blockedNoticeCount(_ words: String) -> Int {

@@ -6,7 +6,7 @@ import Testing
 /// Checks that the journal and the run state in the cluster both show who or what stopped a run.
 struct RunSummaryTests {
     private static let takenUp = RunEvent.sessionStarted(
-        by: RunSession(user: "ana", process: 1, release: "", plan: "", steps: [])
+        by: RunStartOrResumeRecord(user: "ana", process: 1, release: "", plan: "", steps: [])
     )
     private static let admitted = RunEvent.waveAdmitted(wave: 1, healthy: [])
     private static let halt: [RunEvent] = [.interrupted, .halted(reason: "interrupted", code: .interrupted)]
@@ -30,7 +30,7 @@ struct RunSummaryTests {
             MaintenanceSimulationOptions()
         )
         for (index, event) in ([Self.takenUp] + events).enumerated() {
-            run.append(RecordedEvent(at: SimulatedMaintenanceWindow.start + gap * index, event: event))
+            run.append(TimestampedRunEvent(at: SimulatedMaintenanceWindow.start + gap * index, event: event))
         }
         return run
     }

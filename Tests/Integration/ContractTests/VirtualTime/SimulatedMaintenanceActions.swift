@@ -7,8 +7,8 @@ import Simulation
 import Support
 import Synchronization
 
-/// Connects one service process to the simulated environment. Behaves like `MaintenanceCommandRunner`.
-final class SimulatedMaintenanceActions: MaintenanceSchedulerOperations, WallClock {
+/// Connects one service process to the simulated environment. Behaves like `ScheduledMaintenanceSubprocessRunner`.
+final class SimulatedMaintenanceActions: MaintenanceSchedulerDependencies, WallClock {
     private let world: MaintenanceSimulation
     private let number: Int
     private let planned = Mutex<(entry: SimulatedMaintenanceEntry, nodes: [String])?>(nil)

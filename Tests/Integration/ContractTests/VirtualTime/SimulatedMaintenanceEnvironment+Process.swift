@@ -51,7 +51,7 @@ extension SimulatedMaintenanceEnvironment {
         for entry in run.events { rollout.apply(entry.event, at: entry.at) }
         let worker = checker.noteStart(for: run.entry, in: launch.window, isByService: launch.isByService)
         process = FakeRunProcess(rollout: rollout, worker: worker, clockOffset: start.since(now))
-        var hand = RunSession(user: "ana", process: 1, release: "", plan: "", steps: [])
+        var hand = RunStartOrResumeRecord(user: "ana", process: 1, release: "", plan: "", steps: [])
         hand.conditions = launch.terms
         let cluster = Cluster(nodes: Self.nodes.map(node), pods: [], workloads: [], budgets: [])
         feed(([.sessionStarted(by: hand)] + events).map(RunStateMachine.Input.recorded) + [.observed(cluster)])
@@ -115,7 +115,7 @@ extension SimulatedMaintenanceEnvironment {
                 process?.rollout.receive(input, at: time)
                 guard case .recorded(let event) = input else { continue }
                 write("  \(event)".prefix(110).description)
-                run?.append(RecordedEvent(at: time, event: event))
+                run?.append(TimestampedRunEvent(at: time, event: event))
                 if run?.rollout.conclusion != nil, event.session == nil { return endProcess(after: event) }
             }
             process?.wake = nil

@@ -20,7 +20,7 @@ struct VirtualTimeRun {
     private(set) var pdbChecker = PDBViolationChecker()
     private var kills = 0
     private var script: RandomRunScenario
-    private let outline: RunSpec
+    private let outline: RunStateMachineConfiguration
     private var machine: RunStateMachine
     /// The recorded events, which are the only state that survives a kill.
     private var journal: [(event: RunEvent, at: Instant)] = []
@@ -46,7 +46,7 @@ struct VirtualTimeRun {
         for app in script.apps { cluster.create(app) }
         cluster.advanceUntilIdle()
         let waves = isPlanned ? Self.plan(nodes, script.maxOut, cluster) : Self.byName(nodes, script.maxOut)
-        var outline = RunSpec(
+        var outline = RunStateMachineConfiguration(
             waves: waves,
             steps: Dictionary(uniqueKeysWithValues: waves.flatMap(\.nodes).map { ($0, ["service"]) }),
             rebalances: seed % 2 == 0,
@@ -73,7 +73,7 @@ struct VirtualTimeRun {
     ) {
         script = RandomRunScenario(seed: 1)
         (self.cluster, self.starters, externallyCordonedNode) = (cluster, starters, "")
-        outline = RunSpec(
+        outline = RunStateMachineConfiguration(
             waves: waves,
             steps: Dictionary(uniqueKeysWithValues: waves.flatMap(\.nodes).map { ($0, ["service"]) }),
             rebalances: rebalances
@@ -355,7 +355,7 @@ struct VirtualTimeRun {
     var recordedCordons: [String] { machine.cordonedNodes }
     var waves: [Wave] { outline.waves }
     var plannedNodes: [String] { waves.flatMap(\.nodes) }
-    var events: [RecordedEvent] { journal.map { RecordedEvent(at: $0.at, event: $0.event) } }
+    var events: [TimestampedRunEvent] { journal.map { TimestampedRunEvent(at: $0.at, event: $0.event) } }
 
     /// How often each node was maintained.
     var maintenanceCounts: [String: Int] {

@@ -8,7 +8,7 @@ enum ComposeHostFixtures {
     static func state(
         _ name: String,
         _ containers: [JSONValue],
-        note: HostMaintenanceMarkers? = nil
+        note: ComposeHostMaintenanceState? = nil
     ) throws -> ComposeHostState {
         let info = #"{"ID":"id-\#(name)","NCPU":4,"MemTotal":8000000000,"OSType":"linux","ServerVersion":"20.10.24"}"#
         return ComposeHostState(
@@ -41,12 +41,12 @@ enum ComposeHostFixtures {
     /// Returns the maintenance markers of a drained host.
     ///
     /// - Parameter containers: the containers that were running and have been stopped.
-    static func note(_ containers: [String], isReturning: Bool = false) -> HostMaintenanceMarkers {
+    static func note(_ containers: [String], isReturning: Bool = false) -> ComposeHostMaintenanceState {
         let labels = [
-            HostMaintenanceMarkers.ownerLabel: "run-1",
-            HostMaintenanceMarkers.containersLabel: containers.joined(separator: ","),
+            ComposeHostMaintenanceState.ownerLabel: "run-1",
+            ComposeHostMaintenanceState.containersLabel: containers.joined(separator: ","),
         ]
-        var note = HostMaintenanceMarkers(labels: labels)
+        var note = ComposeHostMaintenanceState(labels: labels)
         (note.stopped, note.isReturning) = (Set(containers), isReturning)
         return note
     }

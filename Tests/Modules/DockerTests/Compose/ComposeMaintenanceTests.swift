@@ -73,7 +73,7 @@ struct ComposeMaintenanceTests {
     ) async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             let link = try #require(hosts.client("web-1"))
-            _ = try await link.createMarker(HostMaintenanceMarkers.returningVolumeName, [:])
+            _ = try await link.createMarker(ComposeHostMaintenanceState.returningVolumeName, [:])
             #expect(try await hosts.snapshot().pods.allSatisfy(\.ready))
             if isRun {
                 try await hosts.waitForReturningNodes()
@@ -100,7 +100,7 @@ struct ComposeMaintenanceTests {
     @Test func `the cluster identity is unknown while a host is unreachable`() async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             #expect(try await hosts.identity() == "engine-1")
-            let routes: [any DockerConnectionRoute] = [engine, LocalDockerEngine(socket: "/tmp/evenkeel-nobody")]
+            let routes: [any DockerEngineConnector] = [engine, LocalDockerEngine(socket: "/tmp/evenkeel-nobody")]
             let partly = try await ComposeCluster.connect(by: routes, addresses: [:], balancer: nil, time: hosts.time)
             #expect(try await partly.identity() == nil)
             await partly.shutdown()

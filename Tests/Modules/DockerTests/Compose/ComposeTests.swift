@@ -186,7 +186,7 @@ struct ComposeTests {
         let host = try ComposeHostFixtures.state(
             "web-a",
             ended,
-            note: HostMaintenanceMarkers(volumes: volumes.elements)
+            note: ComposeHostMaintenanceState(volumes: volumes.elements)
         )
         #expect(
             host.unrecoveredContainers().all.map(\.id) == ["web"]

@@ -6,7 +6,7 @@ import TestSupport
 @testable import Docker
 
 /// A fake Docker engine on a Unix socket. Its containers are healthy as soon as they run.
-final class FakeComposeEngine: DockerConnectionRoute, DockerConnection {
+final class FakeComposeEngine: DockerEngineConnector, DockerConnection {
     struct EngineState {
         /// Whether each container is running, by container ID. The ID is also the service name.
         var containers: [String: Bool]

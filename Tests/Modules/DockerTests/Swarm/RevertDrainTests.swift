@@ -10,7 +10,13 @@ struct RevertDrainTests {
         let state = try RecordedSwarm.state()
         let host = try #require(state.node(named: "w1"))
         let web = try RecordedSwarm.service("web").spec
-        let spec = try TemporaryServiceChange.excluding(web, host: host.id, for: run, by: .startFirst, parallelism: 1)
+        let spec = try TemporarySwarmServiceDrainEdits.excluding(
+            web,
+            host: host.id,
+            for: run,
+            by: .startFirst,
+            parallelism: 1
+        )
         var changed = state.changing("web") { $0 = spec }
         for index in changed.nodes.indices where changed.nodes[index].id == host.id {
             changed.nodes[index].json["Spec"] = host.spec(.pause, owner: owner)
@@ -73,7 +79,7 @@ struct RevertDrainTests {
         let state = try drainingState(by: "drain-1", pausedBy: nil)
         let web = try #require(state.services.first { $0.name == "web" })
         let host = try #require(state.node(named: "w1")).id
-        let again = try TemporaryServiceChange.excluding(
+        let again = try TemporarySwarmServiceDrainEdits.excluding(
             web.spec,
             host: host,
             for: "drain-2",
@@ -81,11 +87,18 @@ struct RevertDrainTests {
             parallelism: 1
         )
         #expect(
-            TemporaryServiceChange.ownersByHost(TemporaryServiceChange.excludeLabelPrefix, on: again) == [
-                host: "drain-2"
-            ]
+            TemporarySwarmServiceDrainEdits.ownersByHost(TemporarySwarmServiceDrainEdits.excludeLabelPrefix, on: again)
+                == [
+                    host: "drain-2"
+                ]
         )
         let spec = try RecordedSwarm.service("web").spec
-        #expect(try TemporaryServiceChange.reverting(again, TemporaryServiceChange.excludeLabelPrefix, host) == spec)
+        #expect(
+            try TemporarySwarmServiceDrainEdits.reverting(
+                again,
+                TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
+                host
+            ) == spec
+        )
     }
 }

@@ -6,7 +6,7 @@ import Testing
 struct SwarmCleanupTests {
     /// A swarm in which `web` has a constraint against a host that has since left the swarm.
     private func stateWithStaleConstraint() throws -> SwarmState {
-        let spec = try TemporaryServiceChange.excluding(
+        let spec = try TemporarySwarmServiceDrainEdits.excluding(
             RecordedSwarm.service("web").spec,
             host: "gone",
             for: "run-1",

@@ -70,11 +70,13 @@ struct SwarmHostReturnTests {
         let otherHost = swarm.state.node(named: "m3")?.id
         let task = try #require(swarm.state.tasks.first { $0.service == web.id && $0.node == otherHost })
         #expect(try await cluster.evict(pod: PodID(namespace: "default", name: "web"), uid: task.id) == .admitted)
-        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabelPrefix + host] == "run-1")
+        #expect(
+            swarm.state.service(web.id)?.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host] == "run-1"
+        )
 
         try await swarm.time.sleep(until: begin + SwarmCluster.reopenDelay)
         try await cluster.reconcile(swarm.state)
-        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabelPrefix + host] == nil)
+        #expect(swarm.state.service(web.id)?.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host] == nil)
         try await cluster.reconcile(swarm.state)
         #expect(swarm.state.node(named: "w1")?.isJustReopened == false)
     }
@@ -106,7 +108,11 @@ struct SwarmHostReturnTests {
     @Test func `a host is named with the service that does not come back to it`() async throws {
         let swarm = try swarm { _ in }
         let host = try #require(swarm.state.node(named: "w1")).id
-        let spec = try TemporaryServiceChange.pinning(RecordedSwarm.service("web").spec, on: host, for: "run-1")
+        let spec = try TemporarySwarmServiceDrainEdits.pinning(
+            RecordedSwarm.service("web").spec,
+            on: host,
+            for: "run-1"
+        )
         swarm.change { $0 = $0.changing("web") { $0 = spec } }
         #expect(try await wait(for: swarm.cluster)?.contains("look at `docker service ps web`") == true)
     }
@@ -127,7 +133,7 @@ struct SwarmHostReturnTests {
         let (cluster, begin) = (swarm.cluster, swarm.now)
         let host = try #require(swarm.state.node(named: "w1")).id
         let web = try RecordedSwarm.service("web")
-        let spec = try TemporaryServiceChange.excluding(
+        let spec = try TemporarySwarmServiceDrainEdits.excluding(
             web.spec,
             host: host,
             for: "run-1",

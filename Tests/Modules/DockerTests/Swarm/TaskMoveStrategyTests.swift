@@ -144,7 +144,7 @@ struct TaskMoveStrategyTests {
         let host = try #require(state.node(named: "m2")).id
         let task = try #require(state.tasks.first { $0.service == web.id && $0.node == host })
         #expect(try await cluster.evict(pod: PodID(namespace: "default", name: "web"), uid: task.id) == .admitted)
-        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabelPrefix + host] != nil)
+        #expect(swarm.state.service(web.id)?.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host] != nil)
         #expect(swarm.state.node(named: "m2")?.availability == .pause)
     }
 }

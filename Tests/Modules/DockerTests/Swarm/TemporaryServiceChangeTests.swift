@@ -6,7 +6,7 @@ struct TemporaryServiceChangeTests {
     private static let names = ["pinned", "wk", "web"]
 
     private func movedAway(_ spec: JSONValue, for host: String) throws -> JSONValue {
-        try TemporaryServiceChange.excluding(spec, host: host, for: "run-1", by: .startFirst, parallelism: 1)
+        try TemporarySwarmServiceDrainEdits.excluding(spec, host: host, for: "run-1", by: .startFirst, parallelism: 1)
     }
 
     @Test(arguments: names)
@@ -17,7 +17,11 @@ struct TemporaryServiceChangeTests {
             var reverted = both
             for host in order {
                 reverted = try #require(
-                    try TemporaryServiceChange.reverting(reverted, TemporaryServiceChange.excludeLabelPrefix, host)
+                    try TemporarySwarmServiceDrainEdits.reverting(
+                        reverted,
+                        TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
+                        host
+                    )
                 )
             }
             #expect(reverted == spec)
@@ -29,25 +33,44 @@ struct TemporaryServiceChangeTests {
         spec["UpdateConfig"] = .object(["Parallelism": .integer(2), "MaxFailureRatio": .number(0.1)])
         let lent = try movedAway(spec, for: "one")
         #expect(lent["UpdateConfig"]["Order"] == .string("start-first"))
-        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.excludeLabelPrefix, "one") == spec)
+        #expect(
+            try TemporarySwarmServiceDrainEdits.reverting(
+                lent,
+                TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
+                "one"
+            ) == spec
+        )
     }
 
     @Test func `only changes that are recorded in a label are reverted`() throws {
         let spec = try RecordedSwarm.service("pinned").spec
-        #expect(try TemporaryServiceChange.reverting(spec, TemporaryServiceChange.excludeLabelPrefix, "one") == nil)
-        let lent = try movedAway(spec, for: "one")
-        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabelPrefix, "one") == nil)
         #expect(
-            TemporaryServiceChange.ownersByHost(TemporaryServiceChange.excludeLabelPrefix, on: lent) == ["one": "run-1"]
+            try TemporarySwarmServiceDrainEdits.reverting(
+                spec,
+                TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
+                "one"
+            ) == nil
+        )
+        let lent = try movedAway(spec, for: "one")
+        #expect(
+            try TemporarySwarmServiceDrainEdits.reverting(lent, TemporarySwarmServiceDrainEdits.pinLabelPrefix, "one")
+                == nil
+        )
+        #expect(
+            TemporarySwarmServiceDrainEdits.ownersByHost(TemporarySwarmServiceDrainEdits.excludeLabelPrefix, on: lent)
+                == ["one": "run-1"]
         )
         #expect(lent["TaskTemplate"]["Placement"]["Constraints"].strings == ["node.labels.zone==a", "node.id!=one"])
     }
 
     @Test func `a task that is to come back may start nowhere else`() throws {
         let spec = try RecordedSwarm.service("web").spec
-        let lent = try TemporaryServiceChange.pinning(spec, on: "one", for: "run-1")
+        let lent = try TemporarySwarmServiceDrainEdits.pinning(spec, on: "one", for: "run-1")
         #expect(lent["TaskTemplate"]["Placement"]["Constraints"].strings == ["node.id==one"])
-        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabelPrefix, "one") == spec)
+        #expect(
+            try TemporarySwarmServiceDrainEdits.reverting(lent, TemporarySwarmServiceDrainEdits.pinLabelPrefix, "one")
+                == spec
+        )
     }
 
     @Test func `a change for a host that is gone is due to be reverted`() throws {

@@ -60,8 +60,8 @@ enum DashboardFixture {
 }
 
 /// The complete HTTP response that a client receives for `request`.
-func reply(to request: String, by serve: (HTTPPageRequest) async -> HTTPPageResponse) async -> String {
-    let answer = await HTTPPageRequest.answer(to: request, serve)
+func reply(to request: String, by serve: (IncomingHTTPRequest) async -> OutgoingHTTPResponse) async -> String {
+    let answer = await IncomingHTTPRequest.answer(to: request, serve)
     let text = Mutex(answer.head)
     try? await answer.body { part in text.withLock { $0 += part } }
     return text.withLock { $0 }

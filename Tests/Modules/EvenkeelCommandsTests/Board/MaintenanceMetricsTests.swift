@@ -17,7 +17,7 @@ import Testing
     @Test func `the metrics have the last outcome of each entry, and no success if there was none`() throws {
         try withFiles { files in
             var record = UnattendedMaintenanceState()
-            record.outcomes = [MaintenanceWindowOutcome.Result.skipped, .partlyDone].map {
+            record.outcomes = [MaintenanceWindowOutcome.CompletionStatus.skipped, .partlyDone].map {
                 MaintenanceWindowOutcome(
                     maintenance: "os-patch",
                     closing: Self.now,

@@ -23,11 +23,14 @@ struct InventoryMatchTests {
     }
 
     /// - Parameter hosts: the JSON members of each host's variables, by the host's name.
-    private func match(_ hosts: [String: String], group: String = "nodes", _ cluster: Cluster) throws -> InventoryMatch
-    {
+    private func match(
+        _ hosts: [String: String],
+        group: String = "nodes",
+        _ cluster: Cluster
+    ) throws -> InventoryHostToNodeMapping {
         let variables = hosts.map { #""\#($0.key)": {\#($0.value)}"# }.joined(separator: ", ")
         let listing = #"{"_meta": {"hostvars": {\#(variables)}}, "\#(group)": {"hosts": \#(Array(hosts.keys))}}"#
-        return InventoryMatch(try #require(AnsibleInventory(listing: listing)), cluster)
+        return InventoryHostToNodeMapping(try #require(AnsibleInventory(listing: listing)), cluster)
     }
 
     @Test func `a host is found by its name, its address or its short name`() throws {
@@ -91,7 +94,7 @@ struct InventoryMatchTests {
     @Test func `an etcd host is a machine unless it is a Node under another name`() throws {
         let hosts = ["a": "", "etcd1": #""ansible_host": "10.0.0.1""#, "etcd2": #""ansible_host": "10.0.0.9""#]
         let found = DiscoveredMachines(in: cluster("a"), try match(hosts, group: "etcd", cluster("a")))
-        #expect(found.confirmed == [ExternalMachine(name: "etcd2", address: "10.0.0.9", role: .etcd)])
+        #expect(found.confirmed == [NonNodeControlPlaneMachine(name: "etcd2", address: "10.0.0.9", role: .etcd)])
     }
 
     @Test func `an etcd host needs a confirmation if the inventory lacks a control-plane node`() throws {
@@ -104,13 +107,13 @@ struct InventoryMatchTests {
         let hosts = ["k0s-1": ""]
         #expect(try match(hosts, group: "controller", cluster("a")).machines.isEmpty)
         let k0s = try match(hosts, group: "controller", cluster("a", version: "1.33.4+k0s"))
-        #expect(k0s.machines == [ExternalMachine(name: "k0s-1", address: "k0s-1", role: .controller)])
+        #expect(k0s.machines == [NonNodeControlPlaneMachine(name: "k0s-1", address: "k0s-1", role: .controller)])
     }
 
     @Test func `etcd hosts that only the API servers name are offered as a comment that can be switched on`() throws {
         var nodes = cluster("a", "b")
         nodes.datastoreHosts = ["10.0.0.1", "b.example.com", "fd00::9"]
-        var file = InitialSettingsFile(name: "site", nodeZones: [], timeZone: "UTC")
+        var file = SettingsFileTemplate(name: "site", nodeZones: [], timeZone: "UTC")
         file.unconfirmedMachines = DiscoveredMachines(in: nodes, nil).unconfirmed
         #expect(try Settings.load(file: "f", text: file.text).machines.isEmpty)
         let confirmed = file.text.replacing("# machines:", with: "machines:").replacing("#   - ", with: "  - ")

@@ -78,14 +78,18 @@ struct SiteKindTests {
         (Site(system: "Flatcar Container Linux by Kinvolk", certificates: nil), nil),
     ]
 
-    private func advice(_ cluster: Cluster, _ origins: Set<KubeletOrigin> = [], group: String? = nil) -> UpgradeAdvice {
+    private func advice(
+        _ cluster: Cluster,
+        _ origins: Set<KubeletInstallMethod> = [],
+        group: String? = nil
+    ) -> UpgradeAdvice {
         let inventory = group.flatMap { AnsibleInventory(listing: #"{"_meta": {}, "\#($0)": {"hosts": ["cp-1"]}}"#) }
         return UpgradeAdvice(cluster, inventory: inventory, origins: origins, configArguments: [])
     }
 
     @Test(arguments: sites)
     func `the cluster's objects show the kind of site`(site: Site, name: String?) async throws {
-        #expect(SiteKind(of: try await site.cluster())?.name == name)
+        #expect(KubernetesInstallationType(of: try await site.cluster())?.name == name)
     }
 
     @Test func `plan suggests the playbook of the kind of site, also from an anonymous snapshot`() async throws {
@@ -130,7 +134,7 @@ struct SiteKindTests {
     @Test func `the commands for a managed control plane check the nodes against the next version`() async throws {
         let site = Site(version: "v1.33.4-gke.1", certificates: nil)
         let cluster = try await site.cluster()
-        let commands = try advice(cluster).commands(for: try #require(SiteKind(of: cluster)))
+        let commands = try advice(cluster).commands(for: try #require(KubernetesInstallationType(of: cluster)))
         let lines = commands.map { String($0.dropFirst("evenkeel ".count)) }
         try await ScratchFolder.with { scratch in
             try scratch.write(site.json, to: "cluster.json")
@@ -147,10 +151,10 @@ struct SiteKindTests {
 
     @Test func `each printed command parses, and gives its playbook the inputs that it needs`() async throws {
         let upgradeAdvice = advice(try await Site().cluster())
-        for kind in SiteKind.all {
+        for kind in KubernetesInstallationType.all {
             #expect(FileManager.default.fileExists(atPath: Project.file("docs/\(kind.guide)").path), "\(kind.name)")
         }
-        for (name, kinds) in Dictionary(grouping: SiteKind.all, by: \.playbook) {
+        for (name, kinds) in Dictionary(grouping: KubernetesInstallationType.all, by: \.playbook) {
             let words = CommandLineText(place: "", text: try upgradeAdvice.commands(for: kinds[0])[0]).words
             _ = try Evenkeel.parseAsRoot(Array(words.dropFirst()))
             guard let name else { continue }

@@ -17,7 +17,7 @@ struct PlanSequenceTests {
           - {name: upgrade Cilium, when: beforeFirstNode, minors: ["1.34"], on: operator, run: "true"}
           - {name: renew the proxy, when: afterControlPlane, minors: each, run: "true", timeout: 20s}
         """
-    private static let etcd = ExternalMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
+    private static let etcd = NonNodeControlPlaneMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
 
     /// Returns a plan from 1.32 to 1.34 for one control-plane node, one worker and one machine.
     private static func upgrade() throws -> Plan {
@@ -32,7 +32,7 @@ struct PlanSequenceTests {
             cluster: cluster,
             policy: MaintenancePolicy(),
             request: request,
-            playbook: EmbeddedPlaybook(file: "site.yaml", text: playbook),
+            playbook: PlaybookStoredInPlan(file: "site.yaml", text: playbook),
             createdAt: Instant(milliseconds: 1_782_896_400_000)
         ).plan()
         plan.request.machines = [etcd]
@@ -42,7 +42,7 @@ struct PlanSequenceTests {
 
     /// Returns the output for the plan after it was saved and read again, with single spaces.
     private static func lines(_ plan: Plan) throws -> [String] {
-        let saved = try PlanWithFileText(text: plan.text(), named: "plan.json").plan
+        let saved = try ParsedPlanWithRawJSON(text: plan.text(), named: "plan.json").plan
         let next = NextCommandHint.run(file: "plan.json", options: [])
         let text = PlanTextRenderer(plan: saved, notes: PlanNotes(), next: next, style: TextLayoutOptions(width: 200))
             .text
@@ -68,7 +68,7 @@ struct PlanSequenceTests {
     @Test func `a plan with only a machine is no empty plan`() throws {
         var plan = try Self.upgrade()
         (plan.request.purpose, plan.waves, plan.findings, plan.estimate) = (.maintenance, [], [], nil)
-        plan.tasks = [RunTask(name: Self.etcd.name, point: .beforeFirstNode, machine: Self.etcd)]
+        plan.tasks = [BetweenWavesTask(name: Self.etcd.name, point: .beforeFirstNode, machine: Self.etcd)]
         let lines = try Self.lines(plan)
         #expect(
             lines.starts(with: ["OK etcd-1 can be maintained.", "No node is drained. Nothing has been changed yet."])
@@ -78,7 +78,7 @@ struct PlanSequenceTests {
 
     @Test func `a blocked machine is not counted as a node`() throws {
         var plan = try Self.upgrade()
-        plan.request.otherMachines = [ExternalMachine(name: "etcd-2", address: "10.0.0.6", role: .etcd)]
+        plan.request.otherMachines = [NonNodeControlPlaneMachine(name: "etcd-2", address: "10.0.0.6", role: .etcd)]
         plan.findings = [
             Finding(rule: .machineUnknown, severity: .obstacle, node: "etcd-2", message: "no", fix: "look")
         ]
@@ -89,7 +89,7 @@ struct PlanSequenceTests {
 
     @Test func `the explanation of a machine says when it goes`() throws {
         let explanation = try #require(PlanExplainer(try Self.upgrade(), on: Cluster(nodes: [])).explain("etcd-1"))
-        let text = NodeExplanationRenderer(explanation).text(TextLayoutOptions())
+        let text = WaveAssignmentExplanationRenderer(explanation).text(TextLayoutOptions())
         #expect(text.hasPrefix("etcd-1 is no Node, so it is in no wave"), "\(text)")
     }
 

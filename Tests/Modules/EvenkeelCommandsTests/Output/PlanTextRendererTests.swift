@@ -20,7 +20,7 @@ struct PlanTextRendererTests {
             cluster: cluster,
             policy: MaintenancePolicy(waivers: waivers),
             request: PlanRequest(purpose: goal),
-            playbook: goal == .maintenance ? EmbeddedPlaybook(file: "reboot.yaml", text: "") : nil,
+            playbook: goal == .maintenance ? PlaybookStoredInPlan(file: "reboot.yaml", text: "") : nil,
             createdAt: Instant(milliseconds: 1_782_896_400_000)
         ).plan()
     }
@@ -200,7 +200,7 @@ struct PlanTextRendererTests {
         var half = Self.plan(.small())
         half.request.nodeNames = ["worker-1", "cp-1"]
         let (old, new) = (Version(major: 1, minor: 35, patch: 1), Version(major: 1, minor: 36, patch: 2))
-        half.request.trialPhase = TrialPhase(.trial, from: old, to: new)
+        half.request.trialPhase = EmulatedVersionUpgradePhase(.trial, from: old, to: new)
         #expect(Self.text(half).contains("cp-1 is skipped"))
         for plan in [anonymous, half] { #expect(!Self.text(plan).contains("evenkeel run plan.json")) }
     }

@@ -137,7 +137,7 @@ struct RunProgressDisplayTests {
 
     @Test func `a node's progress is summarized, and single pods are printed only in verbose mode`() async throws {
         let (campaign, policy, now) = (PlanRequest(purpose: .maintenance), MaintenancePolicy(), Self.start)
-        let none = PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
+        let none = WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0)
         let plan = Plan(request: campaign, policy: policy, createdAt: now, waves: [], findings: [], bounds: none)
         let events: [RunEvent] = [
             .cordoned(node: "n"), .evictionAdmitted(node: "n", pod: pod, uid: "1"), .drained(node: "n"),
@@ -151,20 +151,20 @@ struct RunProgressDisplayTests {
     @Test func `the remaining time is estimated from the finished nodes`() {
         var left = RemainingTimeEstimator(estimate: EstimatedDurationRange(low: 600, high: 3600))
         #expect(left.text(at: Self.start, done: 5, of: 10) == "5 min to 30 min left")
-        left.start = RunStatus.SessionStart(at: Self.start, done: 1)
+        left.start = RunStatus.ProgressAtStartOrResume(at: Self.start, done: 1)
         #expect(left.text(at: Self.start + .seconds(240), done: 5, of: 10) == "about 5 min left")
         #expect(left.text(at: Self.start, done: 10, of: 10) == nil)
     }
 
     @Test func `the output of a step cannot move the cursor`() {
         let report = PlaybookStepResult(name: "a", outcome: .failed, failure: "\u{1B}[2Jgone\nforged line")
-        let event = RunUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
+        let event = RunProgressUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
         #expect(RunLogFormatter().lines(for: event) == ["09:00:00  n: a:  [2Jgone forged line"])
     }
 
     @Test func `a step's output is shown on request only`() {
         let report = PlaybookStepResult(name: "a", outcome: .done, output: "one\ntwo\n")
-        let event = RunUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
+        let event = RunProgressUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
         #expect(RunLogFormatter().lines(for: event).count == 1)
         let verbose = RunLogFormatter(isVerbose: true).lines(for: event)
         #expect(verbose.suffix(2) == ["09:00:00  n: a | one", "09:00:00  n: a | two"])

@@ -16,7 +16,7 @@ struct RunStatusRendererTests {
         createdAt: start,
         waves: (1...30).map { Wave(number: $0, rounds: 1, nodes: ["worker-\($0)"], moves: []) },
         findings: [],
-        bounds: PlanLowerBounds(waves: 30, rounds: 30, evictions: 0),
+        bounds: WaveAndEvictionLowerBounds(waves: 30, rounds: 30, evictions: 0),
         estimate: EstimatedDurationRange(low: 3600, high: 14_400)
     )
 
@@ -51,9 +51,9 @@ struct RunStatusRendererTests {
         default: events += (3...30).flatMap(served) + [.finished]
         }
         let recorded = events.enumerated().map {
-            RecordedEvent(at: start + .seconds($0.offset * 20), event: $0.element)
+            TimestampedRunEvent(at: start + .seconds($0.offset * 20), event: $0.element)
         }
-        var rollout = RunStateMachine(RunSpec(waves: plan.waves, steps: [:]))
+        var rollout = RunStateMachine(RunStateMachineConfiguration(waves: plan.waves, steps: [:]))
         for entry in recorded { rollout.apply(entry.event, at: entry.at) }
         let record = RunMetadata(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
         let process = name == "running" ? 4711 : nil

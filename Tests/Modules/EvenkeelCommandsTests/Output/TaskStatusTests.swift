@@ -10,13 +10,13 @@ import Testing
 /// Tests how a run and `evenkeel status` show steps that run once, and machines that are no Nodes.
 struct TaskStatusTests {
     private static let start = Instant(milliseconds: 1_782_896_400_000)
-    private static let etcd = RunTask(
+    private static let etcd = BetweenWavesTask(
         name: "etcd-1",
         point: .beforeFirstNode,
         version: Version("v1.36.2"),
-        machine: ExternalMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
+        machine: NonNodeControlPlaneMachine(name: "etcd-1", address: "10.0.0.5", role: .etcd)
     )
-    private static let network = RunTask(name: "the network", point: .afterLastNode)
+    private static let network = BetweenWavesTask(name: "the network", point: .afterLastNode)
 
     /// The history of a run without waves, which no process is executing.
     private func history(_ events: [RunEvent]) -> RunHistory {
@@ -26,12 +26,12 @@ struct TaskStatusTests {
             createdAt: Self.start,
             waves: [],
             findings: [],
-            bounds: PlanLowerBounds(waves: 0, rounds: 0, evictions: 0)
+            bounds: WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0)
         )
         plan.tasks = [Self.etcd, Self.network]
         let record = RunMetadata(id: "run-1", startedAt: Self.start, startedBy: "kim@ops", cluster: "seoul", plan: "")
         var history = RunHistory(record, plan)
-        history.add(events.enumerated().map { RecordedEvent(at: Self.start + .seconds($0 * 20), event: $1) })
+        history.add(events.enumerated().map { TimestampedRunEvent(at: Self.start + .seconds($0 * 20), event: $1) })
         return history
     }
 
@@ -102,7 +102,7 @@ struct TaskStatusTests {
             done: 0,
             total: 0,
             nodes: [],
-            task: RunningTaskStatus(task: Self.etcd, runningStep: step)
+            task: RunningBetweenWavesTaskStatus(task: Self.etcd, runningStep: step)
         )
         let now = Self.start + .seconds(12)
         let lines = RunProgressTable(status: status, title: "Maintenance")

@@ -10,7 +10,7 @@ struct ProgressNoticeTests {
         let time = AutoAdvancingClock()
         let printed = Mutex<[String]>([])
         let (done, finish) = AsyncStream<Void>.makeStream()
-        let notice = ProgressNotice(time: time) { text in
+        let notice = ProgressMessagePrinter(time: time) { text in
             let count = printed.withLock { lines in
                 lines.append(text)
                 return lines.count
@@ -22,7 +22,7 @@ struct ProgressNoticeTests {
     }
 
     @Test func `quick work prints no notice and returns its value`() async throws {
-        let notice = ProgressNotice(time: ManualClock()) { Issue.record("said \($0)") }
+        let notice = ProgressMessagePrinter(time: ManualClock()) { Issue.record("said \($0)") }
         #expect(try await notice.during("reading") { 7 } == 7)
     }
 }

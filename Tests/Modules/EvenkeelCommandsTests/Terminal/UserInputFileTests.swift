@@ -19,16 +19,18 @@ struct UserInputFileTests {
         try pipe.fileHandleForWriting.write(contentsOf: Data("policy: {maxOut: 1}\n".utf8))
         try pipe.fileHandleForWriting.close()
         let path = "/dev/fd/\(pipe.fileHandleForReading.fileDescriptor)"
-        let first = try UserInputFile.contents(of: path)
+        let first = try UserSpecifiedFileReader.contents(of: path)
         #expect(first == Data("policy: {maxOut: 1}\n".utf8))
-        let again = try UserInputFile.contents(of: path)
+        let again = try UserSpecifiedFileReader.contents(of: path)
         #expect(again == first)
     }
 
     @Test func `an endless file is rejected at the size limit, and a missing file gives nil`() throws {
-        let error = #expect(throws: UserError.self) { try UserInputFile.contents(of: "/dev/zero", limit: 1 << 20) }
+        let error = #expect(throws: UserError.self) {
+            try UserSpecifiedFileReader.contents(of: "/dev/zero", limit: 1 << 20)
+        }
         #expect(error?.description == "/dev/zero: is longer than 1 MiB: is it the right file?")
-        let missing = try UserInputFile.contents(of: "/nonexistent/file")
+        let missing = try UserSpecifiedFileReader.contents(of: "/nonexistent/file")
         #expect(missing == nil)
     }
 

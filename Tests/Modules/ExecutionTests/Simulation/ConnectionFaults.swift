@@ -57,7 +57,7 @@ extension SimulatedWorld {
     /// Rejects a script from a run that was taken over, as the script lock on a real node does.
     mutating func checkFencingToken(_ ticket: ScriptFencingToken?, to node: String) throws {
         guard let ticket, let seen = hosts[node]?.token else { return }
-        if seen > ticket.token { throw StepSupersededError() }
+        if seen > ticket.token { throw SupersededByNewerRunError() }
         hosts[node]?.token = ticket.token
     }
 

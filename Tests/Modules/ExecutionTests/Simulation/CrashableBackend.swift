@@ -239,7 +239,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         variables: [String: String],
         rebootTimeout: Duration,
         rebootedFrom: String?,
-        stepGuard: StepGuard
+        stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         let node = target.node
         if !step.reboot { try await begin(step, on: node, stepGuard) }
@@ -273,7 +273,8 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     }
 
     /// Starts a script. The process may be suspended between the run's permission and the start.
-    private func begin(_ step: PlaybookStep, on node: String, _ stepGuard: StepGuard) async throws {
+    private func begin(_ step: PlaybookStep, on node: String, _ stepGuard: PlaybookStepPermissionCallbacks) async throws
+    {
         var slow = stepGuard
         slow.requestPermission = {
             try await stepGuard.requestPermission()
@@ -293,7 +294,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         _ node: String,
         _ boot: Int,
         _ rebootedFrom: String?,
-        _ stepGuard: StepGuard
+        _ stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         if rebootedFrom == nil || rebootedFrom == "\(boot)" {
             try await begin(step, on: node, stepGuard)
@@ -328,10 +329,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     func samples(of run: String) async throws -> [RunHealthSample] { [] }
     func ownershipID(of run: String) async throws -> String? { shared.state.withLock(\.term) }
 
-    func events(of run: String) async throws -> [RecordedEvent] {
+    func events(of run: String) async throws -> [TimestampedRunEvent] {
         shared.state.withLock { state in
             state.disks[machine, default: []].compactMap { line in
-                line.event.map { RecordedEvent(at: line.at, event: $0) }
+                line.event.map { TimestampedRunEvent(at: line.at, event: $0) }
             }
         }
     }

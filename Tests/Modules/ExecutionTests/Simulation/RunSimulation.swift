@@ -22,7 +22,7 @@ struct RunSimulation {
             change { $0.preparations = Set(preparations.map(\.name)) }
         }
     }
-    var outline: RunSpec
+    var outline: RunStateMachineConfiguration
     /// The nodes that were cordoned externally before the run.
     let externallyCordoned: Set<String>
     var gates: (any HealthGateChecker)?
@@ -52,7 +52,7 @@ struct RunSimulation {
         let planned = Array(world.nodes.keys.sorted().prefix(workers))
         waves = stride(from: 0, to: workers, by: waveSize).map { Array(planned[$0...].prefix(waveSize)) }
         shared = CrashableBackend.SharedSimulationState(world)
-        outline = RunSpec(waves, steps: ["patch", "reboot"])
+        outline = RunStateMachineConfiguration(waves, steps: ["patch", "reboot"])
         outline.steers = true
     }
 
@@ -89,9 +89,9 @@ struct RunSimulation {
         aborts: Bool = false,
         holder: String = "a",
         takesOver: Bool = false,
-        report: @escaping @Sendable (RunUpdate) -> Void = { _ in },
+        report: @escaping @Sendable (RunProgressUpdate) -> Void = { _ in },
         meddling: (inout SimulatedWorld, Instant) -> Void = { _, _ in }
-    ) throws -> RunConclusion? {
+    ) throws -> RunFinalStatus? {
         let ports = CrashableBackend(self, dyingAt: crashPoint)
         let run = makeExecutor(ports, aborts: aborts, holder: holder, takesOver: takesOver, report: report)
         let result = stage.run({ try await run.run() }) { now in
@@ -138,16 +138,16 @@ struct RunSimulation {
         aborts: Bool = false,
         holder: String,
         takesOver: Bool = false,
-        report: @escaping @Sendable (RunUpdate) -> Void = { _ in }
+        report: @escaping @Sendable (RunProgressUpdate) -> Void = { _ in }
     ) -> RunExecutor {
-        let hand = RunSession(
+        let hand = RunStartOrResumeRecord(
             user: "ops@a",
             process: 1,
             release: "1",
             plan: "",
-            steps: StepNamesForNodes.lists(of: outline.steps)
+            steps: PlaybookStepsForNodeGroup.lists(of: outline.steps)
         )
-        let setup = RunSetup(
+        let setup = RunExecutorConfiguration(
             run: .first,
             spec: outline,
             jobs: outline.nodeJobs(steps, after: preparations).merging(machineJobs) { $1 },
@@ -194,7 +194,9 @@ struct RunSimulation {
     var holds: [String] { events.compactMap(\.whyHeld) }
     var cordoned: Set<String> { Set(state.nodes.values.filter(\.unschedulable).map(\.name)) }
     /// The run state that is stored in the cluster.
-    var sharedRunState: SharedRunState? { get throws { try state.stored.map { try SharedRunState(text: $0.text) } } }
+    var sharedRunState: RunStateStoredInCluster? {
+        get throws { try state.stored.map { try RunStateStoredInCluster(text: $0.text) } }
+    }
 
     func moments(of isMeant: (RunEvent) -> Bool) -> [Instant] {
         state.journal.filter { $0.event.map(isMeant) == true }.map(\.at)

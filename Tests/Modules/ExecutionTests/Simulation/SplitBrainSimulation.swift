@@ -74,15 +74,15 @@ final class SplitBrainSimulation: Sendable {
     /// Runs the simulation.
     ///
     /// - Returns: the conclusion of the run, or nil if it hangs.
-    func play() -> RunConclusion? {
+    func play() -> RunFinalStatus? {
         let result = simulation.stage.run({ try await self.runUntilFinished() }) { now in
             backends.withLock(\.self).compactMap { $0.pass(to: now) }.min()
         }
         return (try? result?.get()) ?? nil
     }
 
-    private func runUntilFinished() async throws -> RunConclusion? {
-        let first = try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
+    private func runUntilFinished() async throws -> RunFinalStatus? {
+        let first = try await withThrowingTaskGroup(of: RunFinalStatus?.self) { group in
             group.addTask { await self.runProcess(on: "a", interrupts: self.script.interrupts) }
             if let takeover = script.takeover {
                 group.addTask {
@@ -90,7 +90,7 @@ final class SplitBrainSimulation: Sendable {
                     return await self.takeOver(on: "b")
                 }
             }
-            var ends: [RunConclusion?] = []
+            var ends: [RunFinalStatus?] = []
             for try await end in group { ends.append(end) }
             return ends.first { $0 == .finished } ?? ends.last ?? nil
         }
@@ -105,7 +105,7 @@ final class SplitBrainSimulation: Sendable {
         return conclusion
     }
 
-    private func takeOver(on machine: String) async -> RunConclusion? {
+    private func takeOver(on machine: String) async -> RunFinalStatus? {
         guard (try? simulation.fetchJournal(to: machine)) == true else { return nil }
         return await runProcess(on: machine, takesOver: true)
     }
@@ -117,11 +117,11 @@ final class SplitBrainSimulation: Sendable {
         on machine: String,
         takesOver: Bool = false,
         interrupts: [Duration] = []
-    ) async -> RunConclusion? {
+    ) async -> RunFinalStatus? {
         let ports = CrashableBackend(simulation, on: machine)
         backends.withLock { $0.append(ports) }
         let run = simulation.makeExecutor(ports, holder: machine, takesOver: takesOver)
-        return await withTaskGroup(of: RunConclusion?.self) { group in
+        return await withTaskGroup(of: RunFinalStatus?.self) { group in
             group.addTask {
                 do { return try await run.run() } catch {
                     self.errors.withLock { $0.append("\(machine): \(error)") }

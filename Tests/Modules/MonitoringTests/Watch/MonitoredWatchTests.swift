@@ -9,7 +9,7 @@ struct MonitoredWatchTests {
 
     /// Reads watch events and compares them as text, with their times in seconds.
     private struct WatchEventReader {
-        var observations: MonitoredWatch.Stream.Iterator
+        var observations: ClusterWatchWithLivenessCheck.Stream.Iterator
 
         mutating func expect(_ expected: String..., sourceLocation: SourceLocation = #_sourceLocation) async throws {
             for expectedText in expected {
@@ -32,14 +32,15 @@ struct MonitoredWatchTests {
 
     /// Starts a monitored watch. The first connection delivers `events`, and each later one only a snapshot.
     private func listen(
-        to events: MonitoredWatch.Stream? = nil,
+        to events: ClusterWatchWithLivenessCheck.Stream? = nil,
         ask: @escaping @Sendable () async throws -> Void = {}
     ) -> WatchEventReader {
         let first = Mutex(events)
-        let watch = MonitoredWatch(
+        let watch = ClusterWatchWithLivenessCheck(
             time: time,
             observe: {
-                first.withLock { $0.take() } ?? MonitoredWatch.Stream { $0.yield(.snapshot(Cluster(nodes: []))) }
+                first.withLock { $0.take() }
+                    ?? ClusterWatchWithLivenessCheck.Stream { $0.yield(.snapshot(Cluster(nodes: []))) }
             },
             livenessCheck: ask
         )
@@ -104,7 +105,7 @@ struct MonitoredWatchTests {
     }
 
     @Test func `a server that answers every request late causes no gap`() async throws {
-        let (events, continuation) = MonitoredWatch.Stream.makeStream()
+        let (events, continuation) = ClusterWatchWithLivenessCheck.Stream.makeStream()
         var seen = listen(to: events) { [time] in try await time.sleep(until: time.now + .seconds(12)) }
         await pass(5)
         await pass(5, waiting: 3)
@@ -120,7 +121,7 @@ struct MonitoredWatchTests {
 
     /// A connection that was dead for a while delivers all old events at once.
     @Test func `events that arrive after a long silence are not treated as current`() async throws {
-        let (events, continuation) = MonitoredWatch.Stream.makeStream()
+        let (events, continuation) = ClusterWatchWithLivenessCheck.Stream.makeStream()
         continuation.yield(.snapshot(Cluster(nodes: [])))
         var seen = listen(to: events)
         try await seen.expect("snapshot")

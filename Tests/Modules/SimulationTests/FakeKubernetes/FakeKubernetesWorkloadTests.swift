@@ -35,7 +35,7 @@ struct FakeKubernetesWorkloadTests {
 
     @Test(arguments: [(parallel: false, started: 1), (parallel: true, started: 3)])
     func `only a parallel StatefulSet starts pods before the earlier ones are Ready`(parallel: Bool, started: Int) {
-        let pod = FakePodTemplate(annotations: [PodTimingAnnotation.readySeconds: "never"])
+        let pod = FakePodTemplate(annotations: [FakePodLifecycleAnnotations.readySeconds: "never"])
         let cluster = cluster(node("n1"), .statefulSet("data", "db", replicas: 3, parallel: parallel, pod: pod))
         #expect(cluster.app("db").count == started)
     }
@@ -66,7 +66,7 @@ struct FakeKubernetesWorkloadTests {
 
     @Test func `a pod becomes Ready after the delay in its annotation`() {
         var cluster = FakeKubernetes(seed: 1, startingAt: morning)
-        let pod = FakePodTemplate(annotations: [PodTimingAnnotation.readySeconds: "45"])
+        let pod = FakePodTemplate(annotations: [FakePodLifecycleAnnotations.readySeconds: "45"])
         cluster.create([node("n1"), web(1, pod)])
         cluster.pass(seconds: 44)
         #expect(cluster.app("web").map { $0["status", "phase"] } == ["Running"])
@@ -170,7 +170,7 @@ struct FakeKubernetesWorkloadTests {
     }
 
     @Test func `evicting a terminating pod can only shorten its grace`() {
-        let slow = FakePodTemplate(grace: 300, annotations: [PodTimingAnnotation.stopSeconds: "200"])
+        let slow = FakePodTemplate(grace: 300, annotations: [FakePodLifecycleAnnotations.stopSeconds: "200"])
         var cluster = cluster(node("n1"), web(1, slow))
         let name = cluster.app("web")[0].name
         for (requested, expected) in [(nil, 300), (5, 5), (100, 5)] as [(Int?, Int)] {

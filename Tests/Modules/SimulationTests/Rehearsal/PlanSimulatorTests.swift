@@ -272,7 +272,8 @@ private struct BuggyWaveValidator: WaveValidator {
         return judge.validate(wave, remaining: remaining, settled: settled, in: cluster)
     }
 
-    func earlyStarts(for request: EarlyStartInput, in cluster: Cluster) -> [EarlyStart] {
+    func earlyStarts(for request: DrainAheadOfScheduleCandidates, in cluster: Cluster) -> [NodeDrainableAheadOfSchedule]
+    {
         request.remaining.allSatisfy { cluster.node($0) != nil } ? judge.earlyStarts(for: request, in: cluster) : []
     }
 }

@@ -10,7 +10,7 @@ struct SimulatedClusterTests {
         let input = SimulationInput(cluster)
         return SimulatedCluster(
             input,
-            SimulatedRunRandomValues(input, SimulationParameters(rates: .none), KeyedRandomGenerator(seed: 1))
+            SimulatedRunRandomValues(input, SimulationParameters(rates: .none), ReproducibleRandomNumbers(seed: 1))
         )
     }
 

@@ -17,10 +17,10 @@ protocol HostContainerStopper: Sendable {
 ///   - host: the host's name in the swarm.
 ///   - address: the host's address in the swarm.
 package typealias HostRouteProvider =
-    @Sendable (_ host: String, _ address: String?) async throws -> any DockerConnectionRoute
+    @Sendable (_ host: String, _ address: String?) async throws -> any DockerEngineConnector
 
 /// Connects to a host's Docker engine only when an operation needs it.
-struct LazilyConnectingContainerStopper: HostContainerStopper {
+struct DockerEngineContainerStopper: HostContainerStopper {
     let route: HostRouteProvider
 
     /// The timeout for stopping a container. It is longer than any sensible grace period, because the Docker engine

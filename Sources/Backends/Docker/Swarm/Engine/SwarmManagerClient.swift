@@ -10,7 +10,7 @@ actor SwarmManagerClient: SwarmAPI {
     /// manager needs time too.
     static let defaultTimeout: Duration = .seconds(60)
 
-    private let routes: [any DockerConnectionRoute]
+    private let routes: [any DockerEngineConnector]
     private let time: any WallClock
     private let onFailover: @Sendable (String) -> Void
     private var clients: [Int: Task<DockerClient, any Error>] = [:]
@@ -20,7 +20,7 @@ actor SwarmManagerClient: SwarmAPI {
     /// Creates a client that reaches the Swarm managers over these routes.
     ///
     /// - Parameter onFailover: called with the reason when the client switches from one manager to another.
-    init(_ routes: [any DockerConnectionRoute], time: any WallClock, onFailover: @escaping @Sendable (String) -> Void) {
+    init(_ routes: [any DockerEngineConnector], time: any WallClock, onFailover: @escaping @Sendable (String) -> Void) {
         self.routes = routes
         self.time = time
         self.onFailover = onFailover

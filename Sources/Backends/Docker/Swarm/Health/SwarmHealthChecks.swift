@@ -126,7 +126,7 @@ struct SwarmHealthChecks {
         let running = tasks.count { $0.state == .running }
         if running >= replicas { return }
         let errorText = tasks.first { !$0.errorMessage.isEmpty }.map { ": \($0.errorMessage)" } ?? ""
-        // Swarm may not replace missing tasks if the service's restart policy limits restarts.
+        // Swarm might not replace missing tasks if the service's restart policy limits restarts.
         let hasUnreplacedTasks = tasks.count < replicas && !service.alwaysReplacesStoppedTasks
         add(
             "missing-tasks",
@@ -149,7 +149,9 @@ struct SwarmHealthChecks {
             fixes.append((name, "\(advice), or run `evenkeel uncordon \(name) --owner \(ShellQuoting.quoted(owner))`"))
         }
         fixes.sort { $0.subject < $1.subject }
-        for name in state.services.filter({ TemporaryServiceChange.isApplied(on: $0.spec) }).map(\.name).sorted() {
+        for name in state.services.filter({ TemporarySwarmServiceDrainEdits.isApplied(on: $0.spec) }).map(\.name)
+            .sorted()
+        {
             fixes.append((name, "\(advice); after a drain by hand the next run takes it back"))
         }
         for (subject, fix) in fixes {

@@ -41,11 +41,11 @@ struct SwarmMount: Hashable, Sendable {
     /// True for a writable bind mount. Evenkeel cannot tell whether its folder is local or on a shared file system.
     var isWritableBindMount: Bool { type == "bind" && isShared }
 
-    /// True if the mount's data may exist only on this host, so that a task on another host would start without the
+    /// True if the mount's data might exist only on this host, so that a task on another host would start without the
     /// data.
     var mayLeaveDataBehind: Bool { isLocalData || isWritableBindMount }
 
-    /// True for writable storage that other tasks may also write to.
+    /// True for writable storage that other tasks might also write to.
     var isShared: Bool {
         switch type {
         case "volume": isWritable && isRemote

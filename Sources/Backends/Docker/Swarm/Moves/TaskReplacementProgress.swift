@@ -29,7 +29,7 @@ struct TaskReplacementProgress {
         Set(tasks.compactMap(\.node)).contains { TaskReplacementProgress(tasks, from: $0).isUnsafeToUpdate }
     }
 
-    /// True if a task is starting on another host than `host`. The old task may already be gone.
+    /// True if a task is starting on another host than `host`. The old task might already be gone.
     static func isStarting(_ tasks: [SwarmTask], besides host: String) -> Bool {
         tasks.contains { $0.node != host && isStarting($0) }
     }

@@ -29,7 +29,7 @@ struct SwarmNode: Hashable, Sendable {
     /// True if the managers get no heartbeat from the host, and have rescheduled its tasks.
     var isDown: Bool { json["Status"]["State"].text == "down" }
 
-    /// The host's address. Falls back to the manager address, because a leader may report 0.0.0.0.
+    /// The host's address. Falls back to the manager address, because a leader might report 0.0.0.0.
     var address: String? {
         let manager = json["ManagerStatus"]["Addr"].text
         let host = manager.lastIndex(of: ":").map { String(manager[..<$0]) } ?? ""
@@ -46,7 +46,7 @@ extension SwarmNode {
 
     /// True if the maintenance is over, and the host will soon accept tasks again.
     var isAboutToReopen: Bool { availability != .active && labels[Self.opensAtLabel] != nil }
-    /// True if the host is active again, but the overlay network may not know it yet. Running tasks must wait before
+    /// True if the host is active again, but the overlay network might not know it yet. Running tasks must wait before
     /// they move there. Pending tasks may start there at once.
     var isJustReopened: Bool { availability == .active && labels[Self.opensAtLabel] != nil }
 }
@@ -55,7 +55,7 @@ extension SwarmNode {
 ///
 /// Several hosts can have the same host name, for example after a host has rejoined the swarm. The newest host then
 /// keeps the name, and the others get part of their ID as a suffix.
-struct SwarmHostNames: Sendable {
+struct SwarmNodeNameLookup: Sendable {
     private var names: [String: String] = [:]
     private var ids: [String: String] = [:]
 

@@ -43,7 +43,7 @@ struct SwarmService: Hashable, Sendable {
     /// Evenkeel would continue that update.
     var hasExternalUpdate: Bool {
         ["updating", "paused", "rollback_started", "rollback_paused"].contains(updateState)
-            && !TemporaryServiceChange.isApplied(on: spec)
+            && !TemporarySwarmServiceDrainEdits.isApplied(on: spec)
     }
 
     /// An unfinished service update that Evenkeel did not start: its description, and how the user can end it.

@@ -25,7 +25,7 @@ struct SwarmTask: Hashable, Sendable {
     /// The reason why the task is pending or has failed.
     var errorMessage: String { json["Status"]["Err"].text }
 
-    /// True if the task's container is running or may still start.
+    /// True if the task's container is running or might still start.
     var isLive: Bool { state <= .running }
     /// True if Swarm wants the task to stop. The desired state `complete` does not count, because a job's task has it
     /// from the start.

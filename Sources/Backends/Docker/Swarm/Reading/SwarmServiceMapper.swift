@@ -23,7 +23,7 @@ struct SwarmServiceMapper {
         )
         if service.maxReplicas > 0 { requests.extended[service.taskLimitResource] = 1 }
         self.requests = requests
-        risks = TaskMoveRisks(service, affinity, nodes).risks
+        risks = SwarmServiceEvictionRisks(service, affinity, nodes).risks
     }
 
     var workload: Workload {
@@ -90,7 +90,7 @@ struct SwarmServiceMapper {
 
     func pod(_ task: SwarmTask, on node: String?, claims: [String]) -> Pod {
         // Name the pod as `docker ps` names the container, but shorter. The task ID is needed, because an old and a new
-        // task may briefly have the same slot (replica number).
+        // task can briefly have the same slot (replica number).
         let number = task.slot > 0 ? "\(task.slot)" : node ?? "0"
         var pod = Pod(
             id: PodID(namespace: qualifiedName.namespace, name: "\(qualifiedName.name).\(number).\(task.id.prefix(8))"),

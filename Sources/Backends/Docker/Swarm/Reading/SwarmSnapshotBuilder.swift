@@ -4,7 +4,7 @@ import ClusterModel
 /// pods.
 struct SwarmSnapshotBuilder {
     private let state: SwarmState
-    private let hosts: SwarmHostNames
+    private let hosts: SwarmNodeNameLookup
     private let nodes: [Node]
 
     init(_ state: SwarmState) {

@@ -2,14 +2,14 @@
 struct SwarmState: Hashable, Sendable {
     var nodes: [SwarmNode]
     var services: [SwarmService]
-    /// All tasks that are running or may still start, and possibly some finished tasks.
+    /// All tasks that are running or might still start, and possibly some finished tasks.
     var tasks: [SwarmTask]
     /// The response of `GET /swarm`.
     var swarm: JSONValue = .null
     /// Covers only the images on the Swarm manager that Evenkeel asked.
     var hasHealthCheckByImage: [String: Bool] = [:]
 
-    var hosts: SwarmHostNames { SwarmHostNames(nodes) }
+    var hosts: SwarmNodeNameLookup { SwarmNodeNameLookup(nodes) }
     var hasAutolock: Bool { swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue }
 
     func node(named name: String) -> SwarmNode? {
@@ -36,7 +36,10 @@ struct SwarmState: Hashable, Sendable {
         node.isAboutToReopen
             || node.availability == .active
                 && services.contains { service in
-                    [TemporaryServiceChange.pinLabelPrefix, TemporaryServiceChange.excludeLabelPrefix].contains {
+                    [
+                        TemporarySwarmServiceDrainEdits.pinLabelPrefix,
+                        TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
+                    ].contains {
                         service.labels[$0 + node.id] != nil
                     }
                 }

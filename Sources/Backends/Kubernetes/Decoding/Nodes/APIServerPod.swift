@@ -1,7 +1,7 @@
 import ClusterModel
 import Foundation
 
-/// The version of one API server, read from its pod spec. The endpoint `/version` is not enough: a cluster may have
+/// The version of one API server, read from its pod spec. The endpoint `/version` is not enough: a cluster can have
 /// several API servers, and only one of them answers.
 struct APIServerPod: Hashable, Sendable {
     /// The version in the image tag. Nil if the tag is not a version.

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The version that an API server reports: its release, and the older version that it may emulate.
+/// The version that an API server reports: its release, and the older version that it might emulate.
 struct APIServerVersion: Hashable, Sendable {
     var release: Version?
     /// The older Kubernetes version that the API server emulates (`--emulated-version`). Nil if it emulates none.

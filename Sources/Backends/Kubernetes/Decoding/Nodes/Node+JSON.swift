@@ -35,20 +35,20 @@ extension Node {
         labels = head.labels
         cordonOwner = unschedulable && isExternalCordon ? nil : head.annotations[Node.cordonOwnerAnnotation]
         isKeptFromScaleDown = head.annotations[Node.scaleDownAnnotation] != nil
-        let sign = ExternalMaintenance(
+        let sign = NodeMaintenanceByOthers(
             labels: labels,
             annotations: head.annotations,
             taints: taints,
             conditions: conditions
         )
-        let hold = head.annotations[MaintenanceHoldAnnotation.annotation].map {
-            MaintenanceHoldAnnotation.parse($0, marker: MaintenanceHoldAnnotation.annotation)
+        let hold = head.annotations[KeepNodeInServiceAnnotation.annotation].map {
+            KeepNodeInServiceAnnotation.parse($0, marker: KeepNodeInServiceAnnotation.annotation)
         }
         // A sure sign of another tool's maintenance has priority. Next comes the annotation `evenkeel.io/hold`. Unsure
         // signs come last.
         externalMaintenance = sign?.isCertain == true ? sign : hold ?? sign ?? clusterAPIMaintenance(head.annotations)
         if head.isTerminating, externalMaintenance?.isCertain != true {
-            externalMaintenance = ExternalMaintenance(
+            externalMaintenance = NodeMaintenanceByOthers(
                 by: "somebody",
                 marker: "its Node object is being deleted",
                 state: .deleting
@@ -59,11 +59,11 @@ extension Node {
     static let machineAnnotation = "cluster.x-k8s.io/machine"
 
     /// Guesses that Cluster API has cordoned the node. Cluster API does not mark its cordons. So any unmarked cordon on
-    /// one of its nodes may be from it.
-    private func clusterAPIMaintenance(_ annotations: Labels) -> ExternalMaintenance? {
+    /// one of its nodes might be from it.
+    private func clusterAPIMaintenance(_ annotations: Labels) -> NodeMaintenanceByOthers? {
         let key = Self.machineAnnotation
         guard unschedulable, cordonOwner == nil, let machine = annotations[key] else { return nil }
-        return ExternalMaintenance(by: "Cluster API", marker: "annotation \(key)=\(machine)", state: .maybeDeleting)
+        return NodeMaintenanceByOthers(by: "Cluster API", marker: "annotation \(key)=\(machine)", state: .maybeDeleting)
     }
 
     private mutating func readSpec(_ cursor: inout JSONCursor) throws {

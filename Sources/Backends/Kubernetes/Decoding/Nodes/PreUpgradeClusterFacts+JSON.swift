@@ -35,7 +35,7 @@ extension PreUpgradeClusterFacts {
     }
 
     /// Reads only the `distributionAnnotations` of a node. The other annotations are skipped for speed, because there
-    /// may be thousands of nodes.
+    /// can be thousands of nodes.
     private static func readDistributionAnnotations(ofNodeAt cursor: JSONCursor) -> [String: String] {
         var (cursor, found) = (cursor, [String: String]())
         tryOrLog {
@@ -79,7 +79,7 @@ extension PreUpgradeClusterFacts {
             guard let component = program.component else { continue }
             addArguments(KubernetesComponentSetting.parse(program.commandLine, of: component, on: pod.node))
             if component == "kube-apiserver" {
-                installerSigns.formUnion(InstallerSign.all(inAPIServerCommand: program.commandLine))
+                installerSigns.formUnion(DetectedClusterInstaller.all(inAPIServerCommand: program.commandLine))
             }
         }
         var (start, head) = (cursor, ObjectMetadata())
@@ -161,7 +161,7 @@ extension PreUpgradeClusterFacts {
         guard ControlPlane.isSystemNamespace(head.namespace) else { return }
         if head.name == "kubeadm-config" {
             isKubeadm = true
-            installerSigns.formUnion(texts.flatMap(InstallerSign.all(inKubeadmConfiguration:)))
+            installerSigns.formUnion(texts.flatMap(DetectedClusterInstaller.all(inKubeadmConfiguration:)))
         }
         for text in texts where text.contains("apiVersion") {
             let found = ComponentConfigParser.arguments(in: text, source: "ConfigMap \(head.namespace)/\(head.name)")

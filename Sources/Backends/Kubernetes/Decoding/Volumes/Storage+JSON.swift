@@ -95,7 +95,7 @@ struct PersistentVolume: Hashable {
 
     private mutating func readSpec(_ cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
-            if try cursor.peek() == .object, ReleaseChangeTable.kubernetes.removes(volume: key.text) {
+            if try cursor.peek() == .object, KubernetesBreakingChangeTable.kubernetes.removes(volume: key.text) {
                 removedType = key.text
             }
             switch key {

@@ -79,7 +79,7 @@ struct WorkloadControllerIndex: Sendable {
     /// Predicts the replacement that the pod's controller would create.
     ///
     /// If no template is known, the replacement is assumed to equal the pod.
-    func predictReplacement(_ pod: inout Pod, containersAtCreation: SharedContainerSpecs?) {
+    func predictReplacement(_ pod: inout Pod, containersAtCreation: ContainerSpecsSharedByReplicas?) {
         guard let owner = pod.owner, !pod.isFinished, !pod.terminating else { return }
         let ownerID = WorkloadID(kind: owner.kind, namespace: pod.id.namespace, name: owner.name)
         guard let controller = controllers[ownerID] else { return }
@@ -105,7 +105,7 @@ struct WorkloadControllerIndex: Sendable {
     }
 
     /// Raises the requests of the predicted replacement pod to the VerticalPodAutoscaler's recommendation. Never lowers
-    /// the requests, because the recommendation may omit some containers.
+    /// the requests, because the recommendation might omit some containers.
     private func applyRecommendation(_ pod: inout Pod) {
         guard let amount = pod.workload.flatMap({ vpaRecommendations[$0] }) else { return }
         var next = pod.replacement
@@ -113,9 +113,9 @@ struct WorkloadControllerIndex: Sendable {
         if next.requests != pod.replacement.requests { pod.replacementSpec = .other(next) }
     }
 
-    /// True if the pod may have been resized in place. Resources in the pod's status show that the cluster supports
+    /// True if the pod might have been resized in place. Resources in the pod's status show that the cluster supports
     /// resizing.
-    private func mayBeResized(_ containersAtCreation: SharedContainerSpecs) -> Bool {
+    private func mayBeResized(_ containersAtCreation: ContainerSpecsSharedByReplicas) -> Bool {
         !containersAtCreation.areAsAdmitted
             && (resizesPods || !containersAtCreation.resourceSpec.reportedResources.isEmpty)
     }
@@ -125,7 +125,7 @@ struct WorkloadControllerIndex: Sendable {
     }
 
     /// Sets the pod's top-level workload, such as its Deployment, and its eviction risks.
-    func resolveWorkload(_ pod: inout Pod, _ origin: PodSpecAtCreation) {
+    func resolveWorkload(_ pod: inout Pod, _ origin: PartiallyParsedPodSpec) {
         if !pod.evictionRisks.isEmpty, !independentPodGroups.isEmpty {
             pod.evictionRisks.removeAll {
                 if case .group(let group) = $0 { independentPodGroups.contains(group) } else { false }

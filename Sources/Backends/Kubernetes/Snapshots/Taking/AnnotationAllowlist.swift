@@ -1,12 +1,12 @@
 import ClusterModel
 
-/// The annotations that a snapshot keeps, because planning reads them. Other annotations are dropped: they may contain
-/// whole manifests.
+/// The annotations that a snapshot keeps, because planning reads them. Other annotations are dropped: they might
+/// contain whole manifests.
 enum AnnotationAllowlist {
     static func contains(_ key: String) -> Bool {
         keysWithValues.contains(key) || presenceOnlyKeys.contains(key) || key == KuredLock.annotation
             || key.hasPrefix("vpa")
-            || ExternalMaintenance.reads(annotation: key)
+            || NodeMaintenanceByOthers.reads(annotation: key)
     }
 
     /// Reduces an annotation's value to what planning needs. The value becomes empty if only the annotation's presence
@@ -24,7 +24,7 @@ enum AnnotationAllowlist {
     private static let keysWithValues: Set<String> = Set(
         Pod.DoNotEvictAnnotation.allCases.map(\.rawValue) + ParsedPodSpec.groupAnnotations
             + [
-                Workload.moveAnnotation, MaintenanceHoldAnnotation.annotation, Node.cordonOwnerAnnotation,
+                Workload.moveAnnotation, KeepNodeInServiceAnnotation.annotation, Node.cordonOwnerAnnotation,
                 Node.machineAnnotation,
                 StorageClass.defaultAnnotation, JobFailureRules.failuresAnnotation,
             ]

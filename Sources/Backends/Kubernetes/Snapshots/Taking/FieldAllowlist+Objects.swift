@@ -225,7 +225,8 @@ extension FieldAllowlist {
             ]),
         ]
         let kinds =
-            ["local", "hostPath", "nfs"] + InTreeVolumes.fields.map(\.field) + ReleaseChangeTable.kubernetes.volumeKinds
+            ["local", "hostPath", "nfs"] + InTreeVolumes.fields.map(\.field)
+            + KubernetesBreakingChangeTable.kubernetes.volumeKinds
         for kind in kinds { spec[kind] = .presence }
         spec["nfs"] = .object(["server": .name])
         return ["metadata": labelledHead, "spec": .object(spec)]

@@ -68,9 +68,9 @@ extension FieldAllowlist {
             "name": .name, "emptyDir": .emptyDir(.object(["medium": .verbatim])), "ephemeral": .presence,
             "hostPath": .presence, "persistentVolumeClaim": .object(["claimName": .name]),
         ]
-        for kind in ReleaseChangeTable.kubernetes.volumeKinds { members[kind] = .presence }
+        for kind in KubernetesBreakingChangeTable.kubernetes.volumeKinds { members[kind] = .presence }
         for (field, disk) in InTreeVolumes.fields { members[field] = .object([disk: .name]) }
-        for (kind, fields) in ExclusiveInlineVolume.kinds {
+        for (kind, fields) in SingleWriterInlineVolume.kinds {
             let names = fields.map { ($0, FieldAllowlist.name) } + [("readOnly", FieldAllowlist.verbatim)]
             members[kind] = .object(Dictionary(uniqueKeysWithValues: names))
         }

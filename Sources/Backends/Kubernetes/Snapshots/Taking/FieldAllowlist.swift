@@ -16,7 +16,7 @@ indirect enum FieldAllowlist: Sendable {
     case value
     /// Only the presence of the field is kept, not its content.
     case presence
-    /// A Lease's `holderIdentity`, which has the form `NODE_UUID`. Only the node name is kept.
+    /// A Lease's `holderIdentity`, which has the form `<node>_<uuid>`. Only the node name is kept.
     case leaseHolder
     /// A CEL expression. An anonymous snapshot must hide the names in its string literals.
     case expression
@@ -36,7 +36,7 @@ indirect enum FieldAllowlist: Sendable {
     case attributes(FieldAllowlist)
     /// An object with only these members.
     case object([String: FieldAllowlist])
-    /// Keeps the listed members of an object, and drops those in `knowing`. Any other member may affect scheduling, so
-    /// its name is kept without its value.
+    /// Keeps the listed members of an object, and drops those in `knowing`. Any other member might affect scheduling,
+    /// so its name is kept without its value.
     case strict([String: FieldAllowlist], knowing: SkippableJSONFields)
 }

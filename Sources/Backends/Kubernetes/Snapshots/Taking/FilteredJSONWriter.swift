@@ -189,7 +189,7 @@ extension FilteredJSONWriter {
         try cursor.array { cursor in
             var ahead = cursor
             let type = try ahead.map()["type"] ?? ""
-            guard Self.conditions.contains(type) || ExternalMaintenance.reads(condition: type) else {
+            guard Self.conditions.contains(type) || NodeMaintenanceByOthers.reads(condition: type) else {
                 return try cursor.skip()
             }
             if !isFirst { put(",") }

@@ -24,7 +24,7 @@ final class NameAnonymizer {
     /// Keeps the ordinal in a StatefulSet pod's name. It decides the eviction order and the replacement's revision.
     func keepOrdinal(ofPod name: String) { orderedPods.insert(name) }
 
-    /// The aliases of all names, and of each word in them. A message may contain only part of a name.
+    /// The aliases of all names, and of each word in them. A message might contain only part of a name.
     var allAliases: [String: String] { words.merging(aliasCache.filter { $0.key != $0.value }) { $1 } }
 
     /// Assigns an alias to each collected word.
@@ -51,7 +51,7 @@ final class NameAnonymizer {
         var alias = String(start)
         var rest = text[start.endIndex...]
         while let first = rest.first {
-            if let program = ComponentRequiredForDrain.publicName(atStartOf: rest) {
+            if let program = DrainCriticalController.publicName(atStartOf: rest) {
                 alias += program
                 rest = rest.dropFirst(program.count)
                 continue
@@ -98,7 +98,7 @@ extension NameAnonymizer {
         if key == JobFailureRules.failuresAnnotation { return text }
         if key == KuredLock.annotation { return AnnotationAllowlist.lock(on: KuredLock.nodes(in: text).map(name)) }
         // The annotation `evenkeel.io/hold` starts with an expiry time, which is not anonymized.
-        let expiryText = key == MaintenanceHoldAnnotation.annotation ? String(text.prefix { $0 != " " }) : ""
+        let expiryText = key == KeepNodeInServiceAnnotation.annotation ? String(text.prefix { $0 != " " }) : ""
         return Instant(deadline: expiryText) == nil
             ? name(text) : expiryText + name(String(text.dropFirst(expiryText.count)))
     }

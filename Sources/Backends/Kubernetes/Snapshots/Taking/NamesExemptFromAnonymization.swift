@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// The names that anonymization leaves unchanged, because Kubernetes or a planning rule depends on them. Any cluster
-/// may have these names, so they reveal nothing.
+/// can have these names, so they reveal nothing.
 enum NamesExemptFromAnonymization {
     static func contains(_ name: String) -> Bool { all.contains(name) || name.hasPrefix("kubernetes.io/") }
 
@@ -13,7 +13,7 @@ enum NamesExemptFromAnonymization {
             "0.0.0.0", "127.0.0.1", "nodes", "guard", "fargate", "virtual-kubelet", Volume.longhorn,
             Workload.startFirst, EvictionRisk.gkeScheduler,
         ] + InTreeVolumes.drivers
-    ).union(ExternalMaintenance.knownValues).union(PersistentVolumeIndex.networkFileSystemDrivers)
+    ).union(NodeMaintenanceByOthers.knownValues).union(PersistentVolumeIndex.networkFileSystemDrivers)
 
     /// The words that are never anonymized, such as those in `kube-system` and `kube-apiserver-NODE`.
     static let words = WorkloadID.backgroundKeywords.union([

@@ -13,7 +13,7 @@ extension PreUpgradeClusterFacts {
         let addOns = addOns.map {
             object([("name", $0.name), ("release", $0.release?.description), ("shippedBy", $0.shippedBy)])
         }
-        let reasons = object(ExtraAPIQuery.allCases.map { ($0.rawValue, failedQueries[$0]) })
+        let reasons = object(DataToFetch.allCases.map { ($0.rawValue, failedQueries[$0]) })
         let unread = failedQueries.isEmpty ? "" : ",\"unread\":\(reasons)"
         let signs = installerSigns.map(\.rawValue).sorted().map(quoted)
         let installers = signs.isEmpty ? "" : ",\"installerSigns\":\(list(signs))"
@@ -53,11 +53,11 @@ extension PreUpgradeClusterFacts {
                 }
             case "unread":
                 let reasons = try cursor.map()
-                for part in ExtraAPIQuery.allCases { failedQueries[part] = reasons[part.rawValue] }
+                for part in DataToFetch.allCases { failedQueries[part] = reasons[part.rawValue] }
             case "uses": try cursor.object { objectsByRemovedFeature[$1.text] = Set(try $0.strings()) }
             case "seenNodes": inspectedNodes = Set(try cursor.strings())
             case "isOfKubeadm": isKubeadm = try cursor.boolean()
-            case "installerSigns": installerSigns = Set(try cursor.strings().compactMap(InstallerSign.init))
+            case "installerSigns": installerSigns = Set(try cursor.strings().compactMap(DetectedClusterInstaller.init))
             default: try cursor.skip()
             }
         }

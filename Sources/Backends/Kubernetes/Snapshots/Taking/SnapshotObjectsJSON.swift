@@ -43,8 +43,8 @@ struct SnapshotObjectsJSON: Sendable {
         append(writer.json)
     }
 
-    /// True if a Kubernetes release may remove this API version. Kubernetes removes only the alpha and beta versions of
-    /// its built-in APIs.
+    /// True if a Kubernetes release might remove this API version. Kubernetes removes only the alpha and beta versions
+    /// of its built-in APIs.
     private static func mayBeRemoved(_ version: String) -> Bool {
         guard version.contains("alpha") || version.contains("beta") else { return false }
         let group = version.prefix { $0 != "/" }

@@ -10,12 +10,12 @@ struct PlaybookRequirementCheck {
     /// The cluster's Kubernetes distribution, such as k3s. Nil if the cluster does not show which tool has installed
     /// it.
     private let distribution: PlaybookRequirements.KubernetesDistributionName?
-    private let siteKind: SiteKind?
+    private let siteKind: KubernetesInstallationType?
 
     init(_ request: PlanRequest, in cluster: Cluster) {
         self.request = request
         nodes = cluster.nodes.filter(request.includes)
-        siteKind = SiteKind(of: cluster)
+        siteKind = KubernetesInstallationType(of: cluster)
         distributionName = cluster.skewPolicy.name
         distribution = PlaybookRequirements.KubernetesDistributionName(rawValue: distributionName.lowercased())
     }
@@ -55,7 +55,7 @@ struct PlaybookRequirementCheck {
         }
     }
 
-    private var purpose: PlaybookRequirements.SupportedPlanKind {
+    private var purpose: PlaybookRequirements.SupportedNodeOperation {
         request.installedVersion != nil ? .upgrade : request.returnsNodes ? .maintenance : .replace
     }
 
@@ -84,7 +84,7 @@ struct PlaybookRequirementCheck {
 
     /// True if the playbook may be used for this kind of plan, such as an upgrade. A playbook for maintenance is also
     /// allowed in a plan that replaces a node.
-    private func allowsPurpose(_ purposes: [PlaybookRequirements.SupportedPlanKind]) -> Bool {
+    private func allowsPurpose(_ purposes: [PlaybookRequirements.SupportedNodeOperation]) -> Bool {
         purposes.isEmpty || purposes.contains(purpose) || purpose == .replace && purposes.contains(.maintenance)
     }
 

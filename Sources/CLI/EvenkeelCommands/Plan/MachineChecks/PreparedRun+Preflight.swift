@@ -43,7 +43,7 @@ extension PreparedRun {
         return obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }
     }
 
-    /// Returns the error for failed preflight checks. It names the first cause, because a webhook or log may get only
+    /// Returns the error for failed preflight checks. It names the first cause, because a webhook or log might get only
     /// this line.
     private static func preflightFailure(_ obstacles: [String: [Finding]]) -> CommandError {
         let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""

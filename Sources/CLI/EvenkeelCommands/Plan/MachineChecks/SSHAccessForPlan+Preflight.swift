@@ -34,7 +34,7 @@ extension SSHAccessForPlan {
                 keepsUploads: keepsUploads
             )
         }
-        return try await ProgressNotice.forTerminal(MonotonicWallClock()).during(
+        return try await ProgressMessagePrinter.forTerminal(MonotonicWallClock()).during(
             "checking \(work.count.counted("machine"))"
         ) {
             try await Self.check(work, through: shell, closesConnections: !keepsUploads)

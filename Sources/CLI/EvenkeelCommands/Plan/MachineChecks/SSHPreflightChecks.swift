@@ -29,7 +29,7 @@ struct SSHPreflightChecks: Sendable {
         everything.waves = Self.waves(of: draft, in: cluster)
         let login = Playbook(
             name: "login",
-            stages: [StepsForNodeRoles(steps: [PlaybookStep(name: "login", run: "true")])]
+            stages: [RoleSpecificPlaybookSteps(steps: [PlaybookStep(name: "login", run: "true")])]
         )
         let work = playbook?.work ?? PlaybookWithInputs(playbook: login, inputs: [:])
         try everything.addTasks(of: work.playbook, in: cluster)

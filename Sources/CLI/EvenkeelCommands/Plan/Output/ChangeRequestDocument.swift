@@ -26,7 +26,7 @@ struct ChangeRequestDocument {
         self.language = language
     }
 
-    private var terms: OrchestratorWording { notes.terms ?? OrchestratorWording() }
+    private var terms: PlatformSpecificTerminology { notes.terms ?? PlatformSpecificTerminology() }
     private var title: String {
         let (purpose, count) = (language.translate(plan.request.title), plan.nodes.count)
         if !plan.request.machines.isEmpty { return "\(purpose): \(language.text(plan.nodeAndMachineCount))" }
@@ -70,7 +70,9 @@ struct ChangeRequestDocument {
             if let warning = playbook.operatorStepWarning {
                 parts += [.heading("What runs on the operator's computer"), .text(language.text(warning))]
             }
-            parts += [.heading("What runs on each node"), .code(PlaybookListing(playbook, hasFunctions: false).lines)]
+            parts += [
+                .heading("What runs on each node"), .code(PlaybookSourceRenderer(playbook, hasFunctions: false).lines),
+            ]
         }
         parts += [
             .heading("Carrying it out"),
@@ -89,7 +91,7 @@ struct ChangeRequestDocument {
 
     /// One row for each wave. Work between waves, such as a one-time step, gets its own row.
     private var orderRows: [[String]] {
-        PlanSequence(plan).sections.flatMap { section -> [[String]] in
+        PlanExecutionOutline(plan).sections.flatMap { section -> [[String]] in
             let work = section.work.map { ["-", language.text($0.textWithVersion), "-"] }
             return work + section.waves.map { ["\($0.number)", $0.nodes.joined(separator: ", "), "\($0.moves.count)"] }
         }
@@ -98,8 +100,8 @@ struct ChangeRequestDocument {
     private var commands: [(step: String, command: String)] {
         let options = notes.runOptions ?? []
         return [
-            ("Check again that the plan holds", ShellCommandText.command(["verify", file] + options)),
-            ("Start", ShellCommandText.command(["run", file] + options)), ("Show the status", "evenkeel status"),
+            ("Check again that the plan holds", ShellCommandFormatter.command(["verify", file] + options)),
+            ("Start", ShellCommandFormatter.command(["run", file] + options)), ("Show the status", "evenkeel status"),
             ("Stop safely; nodes in maintenance are finished", "evenkeel pause"), ("Continue", "evenkeel resume"),
             ("Abort; nodes return to service where that is safe", "evenkeel abort"),
             ("Report the downtime", "evenkeel report --output html > report.html"),

@@ -5,7 +5,7 @@ import Reporting
 /// Renders the findings that block nodes. Each cause appears once, with the affected objects and advice.
 struct DrainObstacleRenderer {
     private let causes: [BlockingCause]
-    private let terms: OrchestratorWording
+    private let terms: PlatformSpecificTerminology
     /// The control-plane nodes whose upgrade is blocked. Other nodes must be upgraded after them, and so are blocked
     /// too.
     private let blockedControlPlaneNodes: Set<String>
@@ -20,7 +20,7 @@ struct DrainObstacleRenderer {
     /// Creates the renderer for a plan's findings.
     ///
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
-    init(_ findings: [Finding], _ terms: OrchestratorWording = OrchestratorWording()) {
+    init(_ findings: [Finding], _ terms: PlatformSpecificTerminology = PlatformSpecificTerminology()) {
         self.terms = terms
         let groups = FindingsWithSameCause.all(findings.filter { $0.severity == .obstacle }) { finding in
             FindingsWithSameCause.GroupingKey(
@@ -40,8 +40,8 @@ struct DrainObstacleRenderer {
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
 
-    /// For each node: the indices of the `groups` that block it. A worker may wait for a blocked control-plane node. It
-    /// then inherits that node's groups.
+    /// For each node: the indices of the `groups` that block it. A worker might wait for a blocked control-plane node.
+    /// It then inherits that node's groups.
     private static func blockingGroupsByNode(in groups: [FindingsWithSameCause]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (index, group) in groups.enumerated() {
@@ -160,7 +160,7 @@ struct DrainObstacleRenderer {
         return (names.isEmpty ? [] : list) + FixAdviceRenderer(cause.fix, style).lines(style, indent: indent)
     }
 
-    /// Renders the full message for each affected object, because the advice may refer to numbers and names in it.
+    /// Renders the full message for each affected object, because the advice might refer to numbers and names in it.
     private func detailLines(of cause: FindingsWithSameCause, _ style: TextLayoutOptions) -> [String] {
         let groups = cause.groupedByMessage
         let shownCount = style.isVerbose ? groups.count : Self.maxReasons

@@ -76,14 +76,14 @@ struct FindingsWithSameCause {
     }
 
     /// Returns the group's headline. If only one object is affected, this is the finding's own message.
-    func headline(in terms: OrchestratorWording) -> LocalizableMessage {
+    func headline(in terms: PlatformSpecificTerminology) -> LocalizableMessage {
         let count = subjects.count
         let others = count - 1
         if others == 0 { return first.problem }
         if usesFirstMessage {
             return "\(first.problem); the same is true for \(others, "other node")"
         }
-        // Some headlines state a number of pods. Count the pods then, because one finding may stand for a whole
+        // Some headlines state a number of pods. Count the pods then, because one finding can stand for a whole
         // workload.
         return commonHeadline.text(commonHeadline.countsPods ? max(count, podCount) : count, in: terms)
     }
@@ -122,8 +122,8 @@ extension Finding {
     /// The name of the object that the finding is about. The user needs this name to inspect or scale the object, or to
     /// accept the finding with `--waive`.
     var name: String {
-        // For a finding about a change in a Kubernetes release, use the node's name. Its `subject` may not be a cluster
-        // object.
+        // For a finding about a change in a Kubernetes release, use the node's name. Its `subject` might not be a
+        // cluster object.
         if fact != nil, let node { return node }
         return subject ?? workload.map { "\($0.namespace)/\($0.name)" } ?? budget.map { "\($0)" } ?? pod.map { "\($0)" }
             ?? node

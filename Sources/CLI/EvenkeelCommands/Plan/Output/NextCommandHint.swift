@@ -16,7 +16,7 @@ enum NextCommandHint {
         case .run(let file, let options): lines = run(file, options, plan, playbook)
         case .save(let arguments): lines = save(arguments, plan, playbook)
         }
-        return lines + optionHints(plan, notes.terms ?? OrchestratorWording(), style)
+        return lines + optionHints(plan, notes.terms ?? PlatformSpecificTerminology(), style)
     }
 
     private func run(_ file: String, _ options: [String], _ plan: Plan, _ playbook: String) -> [String] {
@@ -52,10 +52,11 @@ enum NextCommandHint {
     }
 
     private func command(_ intro: String, _ arguments: [String]) -> [String] {
-        [intro, "    " + ShellCommandText.command(arguments)]
+        [intro, "    " + ShellCommandFormatter.command(arguments)]
     }
 
-    private func optionHints(_ plan: Plan, _ terms: OrchestratorWording, _ style: TextLayoutOptions) -> [String] {
+    private func optionHints(_ plan: Plan, _ terms: PlatformSpecificTerminology, _ style: TextLayoutOptions) -> [String]
+    {
         if plan.waves.isEmpty { return [] }
         var hints = style.isVerbose ? [] : ["--verbose (everything)"]
         hints.append("--moves (where each \(terms.pod) goes)")

@@ -22,7 +22,7 @@ struct PlanFileContent: Encodable {
     func write(to file: String) throws {
         var text = try text
         text += "\n"
-        do { try UserOutputFile(file).write(Data(text.utf8)) } catch {
+        do { try UserSpecifiedOutputFile(file).write(Data(text.utf8)) } catch {
             DebugLog.dropped(error)
             throw UserError(
                 "--save \(file): cannot be written: name a file in a folder that is there and is yours"
@@ -117,7 +117,7 @@ struct PlanNotes: Codable {
     /// has no rebalancing.
     var rebalance: RebalanceSummary?
     /// The words that Swarm or ECS use instead of "pod" and "PDB", for messages. Nil for Kubernetes.
-    var terms: OrchestratorWording?
+    var terms: PlatformSpecificTerminology?
     /// The command-line options that `evenkeel run` needs to reach the cluster for which the plan was made. They are
     /// stored as the user typed them.
     var runOptions: [String]?
@@ -172,7 +172,7 @@ extension PlanNotes {
             }
         }
         if plan.policy.rebalance, !plan.waves.isEmpty { rebalance = RebalanceSummary(after: plan, in: cluster) }
-        terms = cluster.wording == OrchestratorWording() ? nil : cluster.wording
+        terms = cluster.wording == PlatformSpecificTerminology() ? nil : cluster.wording
         self.runOptions = runOptions.isEmpty ? nil : runOptions
         provenFingerprint = plan.fingerprint
     }

@@ -6,7 +6,7 @@ import Reporting
 /// Renders the first lines of a plan's output: whether the plan can be executed, and how long it takes.
 struct PlanSummaryRenderer {
     private let plan: Plan
-    private let terms: OrchestratorWording
+    private let terms: PlatformSpecificTerminology
     private let planned: Int
     private let blocked: Int
     /// The machines that are no Nodes, and that have an obstacle.
@@ -17,7 +17,7 @@ struct PlanSummaryRenderer {
 
     init(_ plan: Plan, _ notes: PlanNotes) {
         (self.plan, terms, wereWavesEdited) = (
-            plan, notes.terms ?? OrchestratorWording(), notes.wereWavesEdited(in: plan)
+            plan, notes.terms ?? PlatformSpecificTerminology(), notes.wereWavesEdited(in: plan)
         )
         areMachinesChecked = notes.machinesChecked == true
         let nodes = Set(plan.nodes)
@@ -118,7 +118,7 @@ struct PlanSummaryRenderer {
         let kinds = [WorkloadID.serviceKind, WorkloadID.globalServiceKind].map { "\($0) " }
         let limited = plan.waves.lazy.flatMap(\.budgets)
         let hasServices =
-            terms != OrchestratorWording()
+            terms != PlatformSpecificTerminology()
             || limited.contains { entry in kinds.contains(where: entry.budget.hasPrefix) }
         return hasServices ? " No service loses more than it may." : " No PodDisruptionBudget is broken."
     }

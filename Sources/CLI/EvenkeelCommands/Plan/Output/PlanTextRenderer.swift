@@ -27,7 +27,7 @@ struct PlanTextRenderer {
         (self.listsMoves, self.assumptions) = (listsMoves, assumptions)
     }
 
-    private var terms: OrchestratorWording { notes.terms ?? OrchestratorWording() }
+    private var terms: PlatformSpecificTerminology { notes.terms ?? PlatformSpecificTerminology() }
 
     var text: String {
         let answer = PlanSummaryRenderer(plan, notes)
@@ -123,8 +123,8 @@ struct PlanTextRenderer {
         case .trial:
             return [
                 "Then the control plane has \(step.to) and behaves as v\(step.from.major).\(step.from.minor). Later you decide:",
-                "    \(ShellCommandText.command(["run", "--rollback"]))          brings \(step.from) back, on the same data",
-                "    \(ShellCommandText.command(["run", "--finish-upgrade"]))    upgrades everything: no rollback after that",
+                "    \(ShellCommandFormatter.command(["run", "--rollback"]))          brings \(step.from) back, on the same data",
+                "    \(ShellCommandFormatter.command(["run", "--finish-upgrade"]))    upgrades everything: no rollback after that",
             ]
         case .confirm: return ["No rollback is possible once the first control-plane node has its new version."]
         case .back: return []

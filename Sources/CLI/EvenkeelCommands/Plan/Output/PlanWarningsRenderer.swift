@@ -5,11 +5,11 @@ import Reporting
 /// Renders a plan's warnings and notes, with one paragraph for each kind of finding.
 struct PlanWarningsRenderer {
     private let groups: [FindingsWithSameCause]
-    private let waves: [EvictionKey: Int]
-    private let terms: OrchestratorWording
+    private let waves: [PodEvictionID: Int]
+    private let terms: PlatformSpecificTerminology
 
     /// Identifies the eviction of a pod from a node. A key without a node means the pod's first eviction in the plan.
-    private struct EvictionKey: Hashable {
+    private struct PodEvictionID: Hashable {
         var pod: PodID
         var node: String?
     }
@@ -31,7 +31,7 @@ struct PlanWarningsRenderer {
         _ findings: [Finding],
         in planned: [Wave] = [],
         isVerbose: Bool,
-        _ terms: OrchestratorWording = OrchestratorWording()
+        _ terms: PlatformSpecificTerminology = PlatformSpecificTerminology()
     ) {
         self.terms = terms
         let down = Set(findings.filter { $0.outage != nil }.compactMap(\.workload))
@@ -63,11 +63,11 @@ struct PlanWarningsRenderer {
     }
 
     /// Returns the number of the first wave that evicts each pod from each node.
-    private static func evictionWaves(of pods: Set<PodID>, in planned: [Wave]) -> [EvictionKey: Int] {
-        var waves: [EvictionKey: Int] = [:]
+    private static func evictionWaves(of pods: Set<PodID>, in planned: [Wave]) -> [PodEvictionID: Int] {
+        var waves: [PodEvictionID: Int] = [:]
         for wave in pods.isEmpty ? [] : planned {
             for move in wave.moves where pods.contains(move.pod) {
-                let departures = [EvictionKey(pod: move.pod, node: move.from), EvictionKey(pod: move.pod)]
+                let departures = [PodEvictionID(pod: move.pod, node: move.from), PodEvictionID(pod: move.pod)]
                 for departure in departures where waves[departure] == nil { waves[departure] = wave.number }
             }
         }
@@ -77,7 +77,7 @@ struct PlanWarningsRenderer {
     /// Returns the number of the wave that evicts the finding's pod from the finding's node.
     private func wave(of finding: Finding) -> Int? {
         guard let pod = finding.pod else { return nil }
-        return waves[EvictionKey(pod: pod, node: finding.node)] ?? waves[EvictionKey(pod: pod)]
+        return waves[PodEvictionID(pod: pod, node: finding.node)] ?? waves[PodEvictionID(pod: pod)]
     }
 
     /// Returns the sort rank of a finding. Findings with the greatest impact on users come first.

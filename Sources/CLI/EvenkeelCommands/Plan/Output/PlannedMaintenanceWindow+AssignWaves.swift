@@ -20,7 +20,7 @@ extension PlannedMaintenanceWindow {
         var times = estimates.waveDurations(of: plan, in: cluster)[...]
         let playbook = plan.tasks.isEmpty ? nil : plan.playbook?.parsed
         var work: [(number: Int, time: Duration, soak: Duration)] = []
-        for section in PlanSequence(plan).sections {
+        for section in PlanExecutionOutline(plan).sections {
             for task in section.work.compactMap(\.task) {
                 let time = playbook.map { estimates.duration(of: task, in: $0).high } ?? 0
                 work.append((numberOfTask, .seconds(time), .zero))

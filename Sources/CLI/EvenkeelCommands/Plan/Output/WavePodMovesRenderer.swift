@@ -8,12 +8,12 @@ struct WavePodMovesRenderer {
     private let wave: Wave
     /// These pods are not recreated after their eviction. The user has explicitly accepted that.
     private let podsWithoutController: Set<PodID>
-    private let terms: OrchestratorWording
+    private let terms: PlatformSpecificTerminology
 
     /// Creates the renderer for one wave.
     ///
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
-    init(_ wave: Wave, of plan: Plan, _ terms: OrchestratorWording) {
+    init(_ wave: Wave, of plan: Plan, _ terms: PlatformSpecificTerminology) {
         (self.wave, self.terms) = (wave, terms)
         podsWithoutController = Set(plan.findings.filter { $0.rule == .barePod }.compactMap(\.pod))
     }

@@ -5,7 +5,7 @@ import Reporting
 /// Renders the waves of a plan as a table. If there are many, the middle ones are folded into one row.
 struct WaveTableRenderer {
     private let plan: Plan
-    private let terms: OrchestratorWording
+    private let terms: PlatformSpecificTerminology
     private let style: TextLayoutOptions
 
     /// A table with more rows than this is shortened to its first and last rows.
@@ -20,14 +20,14 @@ struct WaveTableRenderer {
     /// Creates the table for a plan's waves.
     ///
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
-    init(_ plan: Plan, _ terms: OrchestratorWording, _ style: TextLayoutOptions) {
+    init(_ plan: Plan, _ terms: PlatformSpecificTerminology, _ style: TextLayoutOptions) {
         self.plan = plan
         self.terms = terms
         self.style = style
     }
 
     var lines: [String] {
-        let sequence = PlanSequence(plan)
+        let sequence = PlanExecutionOutline(plan)
         let showsVersion = sequence.hasSeveralVersions
         if plan.waves.isEmpty { return linesWithoutWaves(sequence.sections.flatMap(\.work), showsVersion) }
         var columns: [TextTable.Column] = [.right("WAVE")]
@@ -63,7 +63,7 @@ struct WaveTableRenderer {
         }
     }
 
-    private func linesWithoutWaves(_ work: [PlanSequence.Work], _ showsVersion: Bool) -> [String] {
+    private func linesWithoutWaves(_ work: [PlanExecutionOutline.StepBetweenWaves], _ showsVersion: Bool) -> [String] {
         if work.isEmpty { return [] }
         return ["In this order"]
             + work.flatMap { work -> [String] in
@@ -77,7 +77,7 @@ struct WaveTableRenderer {
         return TextWrapper.lines(text, width: style.width, first: start, rest: indent)
     }
 
-    /// Returns the rows for a group of waves. The names of the nodes may need several rows.
+    /// Returns the rows for a group of waves. The names of the nodes might need several rows.
     private func cells(of run: [Wave], _ showsVersion: Bool) -> [[TextTable.Cell]] {
         let (wave, pods) = (run[0], run.reduce(0) { $0 + $1.moves.count })
         let width = max(24, style.width - 56 - (showsVersion ? 9 : 0))

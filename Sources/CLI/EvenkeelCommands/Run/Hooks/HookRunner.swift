@@ -9,7 +9,7 @@ import Support
 /// Sends the events of a run to the user's hooks (webhooks or commands). Never blocks the run: a message that takes too
 /// long is dropped and reported.
 struct HookRunner: Sendable {
-    struct Message: Encodable, Sendable {
+    struct NotificationPayload: Encodable, Sendable {
         var event: String
         var run: String
         var cluster: String
@@ -60,7 +60,7 @@ struct HookRunner: Sendable {
         var secondsDown: Double
         /// The command that the user should run next, if any.
         var nextCommand: String?
-        var tasks: [TaskSummary] = []
+        var tasks: [BetweenWavesTaskSummary] = []
     }
 
     /// How long queued messages are still delivered after the run has ended. Enough for a receiver that hangs for a
@@ -68,13 +68,13 @@ struct HookRunner: Sendable {
     private static let finalDeliveryTimeout: Duration = .seconds(120)
 
     private let run: RunMetadata
-    private let waves: PlannedWaveTracker
+    private let waves: WaveStartAndEndDetector
     private let time: any WallClock
     private let waitForStop: (@Sendable () async -> Void)?
     private let note: @Sendable (String) -> Void
     /// One queue for each hook, so that a hanging hook does not block the others. `moments` are the events that the
     /// hook subscribes to.
-    private let outboxes: [(moments: Set<HookSettings.Trigger>, box: MessageOutbox<Message>)]
+    private let outboxes: [(moments: Set<HookSettings.Trigger>, box: BackgroundNotificationSender<NotificationPayload>)]
 
     /// - Parameters:
     ///   - authorities: a file with extra CA certificates for webhooks.
@@ -83,7 +83,7 @@ struct HookRunner: Sendable {
     init(
         _ hooks: [HookSettings],
         run: RunMetadata,
-        waves: PlannedWaveTracker = PlannedWaveTracker([]),
+        waves: WaveStartAndEndDetector = WaveStartAndEndDetector([]),
         time: any WallClock,
         authorities: String? = nil,
         ending: @escaping @Sendable (_ isOver: Bool) async -> RunResult? = { _ in nil },
@@ -96,7 +96,7 @@ struct HookRunner: Sendable {
         outboxes = hooks.map { hook in
             (
                 moments: hook.triggers,
-                box: MessageOutbox(time: time) { message in
+                box: BackgroundNotificationSender(time: time) { message in
                     var message = message
                     if let isOver = message.endsRun, let end = await ending(isOver) { message.add(end) }
                     await delivery.deliver(message, to: hook)
@@ -106,14 +106,14 @@ struct HookRunner: Sendable {
     }
 
     /// Queues the hook messages for a progress update of the run, and returns at once. Can be called from any thread.
-    func handle(_ update: RunUpdate) {
+    func handle(_ update: RunProgressUpdate) {
         guard !outboxes.isEmpty, case .event(let event, let instant) = update else { return }
         for event in waves.translate(event) { enqueue(event, at: instant) }
     }
 
     private func enqueue(_ event: RunEvent, at instant: Instant) {
         guard let moment = event.hookEvent else { return }
-        var message = Message(
+        var message = NotificationPayload(
             event: moment.rawValue,
             run: run.id,
             cluster: run.cluster,
@@ -133,7 +133,7 @@ struct HookRunner: Sendable {
     func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         if outboxes.isEmpty { return try await body() }
         defer { for (_, box) in outboxes { reportUndelivered(box.undelivered) } }
-        return try await MessageOutbox.during(
+        return try await BackgroundNotificationSender.during(
             outboxes.map { $0.box },
             time: time,
             limit: Self.finalDeliveryTimeout,
@@ -142,7 +142,7 @@ struct HookRunner: Sendable {
         )
     }
 
-    private func reportUndelivered(_ messages: [Message]) {
+    private func reportUndelivered(_ messages: [NotificationPayload]) {
         if messages.isEmpty { return }
         let names = messages.map { message in message.node.map { "\(message.event) (\($0))" } ?? message.event }
         let others = names.count > 10 ? "\(names.count - 10) earlier events, " : ""
@@ -150,7 +150,7 @@ struct HookRunner: Sendable {
     }
 }
 
-extension HookRunner.Message {
+extension HookRunner.NotificationPayload {
     /// True if this message reports that the run has finished or was aborted. False if it reports that the run has
     /// halted. Nil for any other message.
     fileprivate var endsRun: Bool? {

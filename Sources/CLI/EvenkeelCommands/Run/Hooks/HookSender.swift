@@ -14,7 +14,7 @@ struct HookSender: Sendable {
     /// Sends the message to the hook (a webhook or a command), and retries after a failure. Returns true if the hook
     /// has accepted the message.
     @discardableResult
-    func deliver(_ message: HookRunner.Message, to hook: HookSettings) async -> Bool {
+    func deliver(_ message: HookRunner.NotificationPayload, to hook: HookSettings) async -> Bool {
         let body: any Encodable = hook.body?.filled(with: message.templateValues) ?? message
         guard let json = tryOrLog({ try Console.json(body) }) else { return false }
         var problem = ""
@@ -56,7 +56,7 @@ struct HookSender: Sendable {
                     headers: [("Content-Type", "application/json")],
                     body: Array(json.utf8),
                     timeout: hook.timeout,
-                    logLabel: HTTPLogLabel("hook")
+                    logLabel: HTTPRequestLogDescription("hook")
                 )
                 let proxy = URL(string: url).flatMap {
                     HTTPProxyResolver.proxyURL(for: $0, in: ProcessInfo.processInfo.environment)

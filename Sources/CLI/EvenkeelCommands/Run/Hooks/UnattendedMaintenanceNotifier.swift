@@ -21,7 +21,7 @@ struct UnattendedMaintenanceNotifier: Sendable {
     ) {
         hooks = settings.hooks.enumerated().map { index, hook in
             let earlier = settings.hooks[..<index].count { $0.target == hook.target }
-            return ("\(PlanWithFileText.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
+            return ("\(ParsedPlanWithRawJSON.digest(of: hook.target.identity).prefix(12))-\(earlier)", hook)
         }
         delivery = HookSender(time: time, authorities: settings.caFile, note: note)
         self.cluster = cluster
@@ -36,7 +36,7 @@ struct UnattendedMaintenanceNotifier: Sendable {
     /// the notification.
     func deliver(_ notice: PendingHookNotification, to key: String) async -> Bool {
         guard let hook = hooks.first(where: { $0.key == key }) else { return false }
-        var message = HookRunner.Message(
+        var message = HookRunner.NotificationPayload(
             event: notice.event,
             run: "",
             cluster: cluster,

@@ -5,12 +5,12 @@ import Planning
 /// Estimates the remaining time of a run: at first from the plan's estimate, later from the nodes done so far.
 struct RemainingTimeEstimator: Hashable, Sendable {
     private let estimate: EstimatedDurationRange?
-    var start: RunStatus.SessionStart?
+    var start: RunStatus.ProgressAtStartOrResume?
 
     /// - Parameters:
     ///   - estimate: the estimated duration of the whole plan.
     ///   - start: the run's progress when the current process started or resumed it.
-    init(estimate: EstimatedDurationRange?, start: RunStatus.SessionStart? = nil) {
+    init(estimate: EstimatedDurationRange?, start: RunStatus.ProgressAtStartOrResume? = nil) {
         (self.estimate, self.start) = (estimate, start)
     }
 

@@ -32,7 +32,7 @@ struct RunLogFormatter {
         case nodesInTable
     }
 
-    func lines(for update: RunUpdate) -> [String] {
+    func lines(for update: RunProgressUpdate) -> [String] {
         switch update {
         case .event(let event, _) where !isVerbose && isDetail(event): return []
         case .event(let event, let instant): return texts(for: event).map { timestamped($0, instant) }
@@ -137,7 +137,7 @@ struct RunLogFormatter {
         }
     }
 
-    private func line(for event: RunEvent, of task: RunTask) -> String? {
+    private func line(for event: RunEvent, of task: BetweenWavesTask) -> String? {
         let subject = task.titleWithVersion
         return switch event {
         case .taskStarted: "\(subject): starts"
@@ -210,7 +210,7 @@ struct RunLogFormatter {
     }
 }
 
-extension RunTask {
+extension BetweenWavesTask {
     fileprivate var titleWithVersion: String { version.map { "\(title) (\($0))" } ?? title }
 }
 

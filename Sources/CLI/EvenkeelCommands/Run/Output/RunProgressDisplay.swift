@@ -8,7 +8,7 @@ import Support
 /// Shows the progress of a run on standard error: as log lines, with a live table on a terminal, or not at all.
 actor RunProgressDisplay {
     enum DisplayEvent: Sendable {
-        case update(RunUpdate)
+        case update(RunProgressUpdate)
         case note(String)
         case tick
     }
@@ -52,7 +52,7 @@ actor RunProgressDisplay {
     }
 
     /// Queues an update from any task. `during(_:)` shows the updates in the order of the calls.
-    nonisolated func report(_ update: RunUpdate) { items.continuation.yield(.update(update)) }
+    nonisolated func report(_ update: RunProgressUpdate) { items.continuation.yield(.update(update)) }
 
     /// Queues a line of text between the updates.
     nonisolated func note(_ text: String) { items.continuation.yield(.note(text)) }
@@ -99,7 +99,7 @@ actor RunProgressDisplay {
         }
     }
 
-    private func remember(_ update: RunUpdate) {
+    private func remember(_ update: RunProgressUpdate) {
         switch update {
         case .event(let event, let instant): tracker.record(event, at: instant)
         case .waiting(let wait, let instant): tracker.record(wait, formatter.line(for: wait, at: instant), at: instant)
@@ -111,14 +111,14 @@ actor RunProgressDisplay {
         progressTable?.tracker = tracker
     }
 
-    private func logLines(of update: RunUpdate) -> [String] {
+    private func logLines(of update: RunProgressUpdate) -> [String] {
         guard plan != nil, verbosity != .verbose, case .event(.uncordoned(let node), let instant) = update,
             let outOfServiceTime = tracker.outOfServiceTime(of: node, until: instant)
         else { return formatter.lines(for: update) }
         return formatter.lines(for: update).map { "\($0) after \(DurationFormatter.text(outOfServiceTime))" }
     }
 
-    private func repeatsItself(_ update: RunUpdate) -> Bool {
+    private func repeatsItself(_ update: RunProgressUpdate) -> Bool {
         guard case .event(let event, _) = update else { return false }
         return verbosity != .verbose && refusals.repeats(event)
     }

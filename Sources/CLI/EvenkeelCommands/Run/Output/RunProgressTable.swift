@@ -14,7 +14,7 @@ struct RunProgressTable: Hashable, Sendable {
 
     /// Renders the table for this moment, so that it fits the terminal's width and height.
     func lines(at now: Instant, in size: TerminalSize) -> [String] {
-        // Leave the last column empty, because a terminal may wrap a line that fills it.
+        // Leave the last column empty, because a terminal might wrap a line that fills it.
         let width = max(1, size.columns - 1)
         let head = [headline(now)] + waiting(now) + runningTask(now)
         let maxRows = max(1, size.rows - 3 - head.count)
@@ -22,7 +22,7 @@ struct RunProgressTable: Hashable, Sendable {
             .left("NODE", mayShrink: true), .left("STATE", mayShrink: true), .right("PODS LEFT"), .right("FOR"),
             .left("WAITS FOR", mayShrink: true),
         ])
-        // The table may have no room for all nodes. So give rows to failed nodes first, and then to the nodes in
+        // The table might have no room for all nodes. So give rows to failed nodes first, and then to the nodes in
         // progress.
         let nodes = status.nodes.enumerated()
             .sorted { (Self.rank($0.element), $0.offset) < (Self.rank($1.element), $1.offset) }.map(\.element)

@@ -118,7 +118,7 @@ extension WaveSearchState {
     }
 
     /// The best target for a pod with inter-pod rules. Prefers a node that satisfies the pod's topology spread now.
-    /// Otherwise accepts a node where the spread may be satisfied once all pods of the wave are placed.
+    /// Otherwise accepts a node where the spread might be satisfied once all pods of the wave are placed.
     private func bestTargetWithRules(for pod: Int, _ options: PlacementOptions) -> Int? {
         let mayBeFirst = wave.rounds == 1
         let strict = InterPodRuleCheck(
@@ -200,7 +200,7 @@ extension WaveSearchState {
     }
 
     /// Whether the node has enough free capacity for the pod. For speed, the code avoids `&&` and `||`: their
-    /// autoclosures capture `self`, which may copy the whole search state.
+    /// autoclosures capture `self`, which might copy the whole search state.
     private func hasCapacity(_ node: Int, for pod: Int) -> Bool {
         if ignoredRules.contains(.capacity) { return true }
         guard free.covers(indexed.requests, pod, at: node) else { return false }

@@ -12,7 +12,7 @@ extension WaveSearchState {
     /// Whether the pod could start on its own node again after the maintenance. Considers the pods that the wave moves
     /// into the same topology domain. Pod affinity is checked later.
     func mayReturn(_ pod: Int) -> Bool {
-        // The node may no longer accept the pod, for example because of a taint or label that was added after the pod
+        // The node might no longer accept the pod, for example because of a taint or label that was added after the pod
         // started.
         let home = indexed.cluster.nodes[nodeOfPod[pod]]
         guard indexed.nodeFilters.admits(pod, onReturnOf: home), hasCapacityToReturn(pod) else { return false }
@@ -24,11 +24,11 @@ extension WaveSearchState {
     }
 
     /// Whether the replacement pod fits on its old node after the maintenance, together with the other pods that return
-    /// there. The replacement may request more than the old pod.
+    /// there. The replacement might request more than the old pod.
     private func hasCapacityToReturn(_ pod: Int) -> Bool {
         let node = nodeOfPod[pod]
         let waiting = podsOnNode[node].filter { target[$0] == node } + [pod]
-        // Pods that were Pending before the drain may fill the node first, so that an evicted pod cannot return. Skip
+        // Pods that were Pending before the drain might fill the node first, so that an evicted pod cannot return. Skip
         // this check where the user has accepted that risk.
         let unwaived = waiting.filter { indexed.evictionResult[$0] == .moves }
         let pending = Set(unwaived.flatMap { indexed.pendingPods(aheadOf: $0, on: node) })
@@ -66,7 +66,7 @@ extension WaveSearchState {
     }
 
     /// Whether all `pods` can be evicted, although some of them then stay Pending. A Pending pod uses up its PDB, which
-    /// may block the other evictions.
+    /// might block the other evictions.
     func allowsOtherEvictions(_ pods: [Int]) -> Bool {
         pods.allSatisfy { pod in
             guard target[pod] == nodeOfPod[pod], indexed.evictionResult[pod] == .mayWaitForNode else { return true }

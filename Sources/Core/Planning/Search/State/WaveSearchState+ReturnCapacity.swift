@@ -1,10 +1,10 @@
 import ClusterModel
 
 /// Checks that evicted pods that wait for their own node still find room on it. Pending pods from other drained nodes
-/// may take that room first.
+/// might take that room first.
 extension WaveSearchState {
     /// Whether every pod that stays Pending during the wave finds room in the end. This must be true for every order in
-    /// which the drained nodes may return.
+    /// which the drained nodes might return.
     func keepsCapacityForReturns(of pods: [Int]) -> Bool {
         // Read these values into local constants. A closure that captures `self` would copy the whole search state for
         // each pod.

@@ -3,7 +3,7 @@ import ClusterModel
 /// Simulates the drain of a single node. The state is unchanged afterwards.
 extension WaveSearchState {
     /// Whether the node could be drained if the given scheduling rules, such as anti-affinity, were ignored.
-    mutating func canDrain(_ node: Int, ignoring rules: PlacementRuleKinds) -> Bool {
+    mutating func canDrain(_ node: Int, ignoring rules: SchedulingRuleOptionSet) -> Bool {
         let before = phase[node]
         setPhase(node, to: .pending)
         ignoredRules = rules
@@ -25,13 +25,16 @@ extension WaveSearchState {
 
     /// Returns the pods of `node` that fit on no other node. A pod is included even if it could stay Pending until
     /// `node` is back. Pods without a controller are ignored.
-    mutating func unschedulablePods(of node: Int, ignoring rules: PlacementRuleKinds = []) -> [Int] {
+    mutating func unschedulablePods(of node: Int, ignoring rules: SchedulingRuleOptionSet = []) -> [Int] {
         violatedRules(for: node, ignoring: rules).keys.sorted()
     }
 
     /// Finds the pods of `node` that fit nowhere else. For each, returns the scheduling rules that keep it off the best
     /// candidate node.
-    mutating func violatedRules(for node: Int, ignoring rules: PlacementRuleKinds = []) -> [Int: PlacementRuleKinds] {
+    mutating func violatedRules(
+        for node: Int,
+        ignoring rules: SchedulingRuleOptionSet = []
+    ) -> [Int: SchedulingRuleOptionSet] {
         let before = (phase: phase[node], podsWaitingForNode: podsWaitingForNode)
         podsWaitingForNode = []
         setPhase(node, to: .pending)
@@ -48,7 +51,7 @@ extension WaveSearchState {
         return broken
     }
 
-    private mutating func placePods(of node: Int, _ log: inout [UndoEntry]) -> [Int: PlacementRuleKinds] {
+    private mutating func placePods(of node: Int, _ log: inout [UndoEntry]) -> [Int: SchedulingRuleOptionSet] {
         let pods = podsOnNode[node].filter {
             indexed.evictionResult[$0] != .notRecreated && indexed.cluster.pods[$0].owner != nil
         }
@@ -62,7 +65,7 @@ extension WaveSearchState {
             }
             left = failed
         }
-        var broken: [Int: PlacementRuleKinds] = [:]
+        var broken: [Int: SchedulingRuleOptionSet] = [:]
         for pod in left { broken[pod] = fewestViolations(for: pod) }
         // Now that the pods are placed, check the rules that depend on all placements together: topology spread and pod
         // affinity.
@@ -80,7 +83,7 @@ extension WaveSearchState {
     }
 
     /// Finds the node where an unplaced pod violates the fewest scheduling rules, and returns those rules.
-    private func fewestViolations(for pod: Int) -> PlacementRuleKinds {
+    private func fewestViolations(for pod: Int) -> SchedulingRuleOptionSet {
         let check = InterPodRuleCheck(
             pod,
             relations,

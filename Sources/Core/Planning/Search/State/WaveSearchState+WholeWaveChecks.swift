@@ -40,7 +40,7 @@ extension WaveSearchState {
 
     /// Returns the pod counts for inter-pod rules, just before the last evictions. The pods to be evicted last still
     /// count on their old nodes.
-    private func countsBeforeLastEvictions(of pods: [Int]) -> InterPodRuleCounts {
+    private func countsBeforeLastEvictions(of pods: [Int]) -> MatchingPodsPerTopologyDomain {
         var counts = relations
         if podsWaitingForNode.isEmpty { return counts }
         for pod in pods
@@ -52,7 +52,7 @@ extension WaveSearchState {
 
     func satisfiesSpread(_ pod: Int) -> Bool { satisfiesSpread(pod, relations) }
 
-    private func satisfiesSpread(_ pod: Int, _ counts: InterPodRuleCounts) -> Bool {
+    private func satisfiesSpread(_ pod: Int, _ counts: MatchingPodsPerTopologyDomain) -> Bool {
         let node = target[pod]
         if node < 0 || phase[node] == .out { return true }
         return counts.satisfiesSpread(pod, on: node)
@@ -91,7 +91,7 @@ extension WaveSearchState {
 
     /// True if a Pending pod could start elsewhere, and so break another Pending pod's affinity. The second pod could
     /// then not return to its own node.
-    private func blocksReturn(of waiting: [Int], _ countsAfterReturn: InterPodRuleCounts) -> Bool {
+    private func blocksReturn(of waiting: [Int], _ countsAfterReturn: MatchingPodsPerTopologyDomain) -> Bool {
         let seeking = waiting.filter { !relations.ruleSet(of: $0).affinityCounters.isEmpty }
         if seeking.isEmpty { return false }
         return waiting.contains { pod in
@@ -109,7 +109,7 @@ extension WaveSearchState {
     }
 }
 
-extension InterPodRuleCounts {
+extension MatchingPodsPerTopologyDomain {
     /// True if some start order satisfies the affinity of all these pods.
     ///
     /// - Parameter mayBeFirst: If true, a pod that matches its own affinity may start alone. The scheduler allows this
@@ -137,8 +137,8 @@ extension InterPodRuleCounts {
     /// would prevent this.
     ///
     /// Before the call, the pod counts must already include these pods.
-    func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRuleKinds {
-        var rules: PlacementRuleKinds = []
+    func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> SchedulingRuleOptionSet {
+        var rules: SchedulingRuleOptionSet = []
         if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }
         let seeking = pods.filter { !ruleSet(of: $0.pod).affinityCounters.isEmpty }
         if seeking.isEmpty { return rules }

@@ -14,13 +14,13 @@ struct WaveSearchState {
     }
 
     /// A disruption limit, such as a PDB, and the number of its pods that a node's drain evicts.
-    struct DisruptionLimitUsage {
+    struct PDBOrDefaultBudgetUsage {
         var limit: Int
         var evictions: Int
     }
 
     let indexed: IndexedCluster
-    let ledger: DisruptionLimitTable
+    let ledger: PDBOrDefaultBudgetTable
     private(set) var task: WaveSearchInput
 
     var phase: [DrainPhase]
@@ -32,7 +32,7 @@ struct WaveSearchState {
     var nodeOfPod: [Int]
     /// For each node that still has to be drained: its evictions under each disruption limit, such as a PDB. Sorted by
     /// the index of the limit.
-    var limitUsage: [[DisruptionLimitUsage]]
+    var limitUsage: [[PDBOrDefaultBudgetUsage]]
     /// For each undrained node: the number of eviction batches that the PDBs require. Counts only the node's original
     /// pods.
     private(set) var initialRounds: [Int]
@@ -40,11 +40,11 @@ struct WaveSearchState {
     var drainPosition: [Int]
     var settledCapacity: FreeCapacityIndex
     var pendingCapacity: FreeCapacityIndex
-    var relations: InterPodRuleCounts
+    var relations: MatchingPodsPerTopologyDomain
     /// The pods that fit on no other node, and so may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
     /// The scheduling rules, such as anti-affinity, that the search ignores to find out whether they block a drain.
-    var ignoredRules: PlacementRuleKinds = []
+    var ignoredRules: SchedulingRuleOptionSet = []
     var stuck: UndrainableNodeCache
     /// Caches the last chosen target node for each class of equal pods, or -1. Nodes that still await a drain are not
     /// cached.
@@ -62,7 +62,7 @@ struct WaveSearchState {
     /// For each node group, such as a zone or pool: how many nodes are out of service. The policy limits this number.
     var unavailableNodesByGroup: [Int]
 
-    init(indexed: IndexedCluster, ledger: DisruptionLimitTable, task: WaveSearchInput) {
+    init(indexed: IndexedCluster, ledger: PDBOrDefaultBudgetTable, task: WaveSearchInput) {
         self.indexed = indexed
         self.ledger = ledger
         self.task = task
@@ -75,7 +75,7 @@ struct WaveSearchState {
         initialRounds = drainPosition
         settledCapacity = FreeCapacityIndex(nodes: count, width: indexed.resources.count)
         pendingCapacity = settledCapacity
-        relations = InterPodRuleCounts(indexed.relations, indexed.initial, nodes: count)
+        relations = MatchingPodsPerTopologyDomain(indexed.relations, indexed.initial, nodes: count)
         target = Array(repeating: -1, count: indexed.cluster.pods.count)
         incomingPods = Array(repeating: [], count: count)
         evictionsByLimit = Array(repeating: 0, count: ledger.limits.count)
@@ -105,16 +105,16 @@ struct WaveSearchState {
 
     /// Counts the pods' evictions for each disruption limit, such as a PDB. There are few entries, so sorting is faster
     /// than hashing.
-    func countLimitUsage(_ pods: [Int]) -> [DisruptionLimitUsage] {
+    func countLimitUsage(_ pods: [Int]) -> [PDBOrDefaultBudgetUsage] {
         var limits: [Int] = []
         for pod in pods { ledger.forEachLimit(of: pod) { limits.append($0) } }
         if limits.count > 1 { limits.sort() }
-        var result: [DisruptionLimitUsage] = []
+        var result: [PDBOrDefaultBudgetUsage] = []
         for limit in limits {
             if let last = result.indices.last, result[last].limit == limit {
                 if !ledger.perNodeLimits.contains(limit) { result[last].evictions += 1 }
             } else {
-                result.append(DisruptionLimitUsage(limit: limit, evictions: 1))
+                result.append(PDBOrDefaultBudgetUsage(limit: limit, evictions: 1))
             }
         }
         return result

@@ -3,7 +3,7 @@ import BuiltInPlaybooks
 /// Loads the files that a playbook includes, and records their text.
 final class PlaybookIncludeResolver {
     /// The content of an included file.
-    enum Content {
+    enum IncludedLibraryOrPlaybook {
         case functions(PlaybookShellLibrary)
         case playbook(Playbook)
     }
@@ -28,7 +28,7 @@ final class PlaybookIncludeResolver {
     /// Loads the file that an `include` entry names: a playbook, or a file of shell functions.
     ///
     /// - Returns: nil if the file cannot be included. The problem is then reported.
-    func content(_ node: YAMLValueWithLocation) -> Content? {
+    func content(_ node: YAMLValueWithLocation) -> IncludedLibraryOrPlaybook? {
         guard let name = node.singleLine("the file") else { return nil }
         count += 1
         guard count <= Self.maxCount else {
@@ -40,7 +40,7 @@ final class PlaybookIncludeResolver {
             return node.reportProblem("`\(name)` includes itself", fix: "remove this entry")
         }
         guard let (text, isBuiltIn) = find(path, builtIn: relative, node) else { return nil }
-        if path.hasSuffix(".sh") { return functions(text, path, node).map(Content.functions) }
+        if path.hasSuffix(".sh") { return functions(text, path, node).map(IncludedLibraryOrPlaybook.functions) }
         stack.append((path, isBuiltIn))
         defer { stack.removeLast() }
         do {

@@ -51,7 +51,7 @@ package enum RemoteScriptRenderer {
         _ script: String,
         environment: [String: String],
         timeout: Duration,
-        lock: NodeScriptLock? = nil,
+        lock: OneScriptPerNodeLock? = nil,
         fencingToken: ScriptFencingToken? = nil,
         isYesNoScript: Bool = false
     ) throws(PlaybookScriptError) -> String {
@@ -105,16 +105,16 @@ package enum RemoteScriptRenderer {
     /// Shell lines that run the command in `$@` under the node's script lock, and exit with its exit code.
     ///
     /// The command inherits neither the lock nor the exit code pipe, because a background process would keep them open.
-    private static func launchLines(_ lock: NodeScriptLock?, _ fencingToken: ScriptFencingToken?) -> [String] {
+    private static func launchLines(_ lock: OneScriptPerNodeLock?, _ fencingToken: ScriptFencingToken?) -> [String] {
         let streams = "</dev/null 2>&1 3>&- 4>&- 9>&-"
         let guarded =
             lock == nil
             ? ["\"$@\" \(streams)", "echo $? >&3"]
-            : NodeScriptLock.acquireLines + fencingTokenCheckLines(fencingToken) + rejectionLines + [
-                "\(NodeScriptLock.runRecordingPID) \(streams)", "_evenkeel_code=$?",
+            : OneScriptPerNodeLock.acquireLines + fencingTokenCheckLines(fencingToken) + rejectionLines + [
+                "\(OneScriptPerNodeLock.runRecordingPID) \(streams)", "_evenkeel_code=$?",
             ]
                 + (fencingToken?.recordExitLines ?? []) + [
-                    NodeScriptLock.releaseLine, "echo $_evenkeel_code >&3", "fi",
+                    OneScriptPerNodeLock.releaseLine, "echo $_evenkeel_code >&3", "fi",
                 ]
         let relay = "{ cat >&4; cat >/dev/null; } 3>&- 2>/dev/null"
         return (lock?.findFileLines ?? []) + ["exec 4>&1", "_evenkeel_end=$( { {"] + guarded
@@ -126,9 +126,9 @@ package enum RemoteScriptRenderer {
     ///
     /// - Parameter terminate: if true, the script and its children get SIGTERM. SIGKILL follows after ``killDelay`` if
     ///   the node has `timeout`.
-    package static func findRunningScript(under lock: NodeScriptLock, terminate: Bool) -> String {
-        (["{"] + lock.findFileLines + NodeScriptLock.acquireLines
-            + NodeScriptLock.reportHolderLines(terminate: terminate) + ["exit \(noScriptExitCode)", "}"])
+    package static func findRunningScript(under lock: OneScriptPerNodeLock, terminate: Bool) -> String {
+        (["{"] + lock.findFileLines + OneScriptPerNodeLock.acquireLines
+            + OneScriptPerNodeLock.reportHolderLines(terminate: terminate) + ["exit \(noScriptExitCode)", "}"])
             .joined(separator: "\n") + "\n"
     }
 
@@ -145,7 +145,7 @@ package enum RemoteScriptRenderer {
     /// Shell lines that print why the node rejects the script. The last line opens an `if` block for the accepted case.
     /// The caller must add the `fi`.
     private static let rejectionLines =
-        [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
+        [#"[ -z "$_evenkeel_refusal" ] || { \#(OneScriptPerNodeLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
         + ScriptFencingToken.RejectionReason.allCases.map { rejection in
             "\(rejection)) printf '%s\\n' '\(rejection.marker)' >&2; echo \(rejection.exitCode) >&3 ;;"
         } + ["esac", #"if [ -z "$_evenkeel_refusal" ]; then"#]

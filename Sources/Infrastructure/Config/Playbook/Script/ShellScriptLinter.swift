@@ -71,14 +71,14 @@ package struct ShellScriptLinter: Sendable {
 
     private func variableWarnings(in lines: [String], of script: String, _ interpreter: ScriptInterpreter) -> [Warning]
     {
-        // Find out whether the script uses `source`, `.` or `eval`. Such code may set any variable, so the linter
+        // Find out whether the script uses `source`, `.` or `eval`. Such code might set any variable, so the linter
         // cannot tell which variables are unset.
         let loadsFile = lines.contains { $0.contains(/(?:^|[;&|(]|then|do)\s*(?:\.|source|eval)\s/) }
         var known = predefinedVariables.union(Self.assignedNames(in: script))
         var warnings: [Warning] = []
         for (index, line) in lines.enumerated() {
             // Do not warn about a use with a default, such as `${NAME:-x}`. The script's author expects that the
-            // variable may be unset.
+            // variable might be unset.
             for match in line.matches(of: /\$\{?([A-Za-z_]\w*)(:?[-=+?])?/)
             where match.2 == nil || !match.0.hasPrefix("${") {
                 let name = String(match.1)
@@ -97,8 +97,8 @@ package struct ShellScriptLinter: Sendable {
         return warnings
     }
 
-    /// The variables that a script may set: names before `=`, and all words on a line with a command such as `read` or
-    /// `for`.
+    /// The variables that a script might set: names before `=`, and all words on a line with a command such as `read`
+    /// or `for`.
     private static func assignedNames(in text: String) -> Set<String> {
         let setters: Set<Substring> = ["for", "getopts", "local", "mapfile", "read", "readarray", "select"]
         var names: Set<String> = []

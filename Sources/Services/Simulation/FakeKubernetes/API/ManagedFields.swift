@@ -11,8 +11,8 @@ extension FakeKubernetes {
     ) {
         guard kind == .node else { return }
         var entries = (old["metadata", "managedFields"]?.array ?? []).map(ManagedFieldsEntry.init(json:))
-        var taken: Set<ManagedNodeField> = []
-        for field in ManagedNodeField.allCases where field.value(in: old) != field.value(in: object) {
+        var taken: Set<CordonFieldInManagedFields> = []
+        for field in CordonFieldInManagedFields.allCases where field.value(in: old) != field.value(in: object) {
             for index in entries.indices { entries[index].fields.remove(field) }
             if field.value(in: object) != nil { taken.insert(field) }
         }
@@ -36,7 +36,7 @@ extension FakeAPIRequest {
     }
 }
 
-private enum ManagedNodeField: CaseIterable {
+private enum CordonFieldInManagedFields: CaseIterable {
     case cordonOwner
     case cordon
 
@@ -58,16 +58,16 @@ private enum ManagedNodeField: CaseIterable {
 private struct ManagedFieldsEntry {
     var manager: String
     var time: String
-    var fields: Set<ManagedNodeField>
+    var fields: Set<CordonFieldInManagedFields>
 
-    init(manager: String, time: String, fields: Set<ManagedNodeField>) {
+    init(manager: String, time: String, fields: Set<CordonFieldInManagedFields>) {
         (self.manager, self.time, self.fields) = (manager, time, fields)
     }
 
     init(json: FakeAPIJSONValue) {
         manager = json["manager"]?.string ?? ""
         time = json["time"]?.string ?? ""
-        fields = Set(ManagedNodeField.allCases.filter { $0.isIn(json["fieldsV1"]) })
+        fields = Set(CordonFieldInManagedFields.allCases.filter { $0.isIn(json["fieldsV1"]) })
     }
 
     var json: FakeAPIJSONValue {

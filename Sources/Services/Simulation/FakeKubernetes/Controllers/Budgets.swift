@@ -42,7 +42,7 @@ extension FakeKubernetes {
         return scale(of: selected).map { .counted(expected: $0, desired: value.roundedUp(of: $0)) }
     }
 
-    private enum ControllerReplicaCount {
+    private enum DesiredReplicasLookupResult {
         case known(Int)
         case unknown(String)
 
@@ -55,7 +55,7 @@ extension FakeKubernetes {
     }
 
     /// Sums the desired replicas of the pods' controllers. A pod without a controller adds nothing to the sum.
-    private func scale(of selected: [FakePodState]) -> ControllerReplicaCount {
+    private func scale(of selected: [FakePodState]) -> DesiredReplicasLookupResult {
         var replicas: [String: Int] = [:]
         for pod in selected {
             guard var owner = pod.owner, var kind = ResourceKind(rawValue: owner.kind) else { continue }

@@ -163,7 +163,7 @@ extension FakeAPIObject {
         pod: FakePodTemplate = FakePodTemplate()
     ) -> FakeAPIObject {
         var pod = pod
-        pod.annotations[PodTimingAnnotation.runSeconds] = String(seconds)
+        pod.annotations[FakePodLifecycleAnnotations.runSeconds] = String(seconds)
         pod.spec["restartPolicy"] = "Never"
         return workload(
             .job,

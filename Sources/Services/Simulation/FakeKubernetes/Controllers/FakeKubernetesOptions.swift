@@ -54,7 +54,7 @@ package struct FakeKubernetesOptions: Sendable {
 }
 
 /// Pod annotations that control how the fake kubelet runs a pod.
-package enum PodTimingAnnotation {
+package enum FakePodLifecycleAnnotations {
     /// The number of seconds after which a Job's pod succeeds.
     package static let runSeconds = "practice.evenkeel.io/run-seconds"
     /// The number of seconds that a pod takes to stop, instead of a random delay.

@@ -1,4 +1,4 @@
-/// The real state of the machine behind a node, which may differ from its Node object.
+/// The real state of the machine behind a node, which can differ from its Node object.
 struct FakeMachineState: Sendable {
     /// True if the machine is down or disconnected, so that its kubelet does nothing.
     var isDown = false

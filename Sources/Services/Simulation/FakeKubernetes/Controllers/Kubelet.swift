@@ -37,13 +37,13 @@ extension FakeKubernetes {
         let annotations = store[.pod, key]?["metadata", "annotations"]
         if let delay = readyDelay(annotations) { scheduleAfter(delay, .podBecomesReady(key, uid: uid)) }
         if facts.owner?.kind == "Job" {
-            let seconds = annotations?[PodTimingAnnotation.runSeconds]?.string.flatMap(Int64.init) ?? 60
+            let seconds = annotations?[FakePodLifecycleAnnotations.runSeconds]?.string.flatMap(Int64.init) ?? 60
             scheduleAfter(.seconds(seconds), .podCompletes(key, uid: uid))
         }
     }
 
     private mutating func readyDelay(_ annotations: FakeAPIJSONValue?) -> Duration? {
-        guard let text = annotations?[PodTimingAnnotation.readySeconds]?.string else {
+        guard let text = annotations?[FakePodLifecycleAnnotations.readySeconds]?.string else {
             return random.duration(in: options.readyDelay)
         }
         return Int64(text).map { .seconds($0) }
@@ -73,7 +73,7 @@ extension FakeKubernetes {
     /// sooner.
     mutating func stopContainers(_ key: ObjectKey, grace: Int) {
         guard let facts = pods[key] else { return }
-        let text = store[.pod, key]?["metadata", "annotations", PodTimingAnnotation.stopSeconds]?.string
+        let text = store[.pod, key]?["metadata", "annotations", FakePodLifecycleAnnotations.stopSeconds]?.string
         let own = text.flatMap(Int64.init).map { Duration.seconds($0) } ?? random.duration(in: options.stopDelay)
         let end = now + min(own, .seconds(grace))
         stopTimes[facts.uid] = min(end, stopTimes[facts.uid] ?? end)

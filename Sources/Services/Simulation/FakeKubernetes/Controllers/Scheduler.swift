@@ -7,7 +7,7 @@ extension FakeKubernetes {
         scheduleAfter(random.duration(in: options.schedulerDelay), .schedulePod)
     }
 
-    /// Queues the unschedulable pods again, after a change that may allow them to fit.
+    /// Queues the unschedulable pods again, after a change that might allow them to fit.
     mutating func retryUnschedulable() {
         guard queue.hasUnschedulable else { return }
         queue.requeueUnschedulable()

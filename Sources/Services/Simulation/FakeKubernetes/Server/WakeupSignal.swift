@@ -3,13 +3,13 @@ import Synchronization
 /// Wakes one waiting task. If signals arrive while no task waits, the next `wait()` returns at once. Several such
 /// signals count as one.
 final class WakeupSignal: Sendable {
-    private enum State {
+    private enum MutexProtectedState {
         case idle
         case signaled
         case waiting(CheckedContinuation<Void, Never>)
     }
 
-    private let state = Mutex(State.idle)
+    private let state = Mutex(MutexProtectedState.idle)
 
     func signal() {
         let waiter = state.withLock { state -> CheckedContinuation<Void, Never>? in
@@ -53,12 +53,12 @@ final class WakeupSignal: Sendable {
 
 /// A value that is set once, and that any number of tasks can await.
 final class OneShotValue<Value: Sendable>: Sendable {
-    private enum State {
+    private enum MutexProtectedState {
         case open([CheckedContinuation<Value, any Error>])
         case closed(Result<Value, any Error>)
     }
 
-    private let state = Mutex(State.open([]))
+    private let state = Mutex(MutexProtectedState.open([]))
 
     func fulfill(_ value: Value) { close(.success(value)) }
     /// Fails all waiting tasks. Has no effect if the value is already set.

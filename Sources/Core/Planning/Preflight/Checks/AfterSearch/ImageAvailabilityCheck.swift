@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Warns if a replacement pod may be scheduled to a node that cannot run the pod's images. There is one warning for
+/// Warns if a replacement pod might be scheduled to a node that cannot run the pod's images. There is one warning for
 /// each workload.
 struct ImageAvailabilityCheck: PreflightCheck {
     let context: PreflightContext

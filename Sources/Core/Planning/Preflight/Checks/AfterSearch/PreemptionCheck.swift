@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Warns that an evicted pod may preempt pods of lower priority, instead of staying Pending as planned.
+/// Warns that an evicted pod might preempt pods of lower priority, instead of staying Pending as planned.
 struct PreemptionCheck: PreflightCheck {
     let context: PreflightContext
     let draft: PlanDraft
@@ -26,8 +26,8 @@ struct PreemptionCheck: PreflightCheck {
                     if let preemption = state.preemption(for: move.pod) { found.append((move, preemption)) }
                 }
             }
-            // Collect the preempted pods of the whole wave, because one workload may lose several replicas to different
-            // Pending pods.
+            // Collect the preempted pods of the whole wave, because one workload might lose several replicas to
+            // different Pending pods.
             let victims = found.flatMap(\.1.victims)
             for (move, preemption) in found where reported.insert(pods[move.pod].workload).inserted {
                 result.add(warning(for: move, preemption, among: victims, wave, healthy))
@@ -51,10 +51,10 @@ struct PreemptionCheck: PreflightCheck {
         }
     }
 
-    /// Builds the warning that the evicted pod of `move` may preempt a pod of lower priority.
+    /// Builds the warning that the evicted pod of `move` might preempt a pod of lower priority.
     ///
-    /// - Parameter victims: All pods that may be preempted in this wave. A pod is listed several times if several pods
-    ///   may preempt it.
+    /// - Parameter victims: All pods that might be preempted in this wave. A pod is listed several times if several
+    ///   pods might preempt it.
     private func warning(
         for move: DraftWave.Move,
         _ preemption: WaveSearchState.Preemption,

@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Warns about pods that share a ReadWriteOnce volume. The scheduler may put such pods on different nodes, although the
-/// volume attaches to only one node.
+/// Warns about pods that share a ReadWriteOnce volume. The scheduler might put such pods on different nodes, although
+/// the volume attaches to only one node.
 struct SharedReadWriteOnceVolumeCheck: PreflightCheck {
     let context: PreflightContext
     let drainOrder: [Int]

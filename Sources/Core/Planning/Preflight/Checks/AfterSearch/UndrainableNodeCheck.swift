@@ -51,9 +51,9 @@ struct UndrainableNodeCheck: PreflightCheck {
         _ start: inout WaveSearchState,
         _ end: inout WaveSearchState
     ) -> [DrainObstacle] {
-        var ignored: PlacementRuleKinds = []
+        var ignored: SchedulingRuleOptionSet = []
         for rule in rules {
-            let matching = PlacementRuleKinds.reportingOrder.filter { $0.rule == rule }.map(\.broken)
+            let matching = SchedulingRuleOptionSet.reportingOrder.filter { $0.rule == rule }.map(\.broken)
             if matching.isEmpty { return [] }
             ignored = matching.reduce(ignored) { $0.union($1) }
             if rule == .volume { ignored.insert(.nodeRequirements) }
@@ -61,7 +61,7 @@ struct UndrainableNodeCheck: PreflightCheck {
         if ignored.isEmpty || start.canDrain(node, ignoring: ignored) || end.canDrain(node, ignoring: ignored) {
             return []
         }
-        let remaining = PlacementRuleKinds.blockingRules { end.canDrain(node, ignoring: $0.union(ignored)) } ?? []
+        let remaining = SchedulingRuleOptionSet.blockingRules { end.canDrain(node, ignoring: $0.union(ignored)) } ?? []
         return obstacles(for: remaining.subtracting(ignored), on: node, in: &end)
     }
 
@@ -94,7 +94,7 @@ struct UndrainableNodeCheck: PreflightCheck {
         let blocking = unschedulable.filter {
             !waiting.contains($0) || reasonNotToWait($0, for: node, in: state) != nil
         }
-        // These pods may not block after all, so simulate the drain. A Pending pod blocks nothing if it is the last
+        // These pods might not block after all, so simulate the drain. A Pending pod blocks nothing if it is the last
         // eviction under its PDB.
         let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canDrain(node, ignoring: [])
         return canDrain ? [] : blocking
@@ -106,7 +106,7 @@ struct UndrainableNodeCheck: PreflightCheck {
         if let deadlock = waiverDeadlock(on: node, end) { return [deadlock] }
         let unschedulable = end.unschedulablePods(of: node)
         if unschedulable.isEmpty {
-            let rules = PlacementRuleKinds.blockingRules { end.canDrain(node, ignoring: $0) } ?? .capacity
+            let rules = SchedulingRuleOptionSet.blockingRules { end.canDrain(node, ignoring: $0) } ?? .capacity
             return obstacles(for: rules, on: node, searchFailed: true, in: &end)
         }
         let blocking = blockingPods(among: unschedulable, of: node, in: &end)
@@ -208,13 +208,13 @@ struct UndrainableNodeCheck: PreflightCheck {
     /// Returns a blocking finding for each scheduling rule in `rules`. Each pod could move alone, but moving all the
     /// node's pods breaks these rules.
     private func obstacles(
-        for rules: PlacementRuleKinds,
+        for rules: SchedulingRuleOptionSet,
         on node: Int,
         searchFailed: Bool = false,
         in end: inout WaveSearchState
     ) -> [DrainObstacle] {
         var obstacles: [DrainObstacle] = []
-        for (rule, placementRule) in PlacementRuleKinds.reportingOrder where rules.contains(placementRule) {
+        for (rule, placementRule) in SchedulingRuleOptionSet.reportingOrder where rules.contains(placementRule) {
             guard let pod = examplePod(for: rule, on: node, in: end) else { continue }
             for reason in UnschedulableDiagnosis(context, node, [], in: &end).reasons(of: pod, rule) {
                 obstacles.append(context.obstacle(forUnschedulable: pod, on: node, reason, searchFailed: searchFailed))

@@ -26,7 +26,7 @@ struct UnusedWaiverCheck: PreflightCheck {
         return result
     }
 
-    /// True if the run may still need this waiver (the user's acceptance of a finding). The run repeats the machine
+    /// True if the run might still need this waiver (the user's acceptance of a finding). The run repeats the machine
     /// checks and the etcd check.
     private func mayApplyDuringRun(_ waiver: Waiver) -> Bool {
         guard context.waivers.moment < waiver.expires else { return false }

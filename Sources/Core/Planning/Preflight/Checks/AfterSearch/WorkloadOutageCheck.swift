@@ -42,7 +42,7 @@ struct WorkloadOutageCheck: PreflightCheck {
         return result
     }
 
-    /// True if this many evictions may take down a whole workload, or break its quorum. `index` identifies the
+    /// True if this many evictions might take down a whole workload, or break its quorum. `index` identifies the
     /// disruption limit, such as a PDB, that covers the evicted pods.
     private func mayCauseOutage(_ index: Int, _ evictions: Int) -> Bool {
         if context.ledger.perNodeLimits.contains(index) { return false }
@@ -77,7 +77,7 @@ struct WorkloadOutageCheck: PreflightCheck {
         for workload: WorkloadID,
         remaining: Int,
         of members: Int,
-        _ limit: DisruptionLimit?
+        _ limit: PDBOrDefaultBudget?
     ) -> Finding {
         Finding(
             rule: .lostMajority,
@@ -92,7 +92,7 @@ struct WorkloadOutageCheck: PreflightCheck {
 
     /// Builds the text that explains why many pods of a workload may be evicted at once. The cause is a loose or
     /// missing disruption limit, such as a PDB.
-    private func cause(for limit: DisruptionLimit?) -> LocalizableMessage {
+    private func cause(for limit: PDBOrDefaultBudget?) -> LocalizableMessage {
         guard let limit else { return ", as nothing limits how many leave at once" }
         return limit.allowedWithoutWaiver == nil ? "" : ", as the budget of \(limit.name) is waived"
     }
@@ -100,7 +100,7 @@ struct WorkloadOutageCheck: PreflightCheck {
     private func outageWarning(
         for workload: WorkloadID,
         _ moves: [DraftWave.Move],
-        _ limit: DisruptionLimit?
+        _ limit: PDBOrDefaultBudget?
     ) -> Finding {
         let nodes = Set(moves.map { nodeName($0.from) }).sorted()
         let nodesText: LocalizableMessage =

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Reports pods that tolerate the taint of a cordoned node.
 ///
-/// A run evicts such a pod once. The scheduler may put the replacement pod on the same node. The pod is then down
+/// A run evicts such a pod once. The scheduler might put the replacement pod on the same node. The pod is then down
 /// during the node's maintenance.
 struct CordonTolerationCheck: PreflightCheck {
     let context: PreflightContext
@@ -37,7 +37,7 @@ struct CordonTolerationCheck: PreflightCheck {
         return result
     }
 
-    /// Warns if too many pods on the node tolerate the cordon. After their eviction, all of them may return to the
+    /// Warns if too many pods on the node tolerate the cordon. After their eviction, all of them might return to the
     /// cordoned node. The drain then fails if their PDB or other limit allows fewer unavailable pods.
     private func checkBudgets(of tolerant: [Int], on node: Int, into result: inout PreflightCheckResult) {
         var podsByLimit: [Int: [Int]] = [:]

@@ -11,7 +11,7 @@ struct DisruptionBudgetCheck: PreflightCheck {
         // Create the explainer only on demand, because creating it reads every pod. It is needed only if a disruption
         // limit, such as a PDB, blocks a node.
         lazy var explainer = BlockingPDBExplainer(context: context)
-        // Cache the explanations, because one disruption limit, such as a PDB, may block hundreds of nodes.
+        // Cache the explanations, because one disruption limit, such as a PDB, can block hundreds of nodes.
         var explanations: [Int: BlockingPDBExplainer.Explanation] = [:]
         let isClosed = context.ledger.limits.map {
             ($0.allowedWithoutWaiver ?? $0.allowed) == 0 && $0.podsDownWithOnlyNode == nil

@@ -18,7 +18,7 @@ struct DoNotEvictCheck: PreflightCheck {
                     "\(id) on \(nodeName(node)) is not to be evicted, by its annotation \(annotation.rawValue)"
                 if cluster.pods[pod].isEvictionForbidden {
                     // A pod of a workload with replicas, such as a Deployment, never finishes by itself. Other pods,
-                    // such as Job pods, may finish.
+                    // such as Job pods, might finish.
                     let mayEnd = cluster.pods[pod].workload?.keepsReplicas != true
                     result.add(
                         DrainObstacle(

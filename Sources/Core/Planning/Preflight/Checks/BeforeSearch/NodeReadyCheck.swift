@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Blocks a NotReady node that should return to service. If the plan removes the node, only warns that its pods may
+/// Blocks a NotReady node that should return to service. If the plan removes the node, only warns that its pods might
 /// never terminate.
 struct NodeReadyCheck: PreflightCheck {
     let context: PreflightContext
@@ -37,7 +37,8 @@ struct NodeReadyCheck: PreflightCheck {
     /// Suggests `--powered-off` for a NotReady node with terminating pods. On a powered-off node they never release
     /// their volumes, so their replacements cannot start.
     private func poweredOffHint(for node: Node) -> LocalizableMessage {
-        guard wording == OrchestratorWording(), cluster.pods(on: node.name).contains(where: \.terminating) else {
+        guard wording == PlatformSpecificTerminology(), cluster.pods(on: node.name).contains(where: \.terminating)
+        else {
             return ""
         }
         return

@@ -42,8 +42,8 @@ struct OperatorManagedPDBCheck: PreflightCheck {
         return result
     }
 
-    /// Warns that Longhorn may block a drain. Longhorn does not remove its PDB from a node that has the only replica of
-    /// a volume. Evenkeel cannot tell which nodes those are.
+    /// Warns that Longhorn might block a drain. Longhorn does not remove its PDB from a node that has the only replica
+    /// of a volume. Evenkeel cannot tell which nodes those are.
     private func longhornWarning() -> Finding? {
         let claims = cluster.volumes.values.filter { $0.onlyReplica == .anywhere }.map(\.claim)
         guard let first = claims.min(), !nodes.isEmpty else { return nil }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Warns that pods without a node may use the free capacity that the plan needs.
+/// Warns that pods without a node might use the free capacity that the plan needs.
 struct PendingPodsCheck: PreflightCheck {
     let context: PreflightContext
 

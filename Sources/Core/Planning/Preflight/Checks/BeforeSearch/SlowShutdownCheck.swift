@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Reports pods that may take longer to terminate than the drain timeout allows.
+/// Reports pods that might take longer to terminate than the drain timeout allows.
 struct SlowShutdownCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -64,7 +64,7 @@ struct SlowShutdownCheck: PreflightCheck {
 
     /// True if the replacement pod starts while the old pod is still terminating.
     ///
-    /// A long grace period then only gives open connections time to close, and the pod may end sooner. The OpenShift
+    /// A long grace period then only gives open connections time to close, and the pod might end sooner. The OpenShift
     /// router is an example.
     private func isReplacedMeanwhile(_ pod: Pod) -> Bool {
         pod.owner?.replacesAtOnce == true && cluster.volumes(of: pod).allSatisfy { !$0.attachesToOneNode }

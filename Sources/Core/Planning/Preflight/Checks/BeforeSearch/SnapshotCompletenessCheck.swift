@@ -78,7 +78,7 @@ struct SnapshotCompletenessCheck: PreflightCheck {
 }
 
 extension Finding {
-    init(_ missed: SkippedUpgradeCheck) {
+    init(_ missed: UpgradeCheckSkippedWarning) {
         self.init(rule: .notChecked, severity: .warning, message: missed.message, fix: missed.fix)
     }
 }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Warns about pods with an unknown kind of controller, which may not recreate them after an eviction.
+/// Warns about pods with an unknown kind of controller, which might not recreate them after an eviction.
 struct UnknownControllerCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -60,8 +60,8 @@ struct UnknownControllerCheck: PreflightCheck {
         return "nothing to do if it ends before the drain has waited as long as --jobs says"
     }
 
-    /// Builds the warning that evicting one batch pod may stop the other pods of its group, as in distributed training.
-    /// The text is empty unless the group runs on several nodes.
+    /// Builds the warning that evicting one batch pod might stop the other pods of its group, as in distributed
+    /// training. The text is empty unless the group runs on several nodes.
     private func groupWarning(for pod: Int, _ batchGroups: [WorkloadID: [Int]]) -> LocalizableMessage {
         guard let group = cluster.workGroup(of: context.indexed.pod(pod)), let pods = batchGroups[group],
             Set(pods.compactMap { context.indexed.initialNode[$0] }).count > 1

@@ -10,7 +10,7 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         var pods: [EvictionRisk: [Int]] = [:]
-        // Group the pods by risk and node in advance. This is faster, because one risk, such as a quota, may affect all
+        // Group the pods by risk and node in advance. This is faster, because one risk, such as a quota, can affect all
         // pods.
         var podsByNode: [EvictionRisk: [Int: [Int]]] = [:]
         let risks = EvictionRiskFinder(cluster)

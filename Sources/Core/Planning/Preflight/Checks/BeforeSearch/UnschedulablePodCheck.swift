@@ -27,7 +27,7 @@ struct UnschedulablePodCheck: PreflightCheck {
                     let why: LocalizableMessage = ": it alone answers a webhook without which no node can be uncordoned"
                     let fix: LocalizableMessage =
                         cluster.onlyNode != nil
-                        ? OnlyNodeCheck.webhookFix
+                        ? SingleNodeClusterCheck.webhookFix
                         : "give the webhook a second replica on another node, if it can run twice"
                     reason.add((why, fix), waitingFor: nodeName(node))
                 }

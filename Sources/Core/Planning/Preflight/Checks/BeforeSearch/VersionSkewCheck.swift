@@ -184,7 +184,7 @@ struct VersionSkewCheck: PreflightCheck {
     }
 
     /// Creates the warning for a NotReady node whose kubelet will be too old for the API servers. Such a node does not
-    /// block the upgrade, because its kubelet may never run again.
+    /// block the upgrade, because its kubelet might never run again.
     private func warning(forOldNotReadyNode node: Int, _ newest: Version) -> Finding {
         let version: LocalizableMessage =
             cluster.nodes[node].kubeletVersion.map { "its kubelet \($0)" } ?? "its kubelet"

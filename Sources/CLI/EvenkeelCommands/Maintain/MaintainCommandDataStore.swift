@@ -1,0 +1,157 @@
+import BackendAPI
+import Config
+import Execution
+import Planning
+import RemoteAgent
+import Rollout
+import Storage
+import Support
+import Synchronization
+
+/// Connects `evenkeel maintain` to the real settings file, state folder and cluster.
+final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
+    private struct MutexProtectedState {
+        /// The last settings that could be read. They let Evenkeel send notifications even if the file becomes
+        /// unreadable.
+        var settings: Settings
+        /// The saved state of `evenkeel maintain` as it is in the cluster: the text of each record, by name.
+        var recordsInCluster: [String: String] = [:]
+        /// The saved state of `evenkeel maintain` as this process last wrote it to disk: the text of each record, by
+        /// name.
+        var recordsOnDisk: [String: String] = [:]
+    }
+
+    private let options: ClusterOptions
+    private let cluster: ClusterIdentity
+    private let folder: String
+    private let state: Mutex<MutexProtectedState>
+
+    /// Creates the context for one cluster.
+    ///
+    /// - Parameter folder: the folder in which runs are recorded.
+    init(_ options: ClusterOptions, _ settings: Settings, cluster: ClusterIdentity, state folder: String) {
+        (self.options, self.cluster, self.folder) = (options, cluster, folder)
+        state = Mutex(MutexProtectedState(settings: settings))
+    }
+
+    var files: MaintenanceStateFiles { MaintenanceStateFiles(in: folder) }
+    private var lastSettings: Settings { state.withLock { $0.settings } }
+
+    func settings() throws -> Settings {
+        let settings = try options.settings()
+        state.withLock { $0.settings = settings }
+        return settings
+    }
+
+    func digest(of playbook: PlaybookStoredInPlan) -> String { playbook.digest }
+
+    // MARK: Notices
+
+    private var hooks: UnattendedMaintenanceNotifier {
+        UnattendedMaintenanceNotifier(lastSettings, cluster: cluster.name, time: MonotonicWallClock()) {
+            Console.printNote($0)
+        }
+    }
+
+    func hooks(for event: String) -> [String] { hooks.keys(for: event) }
+    func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool {
+        await hooks.deliver(notice, to: hook)
+    }
+    func log(_ text: String) { Console.printNote("evenkeel: \(text)") }
+
+    // MARK: The last run
+
+    func lastRun() async throws -> LastRunResumeData? {
+        let journal = try StateFolder.journalPath(state: folder, cluster: cluster)
+        let history = try await RunHistory.last(in: journal)
+        let local = history.map {
+            LastRunResumeData(summary: $0.summary, playbook: $0.plan.playbook, planText: $0.record.plan, isLocal: true)
+        }
+        if history?.processID != nil { return local }
+        guard EvenkeelSubprocessRunner.isInCluster else { return try await lastRunOutsideCluster(local) }
+        return try await options.withBackend(lastSettings) { backend in
+            guard let copy = try await Self.sharedRunState(in: backend) else { return local }
+            let lock = try await backend.lock()
+            let isLeased = lock.map { !$0.isExpired && $0.holder.hasPrefix("\(copy.run.id) ") } ?? false
+            let remote = try Self.run(of: copy, isActive: isLeased)
+            guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
+            if history.record.id != copy.run.id { return local }
+            // The cluster holds a copy of the run's state. If this pod wrote that copy, prefer the local journal. The
+            // journal is written first, so it is never older.
+            let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
+            return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
+        }
+    }
+
+    /// Returns the last run that is recorded on this computer. The run is reported as finished if another computer has
+    /// taken it over and ended it.
+    private func lastRunOutsideCluster(_ local: LastRunResumeData?) async throws -> LastRunResumeData? {
+        guard var run = local, !run.summary.isOver else { return local }
+        let copy = try await options.withBackend(lastSettings) { try await Self.sharedRunState(in: $0) }
+        if copy?.endedRuns.contains(run.summary.id) == true { run.summary.state = .finished }
+        return run
+    }
+
+    /// Returns the run state that is stored in the cluster. Nil if there is none, or if access is denied.
+    private static func sharedRunState(in backend: any ClusterBackend) async throws -> RunStateStoredInCluster? {
+        do {
+            guard let stored = try await backend.runStateStore?.loadRunState() else { return nil }
+            do { return try RunStateStoredInCluster(text: stored.text) } catch {
+                DebugLog.dropped(error)
+                throw FatalRunError.unreadableCopy
+            }
+        } catch ClusterAPIError.denied {
+            return nil
+        }
+    }
+
+    private static func run(of copy: RunStateStoredInCluster, isActive: Bool) throws -> LastRunResumeData {
+        var history = RunHistory(copy.run, try ParsedPlanWithRawJSON(of: copy.run).plan)
+        history.add(copy.replayEvents)
+        let summary = UnattendedRunSummary(id: copy.run.id, history.events, history.stateMachine, isRunning: isActive)
+        return LastRunResumeData(
+            summary: summary,
+            playbook: history.plan.playbook,
+            planText: copy.run.plan,
+            isLocal: false
+        )
+    }
+
+    // MARK: Records
+
+    func readStateFile(named name: String) async throws -> String? {
+        if let data = try UserSpecifiedFileReader.contents(of: "\(files.folder)/\(name)") {
+            return String(decoding: data, as: UTF8.self)
+        }
+        guard EvenkeelSubprocessRunner.isInCluster else { return nil }
+        do {
+            return try await options.withBackend(lastSettings) {
+                try await $0.maintenanceRecords?.maintenanceRecord(named: name)
+            }
+        } catch ClusterAPIError.denied {
+            // Ignore the missing permission to read the run state. Writing it will fail later too, and that error is
+            // reported.
+            return nil
+        }
+    }
+
+    func writeStateFile(_ text: String, named name: String) async throws {
+        if state.withLock({ $0.recordsOnDisk[name] }) != text {
+            try files.write(text, to: "\(files.folder)/\(name)")
+            state.withLock { $0.recordsOnDisk[name] = text }
+        }
+        guard EvenkeelSubprocessRunner.isInCluster, state.withLock({ $0.recordsInCluster[name] }) != text else {
+            return
+        }
+        do {
+            try await options.withBackend(lastSettings) {
+                try await $0.maintenanceRecords?.storeMaintenanceRecord(text, named: name)
+            }
+        } catch ClusterAPIError.denied(let reason) {
+            if state.withLock({ $0.recordsInCluster.isEmpty }) {
+                log("a new pod will not know what this one has done: apply the present docs/rbac.yaml (\(reason))")
+            }
+        }
+        state.withLock { $0.recordsInCluster[name] = text }
+    }
+}

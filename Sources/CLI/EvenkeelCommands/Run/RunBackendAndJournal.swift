@@ -1,0 +1,101 @@
+import BackendAPI
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Rollout
+import Storage
+import Support
+
+/// The environment of a run: the backend, a snapshot of the cluster, and the journal.
+struct RunBackendAndJournal {
+    let backend: any ClusterBackend
+    let cluster: Cluster
+    /// The name that records and reports use.
+    let clusterName: String
+    /// Tells this cluster from others of the same name.
+    let clusterIdentity: String
+    let journal: SQLiteJournal
+    /// Where the run's journal is stored, as the user specified it.
+    private let location: JournalLocation
+    private let allowsOperatorSteps: Bool
+
+    /// The holder name for Evenkeel's Lease. It identifies the user, this computer and the journal.
+    var holder: String { CurrentUser.holder(journal: journal.file) }
+
+    var maintenanceFiles: MaintenanceStateFiles {
+        MaintenanceStateFiles(in: StateFolder.folder(of: journal.file))
+    }
+
+    init(_ launch: RunLauncher, _ backend: any ClusterBackend) async throws {
+        let name = await ClusterIdentity(of: backend, launch.settings)
+        let file = try StateFolder.journalPath(state: launch.stateFolder, cluster: name)
+        if launch.action.needsRecord { try StateFolder.require(file) }
+        let progressNotice = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
+        cluster = try await progressNotice.during("reading the cluster") { [wait = launch.apiServerWaiter] in
+            try await wait.retrying { try await backend.snapshot() }
+        }
+        try launch.settings.checkNodes(against: cluster, file: launch.settingsPath)
+        if case .execute(let source) = launch.action {
+            try await Self.requireOwnNodes(source, in: cluster, record: file)
+        }
+        journal = try SQLiteJournal.open(path: file)
+        try StateFolder.claim(file, for: name.identity)
+        allowsOperatorSteps = launch.settings.allowOperatorSteps
+        clusterIdentity = name.identity ?? name.name
+        (self.backend, self.clusterName, location) = (
+            backend, name.name, JournalLocation(stateFolder: launch.stateFolder)
+        )
+    }
+
+    /// Compares the node UIDs, to check that the plan belongs to this cluster. A mismatch is allowed if the plan's run
+    /// has already started, because a playbook can reinstall nodes.
+    private static func requireOwnNodes(
+        _ source: ParsedPlanWithRawJSON,
+        in cluster: Cluster,
+        record file: String
+    ) async throws {
+        do { try source.plan.requireSameCluster(as: cluster) } catch {
+            let last = await tryOrLog { try await SQLiteJournal.openForReading(path: file).lastRun() }
+            if last?.plan != source.text { throw error }
+        }
+    }
+
+    /// Selects the run that the command acts on. Call this only while holding the journal's lock.
+    func selectRun(_ action: RunLaunchMode) async throws -> NewOrResumedRun {
+        let note: (String) -> Void = { Console.printNote("evenkeel: \($0)") }
+        try await RunTakeover.releaseLeftoverLease(in: journal, of: backend, holder: holder)
+        if let approval = action.approval {
+            guard let store = backend.runStateStore else {
+                throw UserError("\(backend.orchestratorName) keeps no run that another machine could take over")
+            }
+            try await RunTakeover.importRun(from: store, into: journal, note: note) { plan, state in
+                guard let playbook = plan.playbook else { return }
+                try LocallyExecutedPlaybookSteps(of: playbook)?.requirePermission(
+                    allowsOperatorSteps,
+                    from: "the run in the cluster"
+                )
+                try approval.require(playbook)
+                try await PreviousRunnerScriptFinishedCheck(plan: plan, state: state)
+                    .requireEndOfOldScripts(on: backend, at: MonotonicWallClock().now)
+            }
+        }
+        var last = try await LatestLocalRunRecord.read(from: journal)
+        if let store = backend.runStateStore,
+            try await RunTakeover.hasEndedElsewhere(last, from: store, in: journal, note: note)
+        {
+            last?.hasEndedElsewhere = true
+        }
+        guard case .execute(let source) = action else { return try NewOrResumedRun(resuming: last, note: note) }
+        let commands = SuggestedCommands(location: location, journal: journal.file)
+        let choice = try NewOrResumedRun(
+            executing: source,
+            after: last,
+            commands: (commands.resume, commands.abort),
+            new: { RunMetadata(of: source, cluster: clusterName, at: MonotonicWallClock().now) },
+            note: note
+        )
+        if choice.isNew { try await RunTakeover.requireNoAbandonedRun(in: cluster, backend) }
+        return choice
+    }
+}

@@ -1,0 +1,93 @@
+import Availability
+import Config
+import Monitoring
+import Storage
+import Support
+
+/// The services that run in the background during a run: probes, the metrics endpoint and the web page. Their failures
+/// do not affect the run.
+struct RunMonitoringServices {
+    private let probes: AvailabilityProbeMonitor
+    private let listener: ReadOnlyHTTPServer.Listener?
+    private let page: CachedAvailabilityMetrics
+    private let board: DashboardServer?
+
+    /// Sets up the background services for a run.
+    ///
+    /// - Parameter run: the ID of the run.
+    /// - Throws: if the settings or the listen address are wrong. No service has started in that case.
+    init(_ launch: RunLauncher, run: String, at context: RunBackendAndJournal) async throws {
+        let (settings, cluster, journal) = (launch.settings, context.cluster, context.journal.file)
+        let path = HealthObservationDatabase.path(beside: journal)
+        let server = try launch.metricsAddress.map(PrometheusMetricsEndpoint.init)
+        probes = try await AvailabilityProbeMonitor.open(
+            settings,
+            launch.access,
+            in: cluster,
+            on: context.backend,
+            path: path
+        ) {
+            Console.printNote($0)
+        }
+        page = CachedAvailabilityMetrics(
+            journal: journal,
+            cluster: context.clusterName,
+            config: launch.settingsPath,
+            time: MonotonicWallClock()
+        )
+        if let objectives = settings.reportSettingsYAML {
+            let file = try HealthObservationDatabase.open(path: path)
+            try await file.save(objectives: objectives, at: MonotonicWallClock().now)
+            try await file.record(labels: cluster.labelsOfWorkloads)
+            try file.close()
+        }
+        // Open the metrics socket last, so that invalid settings do not leave an open socket behind.
+        listener = try await server?.listen()
+        board = launch.showsWebPage ? try await Self.board(run, journal, launch.stateFolder) : nil
+        if let board { Console.printNote("evenkeel: see the run in a browser: \(board.link)") }
+    }
+
+    private static func board(_ run: String, _ journal: String, _ state: String?) async throws -> DashboardServer {
+        let reader = try DashboardJournalReader(
+            journal,
+            run: run,
+            location: JournalLocation(stateFolder: state),
+            time: MonotonicWallClock()
+        )
+        return try await .open(reader, at: nil)
+    }
+
+    func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
+        try await probes.during {
+            let outcome = await withTaskGroup(of: Void.self) { group in
+                for (name, serve) in services {
+                    group.addTask {
+                        do { try await serve() } catch {
+                            if !Task.isCancelled { Console.printNote("evenkeel: \(name) has stopped: \(error)") }
+                        }
+                    }
+                }
+                defer { group.cancelAll() }
+                let outcome: Result<Value, any Error>
+                do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
+                await board?.routes.end()
+                return outcome
+            }
+            return try outcome.get()
+        }
+    }
+
+    private var services: [(name: String, serve: @Sendable () async throws -> Void)] {
+        var services: [(String, @Sendable () async throws -> Void)] = []
+        if let listener {
+            services.append(
+                (
+                    "/metrics",
+                    { [page] in try await PrometheusMetricsEndpoint.serve(listener) { try await page.text() } }
+                )
+            )
+        }
+        if let board { services.append(("the page in the browser", { try await board.run() })) }
+        return services
+    }
+}

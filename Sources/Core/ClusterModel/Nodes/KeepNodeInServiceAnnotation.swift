@@ -1,0 +1,43 @@
+/// A user's request that a node stays in service until some time. Set as the annotation `evenkeel.io/hold` on the node
+/// or on one of its pods.
+package enum KeepNodeInServiceAnnotation {
+    package static let annotation = "evenkeel.io/hold"
+
+    /// Parses the value of an `evenkeel.io/hold` annotation: an end time and a reason, as in `2026-12-24T06:00Z
+    /// month-end run, Kim`.
+    ///
+    /// Without a date, the node must stay in service until the annotation is removed.
+    package static func parse(_ text: String, marker: String) -> NodeMaintenanceByOthers {
+        let first = text.prefix { $0 != " " }
+        let until = Instant(deadline: String(first))
+        let reason = until == nil ? text[...] : text.dropFirst(first.count).drop { $0 == " " }
+        var work = NodeMaintenanceByOthers(by: String(reason), marker: marker, state: .holding)
+        work.until = until
+        return work
+    }
+}
+
+extension Pod {
+    /// The request to keep the pod's node in service, from the pod's `evenkeel.io/hold` annotation. Nil if there is no
+    /// such annotation, or if the pod has finished.
+    package var maintenanceHold: NodeMaintenanceByOthers? {
+        isFinished
+            ? nil
+            : hold.map {
+                KeepNodeInServiceAnnotation.parse($0, marker: "\(KeepNodeInServiceAnnotation.annotation) on pod \(id)")
+            }
+    }
+}
+
+extension Instant {
+    /// Parses a date such as `2026-12-24` as the end of that day, or an RFC 3339 time with optional seconds. Nil for
+    /// invalid dates.
+    package init?(deadline text: String) {
+        let isDay = !text.contains("T")
+        let hasSeconds = text.count { $0 == ":" } != 1
+        let whole = isDay ? text + "T00:00:00Z" : hasSeconds ? text : text.replacing("Z", with: ":00Z")
+        guard let instant = Instant(text: whole) else { return nil }
+        guard "\(instant)".hasPrefix(isDay ? text : String(whole.prefix(19))) else { return nil }
+        self = isDay ? instant + .seconds(86_400) : instant
+    }
+}

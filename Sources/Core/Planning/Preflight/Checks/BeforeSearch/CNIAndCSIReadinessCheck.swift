@@ -1,0 +1,25 @@
+import ClusterModel
+
+/// Warns about nodes whose network or storage agent is not Ready. The scheduler still assigns pods to such nodes.
+struct CNIAndCSIReadinessCheck: PreflightCheck {
+    let context: PreflightContext
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        for pod in cluster.unhealthyNodeAgents {
+            guard let node = pod.node, cluster.node(node)?.unschedulable == false else { continue }
+            result.add(
+                Finding(
+                    rule: .nodeNotReady,
+                    severity: .warning,
+                    node: node,
+                    pod: pod.id,
+                    message: "new pods may not start on \(node), as \(pod.id) there is not Ready",
+                    fix:
+                        "wait until \(pod.id) is Ready, and repair it if it does not get there; or cordon \(node) until then"
+                )
+            )
+        }
+        return result
+    }
+}

@@ -1,0 +1,240 @@
+import ClusterModel
+package import KubernetesReleases
+
+/// Reports what the cluster must change for the Kubernetes releases up to the target version. Examples are removed APIs
+/// or flags, and add-ons that are too old.
+struct KubernetesBreakingChangesCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard let target = context.request.targetRelease, target.major == 1 else { return result }
+        let servers = Set(context.indexed.controlPlane.servers.keys)
+        let check = ReleaseCompatibilityCheck(cluster, servers: servers)
+        let found = nodes.flatMap { node in
+            check.issues(
+                of: cluster.nodes[node],
+                from: oldestMinor(on: node),
+                to: target.minor,
+                handled: isHandledByPlaybook
+            )
+            .map { (node: node, concern: $0) }
+        }
+        let nodesByFact = Dictionary(grouping: found, by: \.concern.change).mapValues { Set($0.map(\.node)).sorted() }
+        for (node, concern) in found {
+            let affected = nodesByFact[concern.change, default: []]
+            if !concern.change.affectsAllEtcdMembers {
+                report(concern, on: [node], isShared: affected.count > 1, into: &result)
+            } else if node == affected.first {
+                report(concern.change, onEtcdMembers: affected, check, into: &result)
+            }
+        }
+        let kubelets = nodes.compactMap { cluster.nodes[$0].kubeletVersion?.minor }
+        let concerns = check.objectIssues(
+            from: cluster.currentVersion?.minor,
+            kubelets: kubelets.min(),
+            to: target.minor
+        )
+        let selectedServers = nodes.filter(context.indexed.servesAPI)
+        // API servers without a Node object cannot be blocked directly. Block all nodes instead, which also prevents
+        // their upgrade.
+        let affected = selectedServers.isEmpty && context.request.upgradesControllers ? nodes : selectedServers
+        for concern in concerns {
+            report(concern, on: affected, isShared: affected.count > 1, into: &result)
+        }
+        let changesMinor = nodes.contains { oldestMinor(on: $0).map { $0 < target.minor } ?? true }
+        checkAddOns(target, isManaged: servers.isEmpty, changesMinor: changesMinor, into: &result)
+        result.findings += missedChecks(target, changesMinor: changesMinor).map { Finding($0) }
+        checkEmulationFlags(target, on: selectedServers, into: &result)
+        return result
+    }
+
+    /// Whether the playbook takes care of a component argument, such as a removed flag. Evenkeel assumes so if the
+    /// playbook's text mentions the argument.
+    private func isHandledByPlaybook(_ argument: String) -> Bool { context.playbook?.text.contains(argument) ?? false }
+
+    /// Reports the etcd members that are too old for the new Kubernetes release, in one shared finding. If that finding
+    /// blocks the upgrade, the other control-plane nodes are blocked too.
+    private func report(
+        _ fact: KubernetesBreakingChange,
+        onEtcdMembers affected: [Int],
+        _ check: ReleaseCompatibilityCheck,
+        into result: inout PreflightCheckResult
+    ) {
+        let byWaiver = Dictionary(grouping: affected) {
+            context.waivers.matchingWaiver(for: .versionNote, [fact.dashedName, nodeName($0)])
+        }
+        for (waiver, members) in byWaiver.sorted(by: { $0.value[0] < $1.value[0] }) {
+            let (first, concern) = (members[0], check.issue(fact, ofMembers: members.map(nodeName)))
+            report(concern, on: [first], isShared: true, into: &result)
+            guard waiver == nil, blocksNodes(concern) else { continue }
+            let others = nodes.filter { $0 != first && (context.indexed.servesAPI($0) || members.contains($0)) }
+            result.block(others, waitingFor: [first], in: context)
+        }
+    }
+
+    /// Reports an `--emulated-version` flag that names the current version. After the upgrade, the API servers would
+    /// still emulate it, and the kubelets would be too new.
+    ///
+    /// ``VersionSkewCheck`` reports flags that name an older version.
+    private func checkEmulationFlags(
+        _ target: Version,
+        on selectedServers: [Int],
+        into result: inout PreflightCheckResult
+    ) {
+        guard context.request.trialPhase == nil, cluster.emulatedVersion == nil,
+            let flags = EmulatedVersionFlags(in: cluster),
+            target.hasLaterMinor(than: flags.version), !selectedServers.isEmpty,
+            !isHandledByPlaybook(Self.emulationKey)
+        else { return }
+        let message = LocalizableMessage(
+            "\(flags.summary): if it stays, the API servers do not behave as 1.\(target.minor), and the kubelets are too new"
+                as String
+        )
+        let fix = LocalizableMessage(
+            "use the playbook kubeadm-upgrade, which removes it; or " + EmulatedVersionFlags.removalFix
+        )
+        // Without a playbook, Evenkeel cannot know whether the upgrade removes the `--emulated-version` flag. So only
+        // warn.
+        if context.playbook == nil {
+            return result.add(Finding(rule: .versionNote, severity: .warning, message: message, fix: fix))
+        }
+        for node in selectedServers {
+            let subjects = [KubernetesComponentSetting.emulatedVersion, nodeName(node)]
+            result.add(
+                DrainObstacle(node: node, rule: .versionNote, subjects: subjects, message: message, fix: fix)
+            )
+        }
+    }
+
+    /// The name of the `--emulated-version` flag without the leading dashes, as the kubeadm configuration writes it.
+    private static let emulationKey = String(KubernetesComponentSetting.emulatedVersion.dropFirst(2))
+
+    private func blocksNodes(_ concern: UpgradeIssue) -> Bool {
+        concern.severity == .blocking && !blocksOnlyAfterTrial(concern)
+    }
+
+    private func blocksOnlyAfterTrial(_ concern: UpgradeIssue) -> Bool {
+        concern.severity == .blocking && context.request.trialPhase?.kind == .trial && concern.isOutsideTrial
+    }
+
+    /// Returns the minor version of the kubelet or of the API server on the node, whichever is older.
+    private func oldestMinor(on index: Int) -> Int? {
+        let node = cluster.nodes[index]
+        let server = context.indexed.servesAPI(index) ? cluster.apiVersion(on: node)?.minor : nil
+        return [node.kubeletVersion?.minor, server].compactMap(\.self).min()
+    }
+
+    /// Adds findings for a problem that a Kubernetes release causes. A serious problem blocks the `affected` nodes.
+    ///
+    /// - Parameter isShared: If true, the advice is to accept the problem once for all nodes.
+    private func report(
+        _ concern: UpgradeIssue,
+        on affected: [Int],
+        isShared: Bool,
+        into result: inout PreflightCheckResult
+    ) {
+        let fact = concern.change
+        let rule = Finding.Rule(fact)
+        // Mark the node names as separate parts of the message. The output can then group findings that differ only in
+        // the node name.
+        var message = LocalizableMessage(
+            stored: concern.message,
+            naming: fact.affectsAllEtcdMembers ? [] : affected.map(nodeName)
+        )
+        // Check whether the user has accepted the problem. If accepted in the test phase of a reversible upgrade, it
+        // stays accepted in the final phase.
+        let isWaived = affected.allSatisfy {
+            context.waivers.matchingWaiver(for: rule, [fact.dashedName, nodeName($0)]) != nil
+        }
+        if !affected.isEmpty, blocksNodes(concern) || blocksOnlyAfterTrial(concern) && isWaived {
+            for node in affected {
+                result.add(
+                    DrainObstacle(
+                        node: node,
+                        rule: rule,
+                        subjects: isShared ? [fact.dashedName, nodeName(node)] : [nodeName(node), fact.dashedName],
+                        fact: KubernetesBreakingChangeID(fact),
+                        message: message,
+                        fix: concern.fix
+                    )
+                )
+            }
+            return
+        }
+        if blocksOnlyAfterTrial(concern) {
+            message += "; this does not stop the trial, but `run --finish-upgrade` needs the fix, "
+            message += "or a waiver of \(rule.rawValue) for \(fact.dashedName)"
+        }
+        result.add(
+            Finding(
+                rule: rule,
+                severity: concern.severity == .info ? .note : .warning,
+                node: fact.affectsNodes ? affected.first.map(nodeName) : nil,
+                fact: KubernetesBreakingChangeID(fact),
+                message: message,
+                fix: concern.fix
+            )
+        )
+    }
+
+    private func checkAddOns(
+        _ target: Version,
+        isManaged: Bool,
+        changesMinor: Bool,
+        into result: inout PreflightCheckResult
+    ) {
+        let check = AddOnCompatibilityCheck(cluster, isManaged: isManaged)
+        for old in check.tooOld(for: target.minor) {
+            result.add(
+                Finding(
+                    rule: .addOn,
+                    severity: .warning,
+                    message: LocalizableMessage(old.message),
+                    fix: LocalizableMessage(old.fix)
+                )
+            )
+        }
+        guard changesMinor else { return }
+        for missed in check.missedChecks(for: target.minor) { result.add(Finding(missed)) }
+        let fix: LocalizableMessage = "check other add-ons yourself"
+        result.add(Finding(rule: .addOn, severity: .note, message: LocalizableMessage(check.summary), fix: fix))
+    }
+
+    private func missedChecks(_ target: Version, changesMinor: Bool) -> [UpgradeCheckSkippedWarning] {
+        var missed = cluster.upgradeCheckData.missedChecks
+        if changesMinor, let beyond = KubernetesBreakingChangeTable.kubernetes.missedCheck(for: target.minor) {
+            missed.append(beyond)
+        }
+        for (node, reason) in cluster.upgradeCheckData.unreadNodes.sorted(by: { $0.key < $1.key }) {
+            let check: LocalizableMessage = "the kubelet's arguments on \(node)"
+            missed.append(
+                UpgradeCheckSkippedWarning(
+                    check,
+                    because: "\(reason)",
+                    fix: "make SSH and sudo work there, and plan again"
+                )
+            )
+        }
+        return missed
+    }
+}
+
+extension PlanRequest {
+    /// The Kubernetes version after the upgrade. Also set while a reversible upgrade is in its test phase.
+    fileprivate var targetRelease: Version? { targetVersion ?? (trialPhase?.kind == .trial ? trialPhase?.to : nil) }
+}
+
+extension Finding.Rule {
+    /// Chooses the finding rule for a change in a Kubernetes release. The user also names this rule to accept the
+    /// finding.
+    package init(_ fact: KubernetesBreakingChange) {
+        self =
+            switch fact.kind {
+            case .api: .removedAPI
+            case .volume: .removedVolume
+            default: .versionNote
+            }
+    }
+}

@@ -1,0 +1,82 @@
+import ClusterModel
+
+/// Reports nodes that another controller, run or user has cordoned, is maintaining, or is about to delete.
+struct NodeMaintenanceByOthersCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        for index in nodes {
+            let node = context.indexed.node(index)
+            let maintenance = context.externalMaintenance[node.name]
+            let owner = context.waivers.ownCordon(of: node.name)?.cordonOwner
+            // The plan's author has cordoned this node. Add the usual blocking finding. The plan accepts it
+            // automatically, so the user sees only a warning.
+            if let owner {
+                result.add(
+                    DrainObstacle(
+                        node: index,
+                        rule: .externalCordon,
+                        message: "\(node.name) was cordoned by \(owner)",
+                        fix: "nothing to do"
+                    )
+                )
+            }
+            if let maintenance, maintenance.isCertain {
+                result.add(
+                    DrainObstacle(
+                        node: index,
+                        rule: .externalMaintenance,
+                        message: maintenance.description(on: node.name),
+                        fix: Self.fix(for: maintenance, on: node.name)
+                    )
+                )
+            } else if node.unschedulable, node.cordonOwner == nil, owner == nil {
+                result.add(
+                    DrainObstacle(
+                        node: index,
+                        rule: .externalCordon,
+                        message: "\(node.name) has been \(wording.cordoned) by somebody else"
+                            + (maintenance.map { ": \($0.description(on: node.name))" } ?? ""),
+                        fix: maintenance.map { "ask who did, or wait until \($0.agent) is done with \(node.name)" }
+                            ?? "ask who did, then run `evenkeel uncordon \(node.name) --owner nobody`, or leave it out"
+                    )
+                )
+            } else if let maintenance {
+                result.add(
+                    Finding(
+                        rule: .externalMaintenance,
+                        severity: .warning,
+                        node: node.name,
+                        message: maintenance.description(on: node.name),
+                        fix:
+                            "nothing, if \(node.name) may be gone before its turn; else leave it out with --skip \(node.name)"
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    private static func fix(for maintenance: NodeMaintenanceByOthers, on node: String) -> LocalizableMessage {
+        if maintenance.hasFailed {
+            return "\(maintenance.agent) has failed there and needs help: see its logs, then plan again"
+        }
+        return switch maintenance.state {
+        case .deleting: "plan again once \(node) is gone, or leave it out with --skip \(node)"
+        case .holding: "plan again after that, or remove the annotation if the node is no longer needed"
+        case .cordoned: fix(forCordonOf: maintenance.agent, on: node)
+        case .working, .maybeDeleting: "wait until \(maintenance.agent) is done with \(node), then plan again"
+        }
+    }
+
+    /// The advice for a node that another Evenkeel run has cordoned. The cluster does not show whether that run is
+    /// still active or was aborted, so the advice covers both cases.
+    private static func fix(forCordonOf owner: String, on node: String) -> LocalizableMessage {
+        let command: LocalizableMessage =
+            "give the node back with `evenkeel uncordon \(node) --owner \(ShellQuoting.quoted(owner))`"
+        return Node.isRun(owner)
+            ? "\(command) if that run was aborted, else resume it" : "ask \(owner), or \(command)"
+    }
+}

@@ -1,0 +1,71 @@
+import ClusterModel
+
+/// Blocks the only node of a cluster if its drain would break a PDB, or would stop a webhook that the run needs.
+struct SingleNodeClusterCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    static let webhookFix: LocalizableMessage = "set failurePolicy: Ignore in the webhook for the maintenance"
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        guard cluster.onlyNode != nil, let node = nodes.first else { return result }
+        result.obstacles = context.ledger.limits.compactMap { obstacle(for: $0, on: node) }
+        // Report each pod only once, even if it serves many webhooks. Skip `soleNodeWebhookPods`, because
+        // `UnschedulablePodCheck` reports them.
+        var reported = context.indexed.soleNodeWebhookPods
+        for webhook in cluster.webhooks {
+            guard let obstacle = obstacle(for: webhook, on: node), let pod = obstacle.pod else { continue }
+            if reported.insert(pod).inserted { result.add(obstacle) }
+        }
+        return result
+    }
+
+    private func obstacle(for limit: PDBOrDefaultBudget, on node: Int) -> DrainObstacle? {
+        guard let pods = limit.podsDownWithOnlyNode else { return nil }
+        let name = nodeName(node)
+        return DrainObstacle(
+            node: node,
+            rule: .oneNodeBudget,
+            budget: limit.budget,
+            subjects: [limit.waiverSubject, name],
+            message:
+                "\(context.title(of: limit)) cannot be kept: \(name) is the only node, so \(pods, "pod") of it must be down, "
+                + "and it allows \(limit.allowedOnNode)",
+            fix: "accept the outage with a waiver for this PDB, or for all PDBs with the subject \(name)"
+        )
+    }
+
+    private func obstacle(for webhook: AdmissionWebhook, on node: Int) -> DrainObstacle? {
+        let servers = cluster.pods.filter { $0.isHealthy && webhook.isServed(by: $0) }
+        guard let pod = servers.first, servers.allSatisfy(\.isEvictable), !webhook.hasConditions,
+            let effect = effect(ofStopping: webhook, servedBy: pod)
+        else { return nil }
+        return DrainObstacle(
+            node: node,
+            rule: .evictionForbidden,
+            pod: pod.id,
+            message:
+                "\(pod.id) answers the webhook \(webhook.name), which must not fail, and has no other node: "
+                + "after its eviction, \(effect)",
+            fix: Self.webhookFix
+        )
+    }
+
+    /// Describes the deadlock that stopping this webhook would cause, such as "the node cannot be uncordoned". Nil if
+    /// there is no deadlock.
+    private func effect(ofStopping webhook: AdmissionWebhook, servedBy pod: Pod) -> LocalizableMessage? {
+        let namespace = cluster.namespaces[pod.id.namespace]
+        if namespace != nil || webhook.namespaceSelector.isEmpty,
+            webhook.interceptsCreation(pod, inNamespaceWith: namespace ?? [:])
+        {
+            return "its next pod cannot be created"
+        }
+        // A pod that tolerates the cordon comes back at once.
+        if pod.toleratesCordon || !webhook.objectSelector.isEmpty { return nil }
+        if webhook.scope.contains(.nodes) { return "the node cannot be uncordoned" }
+        if !webhook.namespaceSelector.isEmpty { return nil }
+        if webhook.scope.contains(.bindings) { return "the scheduler can place no pod" }
+        return webhook.scope.contains(.evictions) ? "no other pod can be evicted" : nil
+    }
+}

@@ -1,0 +1,171 @@
+import ClusterModel
+
+/// Why a pod fits on no other node, and how to fix that.
+struct UnschedulableReason {
+    var rule: Finding.Rule
+    var why: LocalizableMessage
+    var fix: LocalizableMessage
+
+    /// Extends the message: the pod also cannot wait for its own node. `reason.why` is appended to the node's name.
+    mutating func add(_ reason: (why: LocalizableMessage, fix: LocalizableMessage?), waitingFor node: String) {
+        why += "; and it cannot wait for \(node)\(reason.why)"
+        fix += reason.fix.map { ", or \($0)" } ?? ""
+    }
+}
+
+/// Explains why no other node meets a pod's node requirements. Groups the nodes by their first mismatch.
+struct NodeIneligibilitySummary {
+    /// The kinds of mismatch, in the order in which they are reported.
+    private enum Kind: CaseIterable {
+        case unavailable, labels, excluded, topologyKeys, taints, features, images, volumes
+    }
+
+    private let pod: Pod
+    private let requirements: SchedulingRequirements
+    private let wording: PlatformSpecificTerminology
+    private let nodeReturnsToService: Bool
+    /// The owner of the pod's workload, such as a custom resource. Its controller reverts direct changes to the
+    /// workload.
+    private let workloadOwner: OwnerReference?
+    private var counts: [Kind: Int] = [:]
+    /// For each kind of mismatch between the pod and other nodes: the details, such as the missing labels or the
+    /// untolerated taints.
+    private var details: [Kind: Set<String>] = [:]
+    /// The first cordoned or NotReady node that would otherwise accept the pod.
+    private var unavailableMatch: String?
+    /// True if some other node can run the pod's images, regardless of other mismatches.
+    private var hasNodeForImages = false
+
+    /// Checks the pod against all other nodes, and records why each one does not match.
+    init(
+        _ cluster: Cluster,
+        _ pod: Pod,
+        _ requirements: SchedulingRequirements,
+        on currentNode: Int,
+        nodeReturnsToService: Bool
+    ) {
+        self.nodeReturnsToService = nodeReturnsToService
+        (self.pod, self.requirements, wording) = (pod, requirements, cluster.wording)
+        workloadOwner = pod.workload.flatMap { cluster.workloads[$0]?.owner }
+        for index in cluster.nodes.indices where index != currentNode { add(cluster.nodes[index]) }
+    }
+
+    private mutating func add(_ node: Node) {
+        if requirements.images.areMet(by: node) { hasNodeForImages = true }
+        if !node.ready || node.unschedulable {
+            if unavailableMatch == nil, requirements.mismatch(with: node, afterMaintenance: true) == nil {
+                unavailableMatch = node.name
+            }
+            return record(.unavailable)
+        }
+        switch requirements.mismatch(with: node) {
+        case .nodeSelector:
+            let missing = pod.nodeSelector.filter { node.labels[$0.key] != $0.value }
+            record(.labels, missing.map { "\($0.key)=\($0.value)" })
+        case .nodeAffinity: record(.excluded)
+        case .topologyKey(let key): record(.topologyKeys, [key])
+        case .taint(let taint): record(.taints, [taint.text])
+        case .features: record(.features, pod.features)
+        case .images(let needs): record(.images, [needs.text])
+        case .volume: record(.volumes)
+        case nil: break
+        }
+    }
+
+    private mutating func record(_ kind: Kind, _ more: [String] = []) {
+        counts[kind, default: 0] += 1
+        details[kind, default: []].formUnion(more)
+    }
+
+    var reason: UnschedulableReason {
+        let reasons: [LocalizableMessage] = Kind.allCases.compactMap { kind in
+            counts[kind].map { "\($0, "node") \(text(kind))" }
+        }
+        let which: LocalizableMessage = reasons.isEmpty ? "there is none" : reasons.joined(separator: "; ")
+        return UnschedulableReason(rule: .pinnedPod, why: "can run on no other node: \(which)", fix: fix)
+    }
+
+    /// Describes the nodes with this kind of mismatch. The text is the last part of a sentence.
+    private func text(_ kind: Kind) -> LocalizableMessage {
+        switch kind {
+        case .unavailable: "not Ready, or \(wording.cordoned)"
+        case .labels: "without the label \(list(kind)) it asks for"
+        case .excluded: wording.excludedNodesText
+        case .topologyKeys: "without the label \(list(kind)) of its topology spread"
+        case .taints: "with a taint it does not tolerate: \(list(kind))"
+        case .features: "that do not declare \(list(kind))"
+        case .images: "where it never starts without \(list(kind))"
+        case .volumes: "from where its volumes cannot be reached"
+        }
+    }
+
+    private var fix: LocalizableMessage {
+        guard let unavailableMatch else { return fixForOthers }
+        return "bring \(unavailableMatch) back to service first" + (counts.count == 1 ? "" : ", or \(fixForOthers)")
+    }
+
+    /// The most useful advice for making the pod schedulable on another node. Cordoned and NotReady nodes are not
+    /// considered here.
+    private var fixForOthers: LocalizableMessage {
+        if !hasNodeForImages, !requirements.images.isEmpty, !isTiedToHost { return fixForImages }
+        switch Kind.allCases.first(where: { $0 != .unavailable && counts[$0] != nil }) {
+        case .labels: return fixForLabels
+        case .excluded: return wording.nodeAffinityFix
+        case .topologyKeys: return "give the other nodes the label \(list(.topologyKeys))"
+        case .taints: return "add a node without the taint, or let the pod tolerate it\(ownerHint)"
+        case .features: return "upgrade another node that it may run on first"
+        case .images: return "add a node with \(list(.images))"
+        case .volumes: return "add a node from where they can be reached"
+        case .unavailable, nil:
+            return counts[.unavailable] == nil ? "add a node" : "bring another node back to service first"
+        }
+    }
+
+    private var isTiedToHost: Bool {
+        details[.labels, default: []].contains { $0.hasPrefix("kubernetes.io/hostname=") }
+    }
+
+    /// The advice if no other node can run the pod's images. Changing labels, taints or selectors would not help.
+    private var fixForImages: LocalizableMessage {
+        let labels = details[.labels, default: []].filter { !$0.hasPrefix("kubernetes.io/os=") }.sorted()
+        return "add another node with \((labels + [requirements.images.text]).joined(separator: " and "))"
+    }
+
+    /// The advice if other nodes lack labels that the pod requires. For hardware labels, it suggests adding a node,
+    /// because they cannot be copied.
+    private var fixForLabels: LocalizableMessage {
+        let facts = details[.labels, default: []].filter { label in
+            UserDefinedNodeMetadata.isMachineSpecific(label: String(label.prefix { $0 != "=" }))
+        }
+        if isTiedToHost { return fixForHost }
+        if facts.isEmpty { return "give another node the label, or take it out of the pod's nodeSelector\(ownerHint)" }
+        return "add another node with \(facts.sorted().joined(separator: ", "))"
+    }
+
+    private var fixForHost: LocalizableMessage {
+        // A Ceph OSD cannot move, because its data is on a disk of its node.
+        if pod.labels["app"] == "rook-ceph-osd" {
+            if nodeReturnsToService {
+                return "let Rook see to it: its operator lets the storage pods of one node go together"
+            }
+            return "remove the OSD from Ceph first: mark it out, and purge it once its data has moved"
+        }
+        if let workloadOwner {
+            return
+                "let its operator move it: change where it may run in the \(workloadOwner.kind) \(workloadOwner.name)"
+        }
+        return "take kubernetes.io/hostname out of the pod's nodeSelector, if it can run elsewhere"
+    }
+
+    /// A hint to change the pod template in the workload's owner, such as a custom resource.
+    private var ownerHint: LocalizableMessage {
+        workloadOwner.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
+    }
+
+    private func list(_ kind: Kind) -> String { details[kind, default: []].sorted().joined(separator: ", ") }
+}
+
+extension Taint {
+    /// The taint in the syntax of `kubectl taint`.
+    var text: String { "\(key)\(value.isEmpty ? "" : "=\(value)"):\(effect.rawValue)" }
+}

@@ -1,0 +1,114 @@
+import ClusterModel
+import Planning
+
+/// The pods that the scheduler has placed on a cordoned node, because they tolerate the cordon. If evicted again, they
+/// would come back again.
+///
+/// Such pods stay on the node like DaemonSet pods, and are unavailable during its maintenance. The maintenance starts
+/// only when their disruption budgets allow that.
+struct PodsRescheduledOntoCordonedNode: Sendable {
+    /// The UIDs of all evictable pods that were seen on the node.
+    var seen: Set<String>
+    /// The UIDs of the pods that arrived after the cordon and tolerate it.
+    var staying: Set<String> = []
+}
+
+/// A pod that the run has evicted from a node.
+struct EvictedPod: Sendable {
+    var pod: PodID
+    var at: Instant
+    /// The time when the node was uncordoned after the eviction. Nil while it is cordoned.
+    var uncordonedAt: Instant?
+
+    /// The tolerance for clock skew between the cluster and the computer that runs Evenkeel.
+    private static let clockTolerance: Duration = .seconds(5)
+
+    /// True if the pod `other` replaces this evicted pod, and was created while the node was cordoned. The result is a
+    /// guess, based on the pods' names and timestamps.
+    func isReplaced(by other: Pod) -> Bool {
+        guard other.id.namespace == pod.namespace, Self.namePrefix(of: other.id) == Self.namePrefix(of: pod) else {
+            return false
+        }
+        guard let since = other.readySince else { return !other.ready && uncordonedAt == nil }
+        return since + Self.clockTolerance >= at && uncordonedAt.map { since <= $0 } ?? true
+    }
+
+    /// Returns the pod's name without the unique suffix that its controller has added.
+    private static func namePrefix(of pod: PodID) -> Substring {
+        pod.name.lastIndex(of: "-").map { pod.name[..<$0] } ?? pod.name[...]
+    }
+}
+
+extension RunStateMachine {
+    mutating func trackReturnedPods() {
+        for node in currentWave?.nodes ?? [] { trackReturnedPods(on: node) }
+    }
+
+    mutating func trackReturnedPods(on node: String) {
+        guard let progress = nodes[node], progress.isCordoned, [.draining, .inMaintenance].contains(progress.phase)
+        else {
+            returnedPods[node] = nil
+            return
+        }
+        // If the watch on the cluster is down, keep the recorded list of each node's pods unchanged. When the watch
+        // works again, that list shows which pods have arrived in the meantime.
+        guard let cluster else { return }
+        let pods = cluster.pods(on: node).filter(\.isEvictable)
+        guard returnedPods[node] != nil else {
+            // A pod that tolerates the cordon might have returned here before the run was resumed. Recognize such pods
+            // by the evictions in the journal.
+            let staying = pods.filter { hasComeBack($0, to: node) }
+            returnedPods[node] = PodsRescheduledOntoCordonedNode(
+                seen: Set(pods.map(\.uid)),
+                staying: Set(staying.map(\.uid))
+            )
+            return
+        }
+        for pod in pods where returnedPods[node]?.seen.insert(pod.uid).inserted == true && pod.toleratesCordon {
+            returnedPods[node]?.staying.insert(pod.uid)
+        }
+    }
+
+    private func hasComeBack(_ pod: Pod, to node: String) -> Bool {
+        pod.toleratesCordon && nodes[node]?.leaving[pod.uid] == nil
+            && evictedPods[node, default: []].contains { $0.isReplaced(by: pod) }
+    }
+
+    /// Remembers a node's evicted pods until the node is verified, to recognize replacements that come back to it.
+    mutating func trackEviction(_ event: RunEvent, at instant: Instant) {
+        switch event {
+        case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
+            evictedPods[node, default: []].append(EvictedPod(pod: pod, at: instant))
+        case .uncordoned(let node):
+            for index in evictedPods[node, default: []].indices where evictedPods[node]?[index].uncordonedAt == nil {
+                evictedPods[node]?[index].uncordonedAt = instant
+            }
+        case .verified(let node): evictedPods[node] = nil
+        default: break
+        }
+    }
+
+    /// True if the pod was scheduled to the cordoned node because it tolerates the cordon. The drain does not evict
+    /// such a pod. False for a terminating pod, which the drain waits for.
+    func staysWithNode(_ pod: Pod) -> Bool {
+        guard !pod.terminating, let node = pod.node else { return false }
+        return returnedPods[node]?.staying.contains(pod.uid) == true
+    }
+
+    /// Returns how many pods still have to leave the node before its maintenance. Nil while the watch on the cluster is
+    /// down.
+    package func podsToLeave(_ node: String) -> Int? {
+        cluster?.pods(on: node).count { $0.isEvictable && !staysWithNode($0) }
+    }
+
+    /// Returns, by UID, the pods that are down because their node is in maintenance. These pods tolerate the cordon,
+    /// and so have stayed on the node. The cluster might still show them as healthy.
+    func podsDownWithNodes(_ cluster: WatchedClusterCache) -> [String: PodID] {
+        var pods: [String: PodID] = [:]
+        for (node, progress) in nodes where progress.isCordoned {
+            guard [.inMaintenance, .verifying, .returning].contains(progress.phase) else { continue }
+            for pod in cluster.pods(on: node) where pod.isEvictable && pod.toleratesCordon { pods[pod.uid] = pod.id }
+        }
+        return pods
+    }
+}

@@ -1,0 +1,154 @@
+extension PolicySettingDefinition {
+    /// All policy options, in the order of the help. To add an option, add a property to ``PolicySettings`` and a row
+    /// here.
+    package static let table: [PolicySettingDefinition] = [
+        PolicySettingDefinition(
+            "maxOut",
+            \.maxOut,
+            .nodeLimit,
+            Flag("max-out", of: [.plan], "How many nodes may be unavailable at once, for example 3 or 10%.")
+        ),
+        PolicySettingDefinition(
+            "perZone",
+            \.maxOutPerZone,
+            PolicyValueParser.nodeLimit.optional(),
+            only: (.withZones, unless: nil),
+            Flag(
+                "per-zone",
+                of: [.plan],
+                "How many nodes of one zone may be unavailable at once, for example 2 or 25% of the zone."
+            )
+        ),
+        PolicySettingDefinition(
+            "pools",
+            \.pools,
+            .pools,
+            Flag(
+                "pool",
+                of: [.plan],
+                value: "selector=limit",
+                "How many nodes with these labels may be unavailable at once, for example pool=gpu=1 or '!spot=20%'. "
+                    + "May be given several times, in addition to those in the settings file."
+            )
+        ),
+        PolicySettingDefinition(
+            "oneZoneAtATime",
+            \.oneZoneAtATime,
+            .toggle,
+            only: (.withZones, unless: false),
+            Flag("one-zone-at-a-time", of: [.plan], "Keep all nodes of a wave in one zone.")
+        ),
+        PolicySettingDefinition(
+            "defaultBudget",
+            \.defaultBudget,
+            .defaultBudget,
+            Flag(
+                "default-budget",
+                of: [.plan, .drain],
+                "How many pods of a workload without a PodDisruptionBudget may be down at once: none, N or N%."
+            )
+        ),
+        PolicySettingDefinition(
+            "canary",
+            \.canary,
+            .canary,
+            Flag(
+                "canary",
+                of: [.plan],
+                value: "nodes[:soak]",
+                "How many workers to start with, and how long to watch them before the rest starts, for example 1 or "
+                    + "2:10m; or none."
+            )
+        ),
+        PolicySettingDefinition(
+            "jobs",
+            \.jobs,
+            .jobs,
+            only: (.withJobs, unless: .evict),
+            Flag(
+                "jobs",
+                of: [.plan, .drain],
+                value: "evict|wait|never",
+                "What to do with the pods of Jobs: evict, wait:DURATION, or never (skip nodes with running Jobs)."
+            )
+        ),
+        PolicySettingDefinition("skip", \.skippedNodes, .nodeNames),
+        PolicySettingDefinition(
+            "steering",
+            \.taintsWaitingNodes,
+            .toggle,
+            only: (.kubernetes, unless: false),
+            Flag("steering", of: [.plan], "Ask the scheduler to avoid nodes that still wait for maintenance.")
+        ),
+        PolicySettingDefinition(
+            "rebalance",
+            \.rebalance,
+            .toggle,
+            only: (.kubernetes, unless: false),
+            Flag("rebalance", of: [.plan], "After the last node, move some pods from full nodes to emptier ones.")
+        ),
+        PolicySettingDefinition("startFirst", \.startFirst, .toggle, only: (.kubernetes, unless: false)),
+        PolicySettingDefinition("pullImages", \.pullImages, .toggle),
+        PolicySettingDefinition("waivers", \.waivers, .waivers),
+        PolicySettingDefinition(
+            "maxFailures",
+            \.maxFailures,
+            .count,
+            Flag("max-failures", of: [.run], "Start no more nodes after this many have failed.")
+        ),
+        PolicySettingDefinition(
+            "onFailure",
+            \.onFailure,
+            .choice,
+            Flag(
+                "on-failure",
+                of: [.run],
+                "hold: a failed node stays cordoned for you to inspect; undo: its steps are rolled back first."
+            )
+        ),
+        PolicySettingDefinition(
+            "onDrift",
+            \.onDrift,
+            .choice,
+            Flag(
+                "on-drift",
+                of: [.run],
+                "What to do if the cluster has changed since the plan was made: replan the rest, or halt."
+            )
+        ),
+        PolicySettingDefinition(
+            "pace",
+            \.pace,
+            .choice,
+            Flag(
+                "pace",
+                of: [.run],
+                "eager: a node starts as soon as it is proven safe and within the limits; "
+                    + "wave: a wave starts once the one before is done."
+            )
+        ),
+        PolicySettingDefinition(
+            "drainAhead",
+            \.drainAhead,
+            .drainAhead,
+            Flag(
+                "drain-ahead",
+                of: [.run],
+                "How many more nodes may be drained while --max-out nodes are in maintenance, for example 2 or 3%; "
+                    + "with --pace eager only."
+            )
+        ),
+        PolicySettingDefinition("podsAtOnce", \.maxConcurrentEvictions, PolicyValueParser.count.optional(orNone: true)),
+        PolicySettingDefinition(
+            "onWindowClose",
+            \.onWindowClose,
+            .choice,
+            Flag(
+                "on-window-close",
+                of: [.run],
+                "What to do with nodes in maintenance when a window closes: finish them, or pause them after their "
+                    + "current step until the next window."
+            )
+        ),
+    ]
+}

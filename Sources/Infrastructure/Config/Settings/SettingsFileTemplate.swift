@@ -1,0 +1,126 @@
+package import ClusterModel
+
+/// The first settings file for a cluster, which `evenkeel init` writes.
+package struct SettingsFileTemplate: Sendable {
+    private let name: String
+    private let nodeZones: [String]
+    private let timeZone: String
+    /// The path of the kubeconfig file, if the user gave one.
+    package var kubeconfig: String?
+    package var context: String?
+    package var swarmManagers: String?
+    /// The SSH user for the nodes, if the user gave one.
+    package var user: String?
+    package var port: Int?
+    package var identity: String?
+    package var knownHosts: String?
+    package var jumps: [String] = []
+    /// The SSH settings that differ from the general ones, by the name of the node or machine.
+    package var nodes: [String: NodeSSHSettings] = [:]
+    package var machines: [NonNodeControlPlaneMachine] = []
+    /// Hosts that might be machines that are no Nodes, or just second addresses of cluster nodes. The settings file
+    /// lists them commented out.
+    package var unconfirmedMachines: [NonNodeControlPlaneMachine] = []
+
+    /// Creates the initial settings for a cluster.
+    ///
+    /// - Parameters:
+    ///   - name: the cluster's name in plans and reports.
+    ///   - nodeZones: the zones of the nodes, sorted.
+    ///   - timeZone: the local time zone.
+    package init(name: String, nodeZones: [String], timeZone: String) {
+        (self.name, self.nodeZones, self.timeZone) = (name, nodeZones, timeZone)
+    }
+
+    /// The file's content, with explanatory comments.
+    package var text: String {
+        let parts = [
+            ["# Settings of Evenkeel, written by `evenkeel init`.", "# Every key is in docs/evenkeel.example.yaml."],
+            ["# The name in plans and reports.", "cluster: \(Self.yamlScalar(name))"], connectionLines, sshLines,
+            nodeLines, machineLines, policyLines,
+            ["# Start new nodes only in your maintenance window:", "# windows: [\"Sat 01:00-05:00 \(timeZone)\"]"],
+        ]
+        return parts.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
+    }
+
+    // MARK: Sections
+
+    private var connectionLines: [String] {
+        if let managers = swarmManagers {
+            let names = managers.split(separator: ",").map { Self.yamlScalar(String($0)) }.joined(separator: ", ")
+            return ["swarm:", "  via: [\(names)]"]
+        }
+        let keys = [("kubeconfig", kubeconfig), ("context", context)].compactMap { key, value in
+            value.map { "  \(key): \(Self.yamlScalar($0))" }
+        }
+        return keys.isEmpty ? [] : ["kubernetes:"] + keys
+    }
+
+    private var sshLines: [String] {
+        var keys = [("user", user), ("identity", identity), ("knownHosts", knownHosts)].compactMap {
+            key,
+            value in
+            value.map { "  \(key): \(Self.yamlScalar($0))" }
+        }
+        if let port { keys.append("  port: \(port)") }
+        if !jumps.isEmpty { keys.append("  jump: [\(jumps.map(Self.yamlScalar).joined(separator: ", "))]") }
+        if keys.isEmpty {
+            return ["# Evenkeel logs in to a node as `ssh NODE` does. To change that:", "# ssh:", "#   user: ops"]
+        }
+        return ["# How Evenkeel logs in to the nodes.", "ssh:"] + keys
+    }
+
+    private var nodeLines: [String] {
+        if nodes.isEmpty { return [] }
+        let entries = nodes.sorted { $0.key < $1.key }.flatMap { name, ssh in
+            let values = [
+                ("host", ssh.host.map(Self.yamlScalar)), ("port", ssh.port.map { "\($0)" }),
+                ("user", ssh.user.map(Self.yamlScalar)), ("identity", ssh.identity.map(Self.yamlScalar)),
+                ("jump", ssh.jump.map { "[\($0.map(Self.yamlScalar).joined(separator: ", "))]" }),
+            ]
+            let keys = values.compactMap { key, value in value.map { "\(key): \($0)" } }
+            return ["  - match: {name: \(Self.yamlScalar(name))}", "    ssh: {\(keys.joined(separator: ", "))}"]
+        }
+        return ["# From the Ansible inventory.", "nodes:"] + entries
+    }
+
+    private var machineLines: [String] {
+        func section(_ machines: [NonNodeControlPlaneMachine]) -> [String] {
+            let entries = machines.map {
+                "  - {name: \(Self.yamlScalar($0.name)), address: \(Self.yamlScalar($0.address)), role: \($0.role.rawValue)}"
+            }
+            return ["machines:"] + entries
+        }
+        if !machines.isEmpty { return ["# Machines of the control plane that are no Nodes."] + section(machines) }
+        if unconfirmedMachines.isEmpty { return [] }
+        let advice = "# No Node has these addresses. If they are machines of their own, remove the # below."
+        return [advice] + section(unconfirmedMachines).map { "# \($0)" }
+    }
+
+    private var policyLines: [String] {
+        var lines = [
+            "policy:", "  # How many nodes may be out of service at the same time: a number, or a share such as 10%.",
+            "  maxOut: 1",
+            "  # How many pods of a workload may be away at the same time if it has no PodDisruptionBudget.",
+            "  defaultBudget: 1",
+        ]
+        if nodeZones.count > 1 {
+            lines += [
+                "  # Your nodes are in \(nodeZones.count) zones: \(nodeZones.joined(separator: ", ")). With true, only one zone has nodes out of service.",
+                "  oneZoneAtATime: false",
+            ]
+        }
+        return lines
+    }
+
+    /// Formats a YAML scalar. Quotes it if YAML could read it as something other than text.
+    private static func yamlScalar(_ text: String) -> String {
+        let isPlain =
+            text.first?.isLetter == true && text.allSatisfy { $0.isLetter || $0.isNumber || "@._-/".contains($0) }
+            && !["true", "false", "yes", "no", "on", "off", "null"].contains(text.lowercased())
+        if isPlain || (text.hasPrefix("/") && text.allSatisfy { $0.isLetter || $0.isNumber || "._-/".contains($0) }) {
+            return text
+        }
+        return "'\(text.replacing("'", with: "''"))'"
+    }
+}

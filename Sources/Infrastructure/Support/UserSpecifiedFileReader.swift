@@ -1,0 +1,58 @@
+package import Foundation
+import Synchronization
+
+/// An input file that the user has named. The file can be a pipe, as in `<(sops -d site.enc.yaml)`, so that secrets
+/// need not be stored on disk.
+package enum UserSpecifiedFileReader {
+    /// The maximum size in bytes of a hand-written input file. Real files are far smaller than this limit.
+    package static let defaultMaxBytes = 64 << 20
+    /// The maximum size in bytes of a plan or a history file.
+    package static let largeMaxBytes = 4 << 30
+
+    /// The cached contents of pipes, by path. A pipe can be read only once, but a command might need its content again.
+    private static let pipes = Mutex<[String: Data]>([:])
+
+    /// Reads the whole file. Nil if the file does not exist.
+    ///
+    /// - Parameters:
+    ///   - path: `-` means standard input if `takesInput` is true.
+    ///   - limit: the maximum size in bytes, so that an endless file cannot fill the memory.
+    /// - Throws: ``UserError`` if the file cannot be read, or is too large.
+    package static func contents(
+        of path: String,
+        takesInput: Bool = false,
+        limit: Int = defaultMaxBytes
+    ) throws(UserError) -> Data? {
+        if let known = pipes.withLock({ $0[path] }) { return known }
+        let isInput = takesInput && path == "-"
+        let descriptor = isInput ? dup(0) : open(path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else {
+            if errno == ENOENT || errno == ENOTDIR { return nil }
+            throw UserError("\(path): cannot be read (\(String(cString: strerror(errno))))")
+        }
+        defer { close(descriptor) }
+        let data = try content(descriptor, path, limit)
+        var status = stat()
+        if fstat(descriptor, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
+            pipes.withLock { $0[path] = data }
+        }
+        return data
+    }
+
+    private static func content(_ descriptor: Int32, _ path: String, _ limit: Int) throws(UserError) -> Data {
+        var data = Data()
+        var part = [UInt8](repeating: 0, count: 1 << 16)
+        while true {
+            let count = read(descriptor, &part, part.count)
+            if count == 0 { return data }
+            if count < 0 {
+                if errno == EINTR { continue }
+                throw UserError("\(path): cannot be read (\(String(cString: strerror(errno))))")
+            }
+            data.append(contentsOf: part[..<count])
+            if data.count > limit {
+                throw UserError("\(path): is longer than \(limit >> 20) MiB: is it the right file?")
+            }
+        }
+    }
+}

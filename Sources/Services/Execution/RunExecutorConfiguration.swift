@@ -1,0 +1,157 @@
+import BackendAPI
+package import ClusterModel
+package import Config
+package import Rollout
+
+/// Everything a run needs to know before it begins.
+package struct RunExecutorConfiguration: Sendable {
+    package var run: RunMetadata
+    package var spec: RunStateMachineConfiguration
+    package var jobs: [String: NodePlaybookSteps]
+    /// The playbook steps that run once instead of on every node, grouped by where they run.
+    package var onceJobs: [NodePlaybookSteps] = []
+    /// The time after which the Lease expires unless it is renewed.
+    package var leaseDuration: Duration
+    /// The user and the process that start or resume the run. They are written to the journal in a `sessionStarted` event. If
+    /// nil, no such event is written.
+    package var session: RunStartOrResumeRecord?
+    /// True to abort the run instead of continuing it.
+    package var abortsRun: Bool
+    /// The holder name that this process writes into the Lease. It is unique to this computer and its journal, and
+    /// defaults to the run's ID.
+    package var holder: String
+    /// The run's metadata and plan, as they are stored in the cluster. To save space, the stored plan omits the parts
+    /// that can be computed again.
+    package var storedRun: RunMetadata
+    package var gates: [HealthGateSettings]
+    /// True if this process continues a run that another computer was executing.
+    package var takesOver: Bool
+    /// The nodes that Evenkeel cannot reach or use now, each with the reason. The run skips these nodes.
+    package var unreachableNodes: [String: String]
+    /// A node that this process has found to be powered off. `proof` describes how the process has found that out.
+    package var poweredOffNode: (node: String, proof: String)?
+    /// True if the run should regularly find out and show why each node is waiting. False in a simulation.
+    package var showsWaitReasons: Bool
+
+    package init(
+        run: RunMetadata,
+        spec: RunStateMachineConfiguration,
+        jobs: [String: NodePlaybookSteps],
+        leaseDuration: Duration = .seconds(30),
+        session: RunStartOrResumeRecord? = nil,
+        abortsRun: Bool = false,
+        holder: String? = nil,
+        takesOver: Bool = false,
+        storedPlan: String? = nil,
+        gates: [HealthGateSettings] = [],
+        unreachableNodes: [String: String] = [:],
+        poweredOffNode: (node: String, proof: String)? = nil,
+        showsWaitReasons: Bool = true
+    ) {
+        self.showsWaitReasons = showsWaitReasons
+        self.poweredOffNode = poweredOffNode
+        self.unreachableNodes = unreachableNodes
+        self.gates = gates
+        self.holder = holder ?? run.id
+        self.takesOver = takesOver
+        storedRun =
+            storedPlan.map { plan in
+                var stored = run
+                stored.plan = plan
+                return stored
+            } ?? run
+        self.session = session
+        self.abortsRun = abortsRun
+        self.run = run
+        self.spec = spec
+        self.jobs = jobs
+        self.leaseDuration = leaseDuration
+    }
+}
+
+/// The playbook steps for one node, and how to reach its machine.
+package struct NodePlaybookSteps: Sendable {
+    package var target: NodeSSHTarget
+    /// The script that checks whether the node needs maintenance. Nil if the node is maintained without such a check.
+    package var needed: String?
+    /// The playbook's scripts that check the node before a run begins.
+    package var preflight: [PlaybookStep] = []
+    /// The steps that run before the node is cordoned.
+    package var preparations: [PlaybookStep]
+    package var steps: [PlaybookStep]
+    package var variables: [String: String]
+    package var rebootTimeout: Duration
+    /// False if the whole playbook runs on the local computer. Evenkeel then never logs in to the node.
+    package var usesSSH = true
+
+    package init(
+        target: NodeSSHTarget,
+        needed: String? = nil,
+        preparations: [PlaybookStep] = [],
+        steps: [PlaybookStep],
+        variables: [String: String],
+        rebootTimeout: Duration = Playbook.defaultRebootTimeout
+    ) {
+        self.target = target
+        self.needed = needed
+        self.preparations = preparations
+        self.steps = steps
+        self.variables = variables
+        self.rebootTimeout = rebootTimeout
+    }
+
+    /// True if the playbook runs anything before the node is cordoned.
+    package var hasPreparation: Bool { needed != nil || !preparations.isEmpty }
+
+    /// True if the playbook runs anything on the node.
+    package var hasWork: Bool { hasPreparation || !steps.isEmpty }
+
+    /// Returns the environment variables for playbook scripts. In an upgrade through several versions, they name the
+    /// current wave's target version.
+    package func variables(towards version: Version?, from present: Version?) -> [String: String] {
+        guard let version else { return variables }
+        var own = [ScriptEnvironmentVariables.targetVersionName: "\(version)"]
+        if let present { own[ScriptEnvironmentVariables.fromVersionName] = "\(present)" }
+        return variables.merging(own) { _, own in own }
+    }
+}
+
+/// An error that makes the Evenkeel process stop executing a run at once. The process skips the steps of a normal halt.
+package enum FatalRunError: Error, Hashable, Sendable {
+    /// Another run holds the Lease.
+    case leaseHeld(by: String, renewed: Instant?)
+    /// Another computer has taken this run over and continued it.
+    case takenOver(by: String, at: Instant?)
+    /// The local journal is incomplete. The copy of the run's state in the cluster has events that are missing in the
+    /// journal.
+    case journalTruncated(keptAt: Instant)
+    /// The run state that is stored in the cluster cannot be read. A newer Evenkeel release might have continued this
+    /// run and written that state.
+    case unreadableCopy
+    /// This run has lost the Lease, and has stopped at once.
+    case leaseLost(to: String)
+}
+
+extension FatalRunError: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .leaseHeld(let holder, let renewed):
+            let when = renewed.map { ", renewed at \($0)" } ?? ""
+            return "the cluster is taken by \(holder)\(when): wait until it ends, or until its lease runs out"
+        case .takenOver(let who, let instant):
+            let when = instant.map { " at \($0)" } ?? ""
+            return "this run was taken over by \(who)\(when), and what is recorded here is not its latest state: "
+                + "nothing was changed; take it back with `evenkeel resume --from-cluster`"
+        case .journalTruncated(let instant):
+            return "the record on this machine ends before \(instant), when the cluster was told more of this run: "
+                + "was journal.sqlite-wal deleted or not copied, or was the run resumed from a copy of this folder? "
+                + "Nothing was changed; "
+                + "continue with `evenkeel resume --from-cluster --state-dir EMPTY-FOLDER`"
+        case .unreadableCopy:
+            return
+                "the cluster keeps a copy of a run that this release cannot read, so another machine may have continued "
+                + "this run: nothing was changed; use the newest release of Evenkeel that works on this cluster"
+        case .leaseLost(let holder): return LeaseWriteGuard.lossMessage(to: holder)
+        }
+    }
+}

@@ -1,0 +1,331 @@
+import BackendAPI
+package import ClusterModel
+import Foundation
+package import Planning
+package import Rollout
+import Support
+
+/// The copy of a run's state that is stored in the cluster. With this copy, Evenkeel on another computer can continue
+/// the run.
+package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
+    /// The run's metadata and plan. The stored plan omits the predicted pod placements and the findings, because both
+    /// can be computed again.
+    package var run: RunMetadata
+    /// Identifies the computer that wrote this state to the cluster. The value is that computer's holder name in the
+    /// Lease.
+    package var holder: String
+    /// The user who executes the run, as `USER@HOST`. To identify the computer, use `holder`.
+    package var user: String
+    package var savedAt: Instant
+    /// An ID that changes each time another computer takes the run over. The ID comes from the journal of the computer
+    /// that wrote this state.
+    package var ownershipID: String?
+    /// The IDs of earlier runs that have ended. The list keeps a computer with an outdated journal from resuming them.
+    package var ended: [String]?
+    /// The run's current waves. They differ from the plan's waves if Evenkeel has planned the remaining nodes again
+    /// during the run.
+    var waves: [PlannedWave]?
+    /// True if the waves differ from those of the plan.
+    var isReplanned: Bool?
+    /// The finished waves, in the format of `RunCheckpoint`.
+    var finishedWaves: [[String]]?
+    /// The healthy pods of each workload at the start of the current wave. The format is `KIND NAMESPACE NAME HEALTHY
+    /// WAITING`. During the observation after a canary wave, the canary wave's counts are kept.
+    var baseline: [String]?
+    /// The run's events since the last finished wave. In the JSON, their healthy pod counts are stored in `baseline`
+    /// instead.
+    var events: [TimestampedRunEvent]
+
+    package init(run: RunMetadata, holder: String, user: String, savedAt: Instant) {
+        self.run = run
+        self.holder = holder
+        self.user = user
+        self.savedAt = savedAt
+        events = []
+    }
+
+    /// True if the run has finished or was aborted.
+    package var isOver: Bool { events.contains { [.finished, .aborted].contains($0.event) } }
+
+    /// True if this Lease holder wrote the state to the cluster. A holder name identifies one computer and its journal.
+    package func isWritten(by holder: String) -> Bool {
+        self.holder == holder || self.holder == Self.legacyName(of: holder)
+    }
+
+    /// Returns the Lease holder name as the first Evenkeel releases wrote it, without leading zeros: `a` for the byte
+    /// `0a`.
+    private static func legacyName(of holder: String) -> String {
+        let digits = Array(holder.suffix(8))
+        guard digits.count == 8, digits.allSatisfy(\.isHexDigit) else { return holder }
+        let bytes = stride(from: 0, to: 8, by: 2).map { location in
+            digits[location] == "0" ? String(digits[location + 1]) : String(digits[location...location + 1])
+        }
+        return holder.dropLast(8) + bytes.joined()
+    }
+
+    /// True if `journal` is the journal that last executed the run. Renaming its folder or host makes no difference.
+    ///
+    /// - Throws: `FatalRunError.journalTruncated` if the cluster has newer events. For example, a copy of the folder
+    ///   continued the run.
+    package func isLatest(in journal: any RunJournal) async throws -> Bool {
+        guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
+        // Each event goes to the journal first, and then to the cluster. So a complete journal has an event at
+        // `savedAt`.
+        guard try await journal.events(of: run.id).contains(where: { $0.at == savedAt }) else {
+            throw FatalRunError.journalTruncated(keptAt: savedAt)
+        }
+        return true
+    }
+
+    private static let maxEndedRuns = 20
+
+    /// The IDs of the latest runs that have ended. Includes this run if it has ended.
+    package var endedRuns: [String] {
+        Array(((ended ?? []) + (isOver ? [run.id] : [])).suffix(Self.maxEndedRuns))
+    }
+
+    /// Returns a copy of this state with the current waves of the run.
+    ///
+    /// - Parameter planned: the run's original waves.
+    package func withWaves(of stateMachine: RunStateMachine, planned: [Wave]) -> RunStateStoredInCluster {
+        var copy = self
+        let waves = stateMachine.spec.waves.map(PlannedWave.init)
+        copy.waves = waves
+        copy.isReplanned = waves != planned.map(PlannedWave.init)
+        // While the canary nodes are being observed, store the pod counts from the start of the canary wave. The run
+        // compares with those counts.
+        if stateMachine.soakEnd != nil {
+            copy.baseline = stateMachine.healthyPodsAtWaveStart.sorted { $0.key < $1.key }
+                .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
+        }
+        return copy
+    }
+
+    /// Returns a copy with the events of the checkpoint.
+    package func withCheckpoint(_ checkpoint: RunCheckpoint) -> RunStateStoredInCluster {
+        var copy = self
+        (copy.finishedWaves, copy.events) = (checkpoint.finishedWaves, checkpoint.recentEvents)
+        return copy
+    }
+
+    package init(text: String) throws {
+        self = try JSONDecoder().decode(Self.self, from: Data(text.utf8))
+        let all = allNodes
+        for index in events.indices { events[index].event.restoreNodeNames(all) }
+        guard let baseline, let index = events.lastIndex(where: \.event.isAdmission) else { return }
+        events[index].event.healthyPodCounts = baseline.compactMap(WorkloadHealth.init(compactText:))
+        self.baseline = nil
+    }
+
+    package func text() throws -> String {
+        var copy = self
+        if let index = events.lastIndex(where: \.event.isAdmission) {
+            copy.baseline = events[index].event.healthyPodCounts.map(\.compactText)
+            copy.events[index].event.healthyPodCounts = []
+        }
+        let all = allNodes
+        for index in copy.events.indices { copy.events[index].event.dropNodeNames(all) }
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        return String(decoding: try encoder.encode(copy), as: UTF8.self)
+    }
+
+    private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }
+
+    /// True if another computer needs this event to take over the run, so that it can undo the work or avoid repeating
+    /// it.
+    static func mustStore(_ event: RunEvent) -> Bool {
+        switch event {
+        // Not stored, because a computer that takes over can safely repeat these actions.
+        case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .nodeStartsPaused, .prepared: false
+        // Not needed: after a takeover, the new computer checks the node itself.
+        case .nodeNotReady, .nodeReadyAgain, .podStarted: false
+        case .stepNotice, .stepRetried: false
+        default: true
+        }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case run, holder
+        case user = "who"
+        case savedAt
+        case ownershipID = "term"
+        case ended, waves, isReplanned
+        case finishedWaves = "past"
+        case baseline, events
+    }
+}
+
+extension RunEvent {
+    /// True if this is the last event of an Evenkeel process: the process does nothing more for the run afterwards.
+    fileprivate var endsProcess: Bool {
+        switch self {
+        case .finished, .halted, .aborted: true
+        default: false
+        }
+    }
+
+    fileprivate var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
+
+    /// Drops the node names from a `sessionStarted` event to save space, if all nodes have the same steps. The names
+    /// can be restored from the stored waves.
+    fileprivate mutating func dropNodeNames(_ all: [String]) {
+        guard case .sessionStarted(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else {
+            return
+        }
+        session.steps[0].nodes = []
+        self = .sessionStarted(by: session)
+    }
+
+    fileprivate mutating func restoreNodeNames(_ all: [String]) {
+        guard case .sessionStarted(var session) = self, session.steps.count == 1, session.steps[0].nodes.isEmpty else {
+            return
+        }
+        session.steps[0].nodes = all
+        self = .sessionStarted(by: session)
+    }
+
+    /// The pod counts in a `waveAdmitted` event. Empty for other events.
+    fileprivate var healthyPodCounts: [WorkloadHealth] {
+        get { if case .waveAdmitted(_, let healthy) = self { healthy } else { [] } }
+        set { if case .waveAdmitted(let wave, _) = self { self = .waveAdmitted(wave: wave, healthy: newValue) } }
+    }
+}
+
+extension WorkloadHealth {
+    var compactText: String {
+        "\(workload.kind) \(workload.namespace) \(workload.name) \(healthy)\(waiting.map { " \($0)" } ?? "")"
+    }
+
+    init?(compactText: String) {
+        let parts = compactText.split(separator: " ")
+        guard parts.count >= 4, let healthy = Int(parts[3]) else { return nil }
+        let workload = WorkloadID(kind: String(parts[0]), namespace: String(parts[1]), name: String(parts[2]))
+        self.init(workload: workload, healthy: healthy, waiting: parts.count > 4 ? Int(parts[4]) : nil)
+    }
+}
+
+/// Writes the run's state to the cluster, one write at a time.
+actor InClusterRunStateWriter {
+    private let store: any RunStateStore
+    private let time: any WallClock
+    private var version: String?
+    /// The most recent state that was passed to `save`.
+    private var latest: RunStateStoredInCluster?
+    private var wanted = 0
+    private var saved = 0
+    private var isSaving = false
+    /// The states that were sent since the last confirmed write. The API server might still have stored any of them.
+    private var unconfirmedTexts: Set<String> = []
+    private var waiters: [CheckedContinuation<Void, Never>] = []
+    /// The earliest time for the next write. Nil while writes succeed.
+    private var nextTry: Instant?
+
+    /// The delay between two attempts to write the run's state to the cluster, after a write has failed.
+    private static let retryDelay: Duration = .seconds(60)
+    /// A short request timeout for use after a write of the run's state has failed. The timeout applies until a write
+    /// succeeds again.
+    private static let requestTimeout: Duration = .seconds(5)
+
+    init(_ store: any RunStateStore, time: any WallClock, version: String?) {
+        self.store = store
+        self.time = time
+        self.version = version
+    }
+
+    /// Writes the run's state to the cluster, and waits for the result. A failure pauses the writes for `retryDelay`.
+    ///
+    /// - Throws: `FatalRunError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable` if
+    ///   the write fails; repeated failures do not throw.
+    func save(_ state: RunStateStoredInCluster, after event: RunEvent) async throws {
+        latest = state
+        wanted += 1
+        let mine = wanted
+        while isSaving { await withCheckedContinuation { waiters.append($0) } }
+        if saved >= mine { return }
+        isSaving = true
+        defer {
+            isSaving = false
+            for waiter in waiters { waiter.resume() }
+            waiters = []
+        }
+        // After a failed write, skip further writes until the retry delay has passed. But always try to write the last
+        // event of this process, because no later write will follow.
+        if let nextTry, time.now < nextTry, !event.endsProcess {
+            return try await requireNoOtherWriter()
+        }
+        let target = wanted
+        let wasFailing = nextTry != nil
+        do {
+            try await write(try (latest ?? state).text())
+            saved = target
+            nextTry = nil
+        } catch ClusterAPIError.unreachable(let reason) {
+            nextTry = time.now + Self.retryDelay
+            if !wasFailing { throw ClusterAPIError.unreachable(reason) }
+        }
+    }
+
+    private func write(_ text: String) async throws {
+        let isOurs =
+            if nextTry == nil {
+                try await replaceStoredState(with: text)
+            } else {
+                try await withTimeout { try await self.replaceStoredState(with: text) }
+            }
+        if !isOurs { throw FatalRunError.takenOver(by: "another machine", at: nil) }
+    }
+
+    /// Checks that no other computer has continued the run, by reading the stored state. Reading might still work while
+    /// writes fail.
+    private func requireNoOtherWriter() async throws {
+        let seen: StoredRunState?
+        do {
+            seen = try await withTimeout { [store] in try await store.loadRunState() }
+        } catch let error as ClusterAPIError {
+            DebugLog.dropped(error)
+            return
+        }
+        guard let seen, seen.version != version, !unconfirmedTexts.contains(seen.text) else { return }
+        throw FatalRunError.takenOver(by: "another machine", at: nil)
+    }
+
+    private func withTimeout<Value: Sendable>(
+        _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        let (time, location) = (time, store.location)
+        return try await withThrowingTaskGroup(of: Value.self) { group in
+            defer { group.cancelAll() }
+            group.addTask { try await work() }
+            group.addTask {
+                try await time.sleep(until: time.now + Self.requestTimeout)
+                throw ClusterAPIError.unreachable("\(location): no answer in time")
+            }
+            guard let first = try await group.next() else { throw CancellationError() }
+            return first
+        }
+    }
+
+    /// The maximum number of attempts for one write. An earlier write that the API server applies late can cause a
+    /// conflict.
+    private static let maxAttempts = 8
+
+    /// Replaces the run state in the cluster. Returns false if another process has written it.
+    ///
+    /// A conflict can also come from this process's own earlier write, if the server is slow. The stored text shows who
+    /// wrote it. The holder name does not, because a cloned computer has the same name.
+    private func replaceStoredState(with text: String) async throws -> Bool {
+        unconfirmedTexts.insert(text)
+        for attempt in 1...Self.maxAttempts {
+            if let next = try await store.storeRunState(text, replacing: version) {
+                (version, unconfirmedTexts) = (next, [])
+                return true
+            }
+            let present = try await store.loadRunState()
+            if let present, !unconfirmedTexts.contains(present.text) { return false }
+            version = present?.version
+            DebugLog.retry("store-run-state", attempt: attempt, reason: "write conflict")
+        }
+        throw ClusterAPIError.unreachable("\(store.location): changes faster than it can be written")
+    }
+}

@@ -1,0 +1,68 @@
+package import Planning
+package import Rollout
+import Support
+
+/// The run that a command executes: a new one, or the last one in the journal.
+package struct NewOrResumedRun: Sendable {
+    package var record: RunMetadata
+    package var plan: Plan
+    /// True if no process has started the run before.
+    package var isNew = false
+    /// True if the run has already ended.
+    package var isOver = false
+
+    private init(_ record: RunMetadata, _ plan: Plan, isNew: Bool = false, isOver: Bool = false) {
+        (self.record, self.plan, self.isNew, self.isOver) = (record, plan, isNew, isOver)
+    }
+
+    /// Selects the last run, to resume or abort it.
+    ///
+    /// - Parameter note: receives a message that names the run.
+    /// - Throws: ``UserError`` if there is no unfinished run.
+    package init(resuming last: LatestLocalRunRecord?, note: (String) -> Void) throws {
+        guard let last else {
+            throw UserError(
+                "no run was begun here: begin one with `evenkeel run PLAN`, "
+                    + "or take over the one that is kept in the cluster with `evenkeel resume --from-cluster`"
+            )
+        }
+        if last.isOver {
+            let end = last.isAborted ? "was aborted" : "has come to its end"
+            throw UserError("\(last.record.id) \(end): there is nothing to resume or to abort")
+        }
+        var plan = try ParsedPlanWithRawJSON(of: last.record).plan
+        plan.playbook?.inputs.merge(last.inputs) { _, used in used }
+        note("continues \(last.record.id), which began at \(last.record.startedAt)")
+        self.init(last.record, plan)
+    }
+
+    /// Selects the last run if it has the same plan, and otherwise creates a new run.
+    ///
+    /// - Parameter commands: the resume and abort commands to suggest in the error.
+    /// - Throws: ``UserError`` if the last run has another plan and is unfinished.
+    package init(
+        executing source: ParsedPlanWithRawJSON,
+        after last: LatestLocalRunRecord?,
+        commands: (resume: String, abort: String),
+        new: () -> RunMetadata,
+        note: (String) -> Void
+    ) throws {
+        guard let last, !last.isAborted, !(last.isOver && last.record.plan != source.text) else {
+            self.init(new(), source.plan, isNew: true)
+            return
+        }
+        let id = last.record.id
+        guard last.record.plan == source.text else {
+            throw UserError(
+                "\(id), of another plan, has not come to its end: continue with `\(commands.resume)`, "
+                    + "or give it up with `\(commands.abort)`, before this plan begins"
+            )
+        }
+        note(
+            last.isOver
+                ? "\(id) has carried this plan out: plan again for another round"
+                : "continues \(id), which began at \(last.record.startedAt)"
+        )
+        self.init(last.record, source.plan, isOver: last.isOver)
+    }
+}

@@ -1,0 +1,69 @@
+package import BackendAPI
+import Foundation
+package import Planning
+package import Rollout
+import Support
+
+/// A plan together with the text of its file.
+package struct ParsedPlanWithRawJSON: Sendable {
+    package var plan: Plan
+    package var text: String
+
+    /// Parses the text of a plan file.
+    ///
+    /// - Parameter name: the name of the file, for messages.
+    /// - Throws: ``UserError`` if the text is not a plan.
+    package init(text: String, named name: String) throws {
+        self.text = text
+        do {
+            plan = try JSONDecoder().decode(PlanFile.self, from: Data(text.utf8)).plan()
+        } catch let error as PlanFileError {
+            throw UserError("\(name): \(error)")
+        } catch {
+            let cause = JSONDecodingErrorFormatter.text(of: error, in: text) ?? "is no plan, or not a whole one"
+            throw UserError("\(name): \(cause): correct it, or write the plan with `evenkeel plan … --save FILE`")
+        }
+    }
+
+    /// Restores the real names in a plan that was made from an anonymized snapshot.
+    ///
+    /// - Throws: ``UserError`` if the names belong to another snapshot.
+    package func restored(with names: AnonymizedNameMap) throws -> ParsedPlanWithRawJSON {
+        guard plan.anonymizedAt == names.anonymizedAt else {
+            let snapshot = plan.anonymizedAt.map { "the snapshot of \($0)" } ?? "no anonymous snapshot"
+            throw UserError("the names are those of \(names.anonymizedAt), and the plan was made from \(snapshot)")
+        }
+        var plan = plan
+        // Keep the playbook and `tasks` out of the name replacement. They contain no names from the cluster, and must
+        // not change.
+        (plan.playbook, plan.tasks, plan.anonymizedAt) = (nil, [], nil)
+        var source = try ParsedPlanWithRawJSON(text: names.restoringNames(in: try plan.text()), named: "the plan")
+        (source.plan.playbook, source.plan.tasks) = (self.plan.playbook, self.plan.tasks)
+        source.text = try source.plan.text()
+        return source
+    }
+
+    /// Reads the plan of a run.
+    package init(of run: RunMetadata) throws { try self.init(text: run.plan, named: "the plan of \(run.id)") }
+}
+
+extension Plan {
+    /// Encodes the plan as the content of a plan file.
+    package func text() throws -> String {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+        return String(decoding: try encoder.encode(PlanFile(self)), as: UTF8.self)
+    }
+
+    /// The plan's text for storing in the cluster. Omits pod placements and findings, because they are computed again
+    /// before each wave. Nil if encoding fails.
+    package var storedText: String? {
+        var plan = self
+        plan.findings = []
+        for index in plan.waves.indices {
+            plan.waves[index].moves = []
+            plan.waves[index].budgets = []
+        }
+        return tryOrLog { try plan.text() }
+    }
+}

@@ -1,0 +1,96 @@
+package import BackendAPI
+package import ClusterModel
+import Config
+package import Planning
+import Rollout
+
+/// A local playbook step that might still be running on the run's previous computer.
+///
+/// The step's script continues even if Evenkeel is killed. The computer that takes over cannot see the script.
+package struct StepLeftOnPreviousWorkstation: Hashable, Sendable {
+    package let name: String
+    /// The node or machine that the step works on. Nil if there is none, or it is unknown.
+    package let node: String?
+    /// The time from which the script cannot be running any more.
+    package let endsBy: Instant
+
+    /// Looks at the run's unfinished steps on the computer that ran Evenkeel. Returns the step with the latest possible
+    /// end, or nil.
+    ///
+    /// - Parameter lock: the cluster's Lease, if it has a holder.
+    package static func last(in state: RunStateStoredInCluster, of plan: Plan, lock: ClusterRunLock?) throws -> Self? {
+        guard let embedded = plan.playbook, !state.isOver else { return nil }
+        let playbook = try Playbook.load(file: embedded.file, text: embedded.text)
+        if playbook.operatorSteps.isEmpty { return nil }
+        let renewed = lock.flatMap { $0.holder.hasPrefix("\(state.run.id) ") ? $0.renewed : nil }
+        let work = UnfinishedPlaybookSteps(in: state, of: plan, playbook)
+        return (work.stepsOfNodes + work.stepsOfTasks + work.preparations).filter { $0.step.location == .operator }
+            .map { node, step in
+                // Without its Lease, Evenkeel cannot tell when the old process died. So allow time for all scripts of
+                // the step, and for all retries.
+                let scripts = renewed == nil ? step.scripts.count * (step.retries + 1) : 1
+                let start = max(renewed ?? state.savedAt, state.savedAt)
+                return Self(name: step.name, node: node, endsBy: start + step.timeout * scripts)
+            }
+            .max { ($0.endsBy, $1.node ?? "") < ($1.endsBy, $0.node ?? "") }
+    }
+}
+
+/// The steps that a run might have started, but has not recorded as finished.
+private struct UnfinishedPlaybookSteps {
+    typealias Step = (node: String?, step: PlaybookStep)
+
+    private let plan: Plan
+    private let playbook: Playbook
+    private let events: [RunEvent]
+    private let stepNames: [String: [String]]
+    private let stateMachine: RunStateMachine
+
+    init(in state: RunStateStoredInCluster, of plan: Plan, _ playbook: Playbook) {
+        let history = state.replayEvents
+        let lists = history.compactMap(\.event.session).last?.steps ?? []
+        let names = Dictionary(lists.flatMap { list in list.nodes.map { ($0, list.steps) } }) { $1 }
+        var stateMachine = RunStateMachine(RunStateMachineConfiguration(waves: plan.waves, steps: names))
+        for entry in history { stateMachine.apply(entry.event, at: entry.at) }
+        (self.plan, self.playbook, self.stateMachine) = (plan, playbook, stateMachine)
+        (events, stepNames) = (history.map(\.event), names)
+    }
+
+    /// The steps that might still be running, for each node: its next step, or the step that is being undone.
+    var stepsOfNodes: [Step] {
+        var indexByNode = stateMachine.nodes.filter { $0.value.phase == .inMaintenance }.mapValues(\.stepsDone)
+        var undoing: [String: Int] = [:]
+        for event in events {
+            if case .undoing(let node, let step) = event { undoing[node] = step }
+            if case .undone(let node, _, _) = event { undoing[node] = nil }
+        }
+        indexByNode.merge(undoing) { $1 }
+        return indexByNode.flatMap { node, index -> [Step] in
+            let name = stepNames[node]?.dropFirst(index).first
+            return playbook.stages.flatMap(\.steps).filter { $0.name == name }.map { (node, $0) }
+        }
+    }
+
+    /// The steps that might still be running for tasks (work between waves): one for each unfinished task. Skips tasks
+    /// that have not started, or have failed since the last start or resume.
+    var stepsOfTasks: [Step] {
+        let lastSession = events.suffix(from: events.lastIndex { $0.session != nil } ?? 0)
+        return plan.tasks.compactMap { task -> Step? in
+            let progress = stateMachine.progress(of: task)
+            let hasFailed = lastSession.contains { if case .taskFailed(task, _) = $0 { true } else { false } }
+            guard progress.startedAt != nil, !progress.hasEnded, !hasFailed else { return nil }
+            let steps =
+                task.machine.map { playbook.steps(for: PlaybookNodeRole(of: $0)) }
+                ?? playbook.onceSteps.map(\.step).filter { $0.name == task.name }
+            return steps.dropFirst(progress.stepsDone).first.map { (task.machine?.name, $0) }
+        }
+    }
+
+    /// The playbook's `prepare` steps that might still be running. The run state in the cluster does not record them.
+    /// So all of them count as running until the first cordon.
+    var preparations: [Step] {
+        let hasCordoned = events.contains { if case .cordoned = $0 { true } else { false } }
+        if hasCordoned || stateMachine.conclusion != nil { return [] }
+        return playbook.stages.flatMap(\.prepare).map { (nil, $0) }
+    }
+}

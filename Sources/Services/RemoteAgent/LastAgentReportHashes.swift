@@ -1,0 +1,31 @@
+import ClusterModel
+
+/// Digests of the agent's last report. They decide whether the next report is skipped, overwrites the last one, or gets
+/// a new file.
+struct LastAgentReportHashes: Codable {
+    /// The digest of the report's key fields, such as the run's ID. If they change, the next report gets a new file, so
+    /// the old values are kept.
+    var historyDigest: String
+    /// The digest of the report's content. It leaves out the fields that change in every report: the number, the time
+    /// and the availability figures.
+    var contentDigest: String
+    var at: Instant
+
+    init(_ report: RemoteSiteReport) throws {
+        var report = report
+        at = report.at
+        (report.number, report.at, report.availability) = (0, Instant(milliseconds: 0), nil)
+        contentDigest = try SignedDocument(report).digest
+        let parts: [[String]?] = [
+            [report.site, report.identity, "\(report.serial)", report.run?.run ?? ""],
+            report.failures.flatMap { [$0.order, $0.reason] }, report.findings, report.notes,
+        ]
+        historyDigest = try SignedDocument(parts).digest
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case historyDigest = "lasting"
+        case contentDigest = "news"
+        case at
+    }
+}

@@ -1,0 +1,215 @@
+package import ClusterModel
+import Config
+package import Execution
+import Foundation
+import Planning
+import Rollout
+import Support
+
+/// Executes scheduled maintenance by running Evenkeel commands as child processes. So a scheduled run works exactly
+/// like a run that a user starts.
+package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDependencies {
+    package typealias EntryLoader = @Sendable () async throws -> [ScheduledMaintenance]
+
+    package let program: EvenkeelSubprocessRunner
+    package let context: any ScheduledMaintenanceDataStore
+    private let readEntries: EntryLoader
+
+    private static let recordName = "record.json"
+
+    /// Creates the runner that executes commands for the maintenance scheduler.
+    ///
+    /// - Parameter entries: loads the current list of scheduled maintenances. It is called again each time the list is
+    ///   needed.
+    package init(
+        _ program: EvenkeelSubprocessRunner,
+        _ context: any ScheduledMaintenanceDataStore,
+        entries: @escaping EntryLoader
+    ) {
+        (self.program, self.context, readEntries) = (program, context, entries)
+    }
+
+    package var files: MaintenanceStateFiles { MaintenanceStateFiles(in: program.stateFolder) }
+
+    package func entries() async throws -> [ScheduledMaintenance] { try await readEntries() }
+    package func hooks(for event: String) -> [String] { context.hooks(for: event) }
+    package func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool {
+        await context.deliver(notice, to: hook)
+    }
+    package func log(_ text: String) { context.log(text) }
+    package var clockShift: Duration { MonotonicWallClock.systemTimeAdjustment }
+    package var pauseRequest: String? { files.pauseRequest }
+    package func clearPauseRequest() throws { try files.clearPauseRequest() }
+
+    package func recordPoll(at now: Instant) {
+        do { try files.recordCheck(at: now) } catch { log("the time of this check cannot be written: \(error)") }
+    }
+
+    // MARK: The record
+
+    /// Loads the scheduler's state. A damaged file gives an empty state, because the important facts can be recovered
+    /// from the run and the nodes.
+    package func loadRecord() async throws -> UnattendedMaintenanceState {
+        guard let text = try await context.readStateFile(named: Self.recordName) else {
+            return UnattendedMaintenanceState()
+        }
+        do { return try JSONDecoder().decode(UnattendedMaintenanceState.self, from: Data(text.utf8)) } catch {
+            DebugLog.dropped(error)
+            log("\(files.record) is damaged, so the outcomes of earlier windows are lost")
+            return UnattendedMaintenanceState()
+        }
+    }
+
+    package func save(_ record: UnattendedMaintenanceState) async throws {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        try await context.writeStateFile(
+            String(decoding: try encoder.encode(record), as: UTF8.self),
+            named: Self.recordName
+        )
+    }
+
+    // MARK: The last run
+
+    package func lastRun() async throws -> UnattendedRunSummary? {
+        guard let run = try await context.lastRun() else { return nil }
+        var summary = run.summary
+        summary.isOnlyInCluster = !run.isLocal
+        if summary.startSettings == nil, !summary.isOver, let entry = try await entry(ofOlderRun: run) {
+            summary.startSettings = RunStartSettings(maintenance: entry.name)
+        }
+        return summary
+    }
+
+    /// Finds the scheduled maintenance that started a run. Older Evenkeel releases did not record it. Compares the
+    /// saved plan files. A new Evenkeel pod has no such files, and compares the playbooks instead.
+    private func entry(ofOlderRun run: LastRunResumeData) async throws -> ScheduledMaintenance? {
+        try await entries().first { entry in
+            guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
+            return FileManager.default.contents(atPath: planFile(of: entry)) == Data(run.planText.utf8)
+        }
+    }
+
+    package func isCurrent(_ summary: UnattendedRunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
+        guard let run = try await context.lastRun(), run.summary.id == summary.id else { return false }
+        let selector = try ParsedPlanWithRawJSON(text: run.planText, named: summary.id).plan.request.selector
+        return try usesPlaybook(run, playbookOf: entry)
+            && selector == entry.entry.selector.flatMap { LabelSelector(text: $0) } ?? LabelSelector()
+    }
+
+    /// True if the run has the same playbook and inputs as the scheduled maintenance `entry`. File paths can differ,
+    /// because a plan makes them absolute.
+    private func usesPlaybook(_ run: LastRunResumeData, playbookOf entry: ScheduledMaintenance) throws -> Bool {
+        let current = try playbook(of: entry)
+        guard let planned = run.playbook, planned.text == current.text, planned.inputs.count == current.inputs.count
+        else { return false }
+        return current.inputs.allSatisfy { name, value in
+            planned.inputs[name] == value || planned.inputs[name]?.hasSuffix("/\(value)") == true
+        }
+    }
+
+    package func resume(
+        _ summary: UnattendedRunSummary,
+        of entry: ScheduledMaintenance?,
+        startsWaves: Bool
+    ) async throws {
+        var arguments = ["resume", "--quiet"] + (startsWaves ? [] : ["--start-no-wave"])
+        arguments +=
+            entry.map(Self.maintenanceArguments) ?? ["--maintenance=\(summary.startSettings?.maintenance ?? "")"]
+        if let run = try await context.lastRun(), !run.isLocal {
+            // Resume only if the stored playbook equals the one in the settings. Any user with write access to the
+            // cluster could have changed the stored copy.
+            guard let entry, let playbook = run.playbook, playbook.text == (try self.playbook(of: entry)).text,
+                try usesPlaybook(run, playbookOf: entry)
+            else {
+                throw UserError(
+                    "\(summary.id) has another playbook than its entry has now: continue it with `evenkeel resume --from-cluster`, "
+                        + "or give it up with `evenkeel abort --from-cluster`"
+                )
+            }
+            arguments += ["--from-cluster", "--playbook-digest", context.digest(of: playbook)]
+        }
+        try await runCommand(arguments)
+    }
+
+    /// Aborts a stopped run with no node out of service. Does nothing if only the cluster stores the run, because that
+    /// run blocks nothing.
+    package func discard(_ summary: UnattendedRunSummary) async throws {
+        guard try await context.lastRun()?.isLocal == true else { return }
+        try await runCommand(["abort", "--quiet", "--maintenance=\(summary.startSettings?.maintenance ?? "")"])
+    }
+
+    package func run(_ entry: ScheduledMaintenance) async throws {
+        try await runCommand(["run", planFile(of: entry), "--quiet"] + Self.maintenanceArguments(of: entry))
+    }
+
+    private static func maintenanceArguments(of entry: ScheduledMaintenance) -> [String] {
+        ["--maintenance=\(entry.name)"] + (entry.orderSerial.map { ["--order", "\($0)"] } ?? [])
+            + entry.entry.windows.flatMap { ["--window", $0.text] }
+    }
+
+    private func runCommand(_ arguments: [String]) async throws {
+        if let failure = try await program.run(arguments + program.runOptions).failure { throw UserError(failure) }
+    }
+
+    // MARK: Planning
+
+    private func planFile(of entry: ScheduledMaintenance) -> String { "\(files.folder)/\(entry.name).json" }
+
+    private func playbook(of entry: ScheduledMaintenance) throws -> PlaybookStoredInPlan {
+        let source = try PlaybookFile(inSettings: entry.entry.playbook)
+        return PlaybookStoredInPlan(file: source.name, text: source.text, inputs: entry.entry.inputs)
+    }
+
+    package func plan(
+        _ scheduled: ScheduledMaintenance,
+        excluding finishedNodes: [String]
+    ) async throws -> MaintenancePlanSummary {
+        let (entry, attached) = (scheduled.entry, try playbook(of: scheduled))
+        let hasNeededScript = try Playbook.load(file: attached.file, text: attached.text).needed != nil
+        if program.isInCluster, !hasNeededScript {
+            throw UserError("\(entry.playbook) has no `needed`: write one, as a pod may forget which nodes are done")
+        }
+        var arguments = ["plan", "maintenance", "--playbook", attached.file, "--output", "json"]
+        arguments += entry.inputs.sorted { $0.key < $1.key }.flatMap { ["--input", "\($0.key)=\($0.value)"] }
+        arguments += entry.selector.map { ["--selector", $0] } ?? []
+        arguments += entry.maxOut.map { ["--max-out", "\($0)"] } ?? []
+        arguments += hasNeededScript ? ["--only-needed"] : []
+        arguments += finishedNodes.flatMap { ["--served", $0] }
+        // If Evenkeel runs in a pod, plan that pod's node last, because draining the node evicts this process.
+        let ownNode = program.ownNode.flatMap { finishedNodes.contains($0) ? nil : $0 }
+        var planned = try await plan(scheduled, arguments + (ownNode.map { ["--skip", $0] } ?? []))
+        planned.hasMoreParts = ownNode != nil
+        if planned.hasMoreParts, planned.nodes.isEmpty { planned = try await plan(scheduled, arguments) }
+        planned.usesNeededScript = hasNeededScript
+        return planned
+    }
+
+    /// Decodes the `upToDate` key of a plan file, which ``Planning/PlanFile`` does not read.
+    private struct UpToDateNodeList: Decodable {
+        var upToDate: [String]?
+    }
+
+    private func plan(_ entry: ScheduledMaintenance, _ arguments: [String]) async throws -> MaintenancePlanSummary {
+        let result = try await program.run(arguments + program.clusterOptions)
+        let data = Data(result.output.utf8)
+        guard let plan = tryOrLog({ try JSONDecoder().decode(PlanFile.self, from: data).plan() }) else {
+            throw UserError(result.failure ?? "the plan cannot be read")
+        }
+        try files.write(result.output, to: planFile(of: entry))
+        let unknown = plan.findings.filter { $0.rule == .machineUnknown && $0.severity == .obstacle }
+        let texts = plan.obstacles.map { obstacle in
+            let node = obstacle.node.flatMap { obstacle.message.contains($0) ? nil : "\($0): " } ?? ""
+            return "\(node)\(obstacle.message). Fix: \(obstacle.fix)"
+        }
+        var planned = MaintenancePlanSummary(
+            nodes: plan.request.machines.map(\.name) + plan.nodes,
+            blockingFindings: texts
+        )
+        planned.blockedNodes = Set(plan.obstacles.compactMap(\.node)).sorted()
+        planned.upToDate = try JSONDecoder().decode(UpToDateNodeList.self, from: data).upToDate ?? []
+        planned.isUnknown = planned.nodes.isEmpty && !unknown.isEmpty
+        if planned.isUnknown { planned.blockingFindings = Array(texts.prefix(1)) }
+        return planned
+    }
+}
