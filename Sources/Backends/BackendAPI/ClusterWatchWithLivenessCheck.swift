@@ -2,10 +2,10 @@ import ClusterModel
 package import Support
 import Synchronization
 
-/// Watches a cluster, and detects when the watch has silently stopped.
+/// Watches a cluster, and notices if the watch stops silently.
 ///
-/// A dead connection looks like a cluster without changes. A suspended process reads old events as new. So Evenkeel
-/// sends a liveness check every few seconds, and reads the whole cluster again if no response arrives.
+/// A dead connection looks like a quiet cluster. And after a suspend, old events look new. So Evenkeel pings the API
+/// every few seconds. If no answer comes, it reads the whole cluster again.
 package struct ClusterWatchWithLivenessCheck: Sendable {
     package typealias Stream = AsyncThrowingStream<ClusterWatchEvent, any Error>
 

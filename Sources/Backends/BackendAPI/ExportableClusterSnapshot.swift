@@ -7,8 +7,8 @@ package protocol ExportableClusterSnapshot: Sendable {
     var cluster: Cluster { get }
     /// The extra data for the checks before an upgrade, as far as it was read.
     var preUpgradeFacts: PreUpgradeClusterFacts { get set }
-    /// When the snapshot was anonymized. Its plans and its alias list store the same time, to show that they belong to
-    /// it.
+    /// When the snapshot was anonymized. The same time is stored in its plans and its alias list. That is how Evenkeel
+    /// matches them to the snapshot.
     var anonymizedAt: Instant? { get set }
 
     /// Returns a copy in which all user-chosen names are replaced by aliases.

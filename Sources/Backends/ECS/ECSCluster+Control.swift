@@ -108,8 +108,8 @@ extension ECSCluster: ClusterBackend {
         try await instances().first { $0.name == name }
     }
 
-    /// True if the current run has cordoned this host. Cordons from before a resume count too. All these hosts are set
-    /// to DRAINING together.
+    /// True if the current run has cordoned this host, even before a resume. The run sets all its cordoned hosts to
+    /// DRAINING together.
     private func isCordonedByCurrentRun(_ host: ContainerInstance) -> Bool {
         guard let owner = host.owner, let holder = lease.writeGuard.holder else { return false }
         let isOurs = holder == owner || holder.hasPrefix("\(owner) ")

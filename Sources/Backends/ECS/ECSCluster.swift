@@ -137,8 +137,8 @@ package final class ECSCluster: Sendable {
             scalingProviders: Set(providers.filter(\.hasManagedScaling).map(\.name))
         )
         let inUse = state.maxAwsvpcTasksNow
-        // Estimate a host's limit of `awsvpc` tasks from the highest number ever seen. The current number might be too
-        // low: after its maintenance, a host is empty.
+        // Remember the highest number of `awsvpc` tasks ever seen, as an estimate of a host's limit. The current number
+        // can be too low, because maintenance leaves a host empty.
         state.maxAwsvpcTasksSeen = maxAwsvpcTasksSeen.withLock { seen in
             seen.merge(inUse, uniquingKeysWith: max)
             return seen

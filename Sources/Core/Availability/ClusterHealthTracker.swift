@@ -32,9 +32,9 @@ package struct ClusterHealthTracker: Sendable {
 
     private struct PDBPodCounts: Sendable {
         var healthy = 0
-        /// The number of unfinished pods that the PDB selects, by workload (nil for bare pods).
+        /// The number of unfinished pods under the PDB, by workload. Bare pods have the key nil.
         ///
-        /// A workload stays listed after losing its last pod. Otherwise the PDB would look deleted instead of violated.
+        /// A workload with 0 pods keeps its entry. Without the entry, a violated PDB would look like a deleted PDB.
         var pods: [WorkloadID?: Int] = [:]
     }
 
@@ -50,8 +50,8 @@ package struct ClusterHealthTracker: Sendable {
 
     /// Counts the healthy pods in a snapshot.
     ///
-    /// - Parameter guarded: the workloads that each PDB selected earlier. A workload without pods cannot be matched to
-    ///   its PDB by labels.
+    /// - Parameter guarded: the known workloads of each PDB. A workload might have no pods now, so pod labels cannot
+    ///   link it to its PDB.
     package init(_ cluster: Cluster, guarded: [BudgetID: [WorkloadID]] = [:]) {
         for node in cluster.nodes { apply(.node(node)) }
         for workload in cluster.workloads.values { apply(.workload(workload)) }
@@ -187,8 +187,8 @@ extension ClusterHealthTracker {
             if budget.selects(member.labels, in: id.namespace) {
                 add(member, to: budget.id, by: sign)
             } else if selections[budget.id]?.pods[member.workload] == 0 {
-                // The workload had no pods, and its new pod does not match this PDB. So stop counting the workload for
-                // the PDB.
+                // The workload has no pods left under this PDB, and the PDB does not select the new pod. So the
+                // workload no longer belongs to the PDB.
                 selections[budget.id]?.pods[member.workload] = nil
                 touched.insert(.budget(budget.id))
             }

@@ -16,7 +16,7 @@ package struct AvailabilitySLO: Hashable, Sendable {
 
 /// The downtime that an SLO allows, and how much of it is used.
 ///
-/// Time that Evenkeel did not observe adds to the allowed downtime, but never to the used downtime.
+/// Time that Evenkeel did not observe counts as uptime.
 package struct ErrorBudget: Hashable, Sendable {
     package var allowed: Duration
     package var spent: Duration

@@ -1,6 +1,6 @@
 extension HealthTimeline {
-    /// Estimates when the object existed within `window`. Its exact creation and deletion times are unknown, so the
-    /// longest possible range is returned.
+    /// Returns the longest time in `window` that the object might have existed. Its exact creation and deletion times
+    /// are unknown.
     ///
     /// A workload with zero replicas counts as absent. `observed` must be sorted by time.
     package func possibleLifetime(in window: TimeRange, observed: [TimeRange]) -> TimeRange {

@@ -1,10 +1,10 @@
 package import ClusterModel
 
 extension HealthTimeline {
-    /// Returns the planned downtime before `end`. If an outage begins during maintenance, it counts as planned until
+    /// Returns the planned downtime before `end`. An outage is planned if it begins during maintenance, but only until
     /// the maintenance ends.
     ///
-    /// Searches the whole timeline, so that all reports agree on each outage.
+    /// The whole timeline is searched, so that all reports classify an outage the same way.
     package func plannedOutages(until end: Instant, by maintenance: [TimeRange]) -> [TimeRange] {
         guard !maintenance.isEmpty, let first = dataPoints.first?.at else { return [] }
         let outages = outages(in: TimeRange(from: first, to: end))

@@ -34,9 +34,10 @@ extension HealthTimeline {
         return merged.withoutFalseRecoveries(in: sources.flatMap { $0.observedPeriods(in: known) }.overlaps)
     }
 
-    /// Removes brief false recoveries. They appear when a slow recording process still counts deleted pods as healthy.
+    /// A slow recorder can still count deleted pods as healthy. That looks like a brief recovery, which this method
+    /// removes.
     ///
-    /// - Parameter times: the periods with more than one recording process.
+    /// - Parameter times: the periods when several processes were recording.
     package func withoutFalseRecoveries(in times: [TimeRange]) -> HealthTimeline {
         if times.isEmpty { return self }
         var kept: [DataPoint] = []
@@ -68,8 +69,7 @@ extension HealthTimeline {
 
     /// Marks all time outside `spans` as unobserved.
     ///
-    /// A span might start without a data point, because only changes are recorded. It then starts with the previous
-    /// value.
+    /// The timeline records only changes. So each span starts with the last value at or before its start.
     package func restricted(to spans: [TimeRange]) -> HealthTimeline {
         var kept: [DataPoint] = []
         var next = 0
@@ -93,8 +93,8 @@ extension HealthTimeline {
         return HealthTimeline(kept)
     }
 
-    /// A copy in which a temporary absence counts as downtime, such as a node that was deleted and joined again. A
-    /// final deletion does not count.
+    /// A copy that counts a temporary absence as downtime. For example, a node is deleted and later joins again. A
+    /// permanent deletion is not downtime.
     package var withAbsenceAsDowntime: HealthTimeline {
         guard let lastWanted = dataPoints.lastIndex(where: { $0.observed && $0.wanted > 0 }) else { return self }
         let first = dataPoints.firstIndex { $0.observed && $0.wanted > 0 } ?? lastWanted

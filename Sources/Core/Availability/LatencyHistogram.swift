@@ -59,8 +59,8 @@ package struct LatencyHistogram: Hashable, Sendable {
 // MARK: - As text
 
 extension LatencyHistogram {
-    /// The histogram as compact text: `longest;bucket:count,…`. Each `bucket` is the distance from the previous bucket.
-    /// A used bucket takes about ten bytes.
+    /// The histogram as compact text: `longest;bucket:count,…`. `bucket` is stored as a difference: buckets 5 and 7
+    /// become 5 and 2. Each non-empty bucket takes about ten bytes.
     package var text: String {
         var last = 0
         let pairs = counts.sorted { $0.key < $1.key }.map { bucket, number in

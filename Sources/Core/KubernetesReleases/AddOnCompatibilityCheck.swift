@@ -10,8 +10,8 @@ package struct AddOnCompatibilityCheck: Sendable {
         package var upgrades: [AddOnUpgrade] = []
     }
 
-    /// A distribution's own add-on is normally at most this many Kubernetes minor versions behind. If it is older, the
-    /// distribution probably does not upgrade it.
+    /// A distribution normally keeps its own add-ons within this many Kubernetes minor versions. An older add-on is
+    /// probably not upgraded by the distribution.
     private static let usualLagOfDistribution = 3
 
     private var checked: [(running: RunningAddOn, row: AddOn)] = []

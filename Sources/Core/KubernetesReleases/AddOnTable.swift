@@ -40,10 +40,10 @@ package struct AddOnTable: Sendable {
         patterns = Dictionary(grouping: all.sorted { $0.words.count > $1.words.count }) { $0.words.last ?? "" }
     }
 
-    /// Identifies the add-on that uses this image. Nil for an unknown image.
+    /// Returns the add-on that uses this image, or nil if the image is unknown.
     ///
-    /// A registry mirror might rename `calico/node` to `mirrored-calico-node` or to `node`. `node` alone is ambiguous,
-    /// so the workload's name must then end in `calico-node`.
+    /// Registry mirrors rename images: `calico/node` can become `mirrored-calico-node` or just `node`. A plain `node`
+    /// matches only if the workload's name ends in `calico-node`.
     package func addOn(ofImage image: String, in workload: String = "") -> RunningAddOn? {
         let plain = image.prefix { $0 != "@" }
         let tag = Self.lastPart(of: plain).drop { $0 != ":" }

@@ -7,8 +7,8 @@ package struct AddOnUpgrade: Hashable, Sendable, Codable {
     package var minor: String
     /// The add-on releases that the user can upgrade to. Empty if no known release supports `minor`.
     package var releases: [String]
-    /// True if the add-on must be upgraded after the control plane. The reason: `releases` do not support the previous
-    /// Kubernetes minor version.
+    /// True if `releases` do not support the previous Kubernetes minor version. The control plane must then be upgraded
+    /// before the add-on.
     package var isAfterControlPlane: Bool
 
     package var version: Version? { Version(minor) }
@@ -73,7 +73,7 @@ struct AddOnUpgradeSchedule {
 
     /// Returns the instruction for one upgrade of the add-on.
     ///
-    /// - Parameter others: other suitable releases. With these, the next upgrade would be needed sooner.
+    /// - Parameter others: releases that also work, but must be upgraded again sooner.
     private func instruction(for upgrade: AddOnUpgrade, supporting span: ClosedRange<Int>, others: [String]) -> String {
         if upgrade.releases.isEmpty { return "Evenkeel knows no release for \(upgrade.minor): see \(addOn.source)" }
         let (releases, previous) = (upgrade.releases.joined(separator: " or "), "1.\(span.lowerBound - 1)")

@@ -102,8 +102,8 @@ extension KubernetesComponentSetting {
     /// this flag from the static pod manifest.
     package static let emulatedVersion = "--emulated-version"
 
-    /// Returns a copy for the upgrade checks, usually without the value. The value might be a secret. Nil if no
-    /// Kubernetes release affects the setting.
+    /// A copy of the setting for the upgrade checks. Its value might be a secret, so it is removed unless a check needs
+    /// it. Nil if no Kubernetes release affects the setting.
     package var trimmed: KubernetesComponentSetting? {
         if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
         let facts = KubernetesBreakingChangeTable.kubernetes.changes(affecting: self)

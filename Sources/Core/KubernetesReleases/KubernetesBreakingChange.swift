@@ -29,8 +29,8 @@ package struct KubernetesBreakingChange: Hashable, Sendable, Decodable {
     package var stored: Bool?
     /// True if this release change breaks a component or makes the upgrade fail. If nil, `kind` decides.
     private var stops: Bool?
-    /// Describes what the change causes. In a message, this text follows `from 1.35 on`. If nil, the default text for
-    /// `kind` is used.
+    /// What this breaking change causes. Messages show this text after `from 1.35 on`. Nil uses the default text for
+    /// `kind`.
     package var effect: String?
     /// The advice for the user. If nil, the default advice for the change's `kind` is used.
     package var remedy: String?
@@ -72,8 +72,8 @@ package struct KubernetesBreakingChange: Hashable, Sendable, Decodable {
         package var exceptUnder: [String]?
         /// The change applies only to nodes with this container runtime.
         package var runtime: String?
-        /// The change applies only if the argument's value is an older version than this. If `runtime` is set, the
-        /// container runtime's version is compared instead.
+        /// The breaking change affects only versions older than this one. The version comes from the argument, or from
+        /// the container runtime if `runtime` is set.
         package var before: String?
         /// If true, the change applies only to nodes that have devices, such as GPUs.
         package var devices: Bool?
@@ -84,16 +84,15 @@ package struct KubernetesBreakingChange: Hashable, Sendable, Decodable {
         /// The minimum version that an etcd member must have. The change applies only to nodes with an older etcd
         /// member.
         package var member: String?
-        /// The first releases of a Kubernetes distribution that include a new enough etcd. Used for distributions with
-        /// embedded etcd, such as k3s.
+        /// Distributions such as k3s embed etcd. This lists their first releases with an etcd that is new enough.
         package var fixedIn: [String]?
         /// If true, the change applies only to a node that runs an API server, in a cluster with several API servers.
         package var servers: Bool?
         /// A Kubernetes minor version. The change applies only to nodes that start the upgrade from an older minor
         /// version.
         package var from: Int?
-        /// If true, the release change applies only if the upgrade ends at its minor version. Passing through that
-        /// version does not count.
+        /// If true, this breaking change applies only if its minor version is the final target of the upgrade. It does
+        /// not apply to an intermediate version.
         package var lands: Bool?
         /// An object kind or a feature. The release change applies only if the cluster uses it.
         package var objects: String?
@@ -127,8 +126,7 @@ package enum DeprecatedPodFeature: String, Hashable, Sendable, Decodable, CaseIt
 }
 
 extension KubernetesBreakingChange {
-    /// Creates a release change for the removal of an API. Used if only the API server's metrics report the API as
-    /// deprecated.
+    /// Creates the breaking change for an API removal that is known only from the API server's metrics.
     init(api name: String, minor: Int) {
         (self.minor, self.name, kind, component) = (minor, name, .api, "kube-apiserver")
         source = "the API server's own metrics"

@@ -4,8 +4,8 @@ import Foundation
 /// The changes of all Kubernetes releases, indexed by the argument or object that they affect.
 package struct KubernetesBreakingChangeTable: Sendable {
     package let facts: [KubernetesBreakingChange]
-    /// The release changes by argument name. For a setting in a configuration file, the name is the end of its key
-    /// path.
+    /// The breaking changes, keyed by the name of a component's argument. Settings in configuration files use the end
+    /// of their key path as the name.
     private let arguments: [String: [KubernetesBreakingChange]]
     private let gates: [String: [KubernetesBreakingChange]]
     private let apis: [GroupVersionKind: KubernetesBreakingChange]
@@ -23,7 +23,8 @@ package struct KubernetesBreakingChangeTable: Sendable {
     package let objectChanges: [KubernetesBreakingChange]
     /// The table is complete up to this Kubernetes minor version. For later versions, it has only announced changes.
     ///
-    /// Every release removes feature gates. So the newest feature gate entry gives this version.
+    /// This is the version of the table's newest feature gate entry. That works because every release removes some
+    /// feature gates.
     package let lastKnownMinor: Int
 
     package static let kubernetes = KubernetesBreakingChangeTable(
@@ -150,8 +151,8 @@ extension KubernetesBreakingChange {
         return when.values != nil || when.except != nil || when.without != nil || when.before != nil
     }
 
-    /// True for a kubeadm entry without a list of components. Such an entry applies to the arguments of any component,
-    /// such as the kubelet.
+    /// True if this entry is about kubeadm and lists no components. It then applies to the arguments of every
+    /// component, such as the kubelet.
     private var isKubeadmChange: Bool { component == "kubeadm" && when?.components == nil }
 
     /// Parses a version, and also accepts a bare major such as `2`.

@@ -149,10 +149,11 @@ package struct ReleaseCompatibilityCheck: Sendable {
         )
     }
 
-    /// kubeadm removes some obsolete arguments in one specific minor version. This method reports them if the node
-    /// skips that version.
+    /// Reports obsolete arguments that kubeadm will not remove. kubeadm removes each one only in one minor version, and
+    /// the node might skip that version.
     ///
-    /// It checks only nodes whose arguments were not read, and assumes that they have these arguments.
+    /// This check applies only if the node's arguments were not read. It assumes that the node has the obsolete
+    /// arguments.
     private func skippedKubeadmCleanups(
         _ node: Node,
         _ old: Int?,
@@ -209,7 +210,7 @@ extension ReleaseCompatibilityCheck {
 
     /// True if the node's embedded etcd, as in k3s, is too old for the new Kubernetes release.
     ///
-    /// False if any etcd node already runs that release. The other nodes must then be allowed to upgrade too.
+    /// Once one etcd node runs that release, the others must be able to follow. So the result is then false.
     private func hasOldEmbeddedEtcd(_ node: Node, _ change: KubernetesBreakingChange, fixedIn: [Version]) -> Bool {
         guard let release = embeddedEtcdNodeVersions[node.name], release.distribution?.key == change.component else {
             return false
@@ -218,8 +219,8 @@ extension ReleaseCompatibilityCheck {
             && embeddedEtcdNodeVersions.values.allSatisfy { $0.minor < change.minor }
     }
 
-    /// Describes how the node is affected, such as `worker-1 has cgroup v1`. Nil if it is not. `weight` overrides the
-    /// usual severity.
+    /// Returns why the breaking change affects the node, such as `worker-1 has cgroup v1`. Nil if the node is not
+    /// affected. A non-nil `weight` replaces the change's usual severity.
     private func subject(
         of change: KubernetesBreakingChange,
         _ node: Node

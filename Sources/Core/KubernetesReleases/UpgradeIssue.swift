@@ -14,9 +14,9 @@ package struct UpgradeIssue: Hashable, Sendable {
     /// True for etcd, the kubelet and kube-proxy, which an upgrade with `--trial` leaves unchanged.
     package var isOutsideTrial: Bool { change.kind == .etcd || ["etcd", "kubelet", "kube-proxy"].contains(component) }
 
-    /// Creates an issue, and builds its message in the form `SUBJECT: from 1.35 on EFFECT`.
+    /// Creates an issue with a message such as `<subject>: from 1.35 on <effect>`.
     ///
-    /// - Parameter subject: The start of the message, which names the affected node, object or argument.
+    /// - Parameter subject: The affected node, object or argument.
     init(
         _ change: KubernetesBreakingChange,
         _ subject: String,

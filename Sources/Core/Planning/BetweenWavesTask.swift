@@ -26,7 +26,7 @@ package struct BetweenWavesTask: Hashable, Sendable {
 
     /// True if this task must run before all of `remainingWaves`.
     ///
-    /// A wave number cannot decide this, because a run can reorder and merge waves.
+    /// The task stores no wave number, because a run can reorder and merge waves.
     package func isDue(before remainingWaves: some Sequence<Wave>, controlPlane: Set<String>) -> Bool {
         !remainingWaves.contains { wave in
             if let version, let waveVersion = wave.version, waveVersion != version { return waveVersion < version }

@@ -19,10 +19,10 @@ package struct Finding: Hashable, Sendable {
     /// The number of affected pods. `pod` is the first of them.
     package var pods: Int
     package var budget: BudgetID?
-    /// The user types this name to accept the finding. It names a pod, PDB, workload or node. Nil if the finding cannot
-    /// be accepted.
+    /// The user types this pod, PDB, workload or node name to accept the finding. Nil if the finding cannot be
+    /// accepted.
     ///
-    /// If the finding reports an unused `Waiver`, this is the waiver's whole text.
+    /// A finding about an unused `Waiver` has that waiver's whole text here.
     package var subject: String?
     /// The affected workload.
     package var workload: WorkloadID?
@@ -32,8 +32,8 @@ package struct Finding: Hashable, Sendable {
     package var fact: KubernetesBreakingChangeID?
     /// The control-plane nodes that must be upgraded before this finding's node, but cannot be.
     package var blockingControlPlaneNodes: [String] = []
-    /// The upgrades that this finding's add-on needs while the cluster passes through several Kubernetes minor
-    /// versions.
+    /// For a finding about an add-on: the upgrades that the add-on needs. Set if the cluster passes through several
+    /// Kubernetes minor versions.
     package var addOnUpgrades: [AddOnUpgrade] = []
     /// The description of the problem.
     package var problem: LocalizableMessage

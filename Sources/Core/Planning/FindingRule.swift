@@ -139,7 +139,7 @@ extension Finding {
 }
 
 extension Finding.Rule {
-    /// The rules that say whether the playbook can run on a node. The `subject` of their findings names the check.
+    /// These rules check whether the playbook can run on a node. In their findings, `subject` is the name of the check.
     package static let machineRules: Set<Finding.Rule> = [.playbookRequirement, .machineCheck, .machineUnknown]
 }
 
@@ -149,7 +149,7 @@ package struct FindingHeadline: Hashable, Sendable {
     private var noun: String
     /// The text after the noun if the count is 1.
     private var singular: LocalizableMessage
-    /// The rest of the headline after the noun, for other counts. Nil if it is the same as `singular`.
+    /// The text after the noun if the count is not 1. Nil means the same text as `singular`.
     private var plural: LocalizableMessage?
 
     private init(_ noun: String, _ singular: LocalizableMessage, _ plural: LocalizableMessage? = nil) {

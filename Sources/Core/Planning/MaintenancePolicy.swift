@@ -86,10 +86,13 @@ package struct CanaryPolicy: Hashable, Sendable {
         self.soak = soak
     }
 
-    /// Returns how many more canary nodes are needed, or nil if normal waves may begin.
+    /// Returns how many more canary (test) nodes are needed, or nil if normal waves may begin.
     ///
-    /// `nodes` is the requested number of canaries, and `maxOut` is the largest wave size. If `maxOut <= nodes`, normal
-    /// waves are small too, so one canary wave is enough.
+    /// One canary wave is enough if normal waves are no larger than `nodes`.
+    ///
+    /// - Parameters:
+    ///   - nodes: The requested number of canary nodes.
+    ///   - maxOut: The largest wave size.
     static func remainingNodes(of nodes: Int, completed: Int, maxOut: Int) -> Int? {
         if completed == 0 { return max(1, nodes) }
         return completed < nodes && nodes < maxOut ? nodes - completed : nil
@@ -105,8 +108,8 @@ package enum JobDrainPolicy: Hashable, Sendable {
     /// Batch pods are never evicted. The node waits until they finish.
     case never
 
-    /// True if the plan must consider this eviction risk. If drains wait for Jobs, a `.forbidden` risk of a Job pod is
-    /// ignored.
+    /// True if this eviction risk matters for the plan. The only exception is a `.forbidden` risk of a Job pod, when
+    /// drains wait for Jobs.
     package func considers(_ risk: EvictionRisk, of pod: Pod) -> Bool {
         guard case .forbidden = risk, pod.owner?.kind == "Job" else { return true }
         return !waitsForJobs

@@ -1,7 +1,7 @@
 package import ClusterModel
 
-/// Lets a plan include a node that the plan's author has cordoned. An existing cordon normally blocks a node, so the
-/// plan stores a `Waiver` that accepts it.
+/// An existing cordon normally keeps a node out of a plan. These waivers make an exception if the plan's author set the
+/// cordon.
 extension Waiver {
     private static let ownCordonReason = " has cordoned it, and makes this plan"
 
@@ -15,21 +15,21 @@ extension Waiver {
         )
     }
 
-    /// Extracts who cordoned the node from the `reason` text of a waiver. Earlier Evenkeel releases stored that name
-    /// only in the text.
+    /// Returns who cordoned the node. Older Evenkeel releases stored this name only in the waiver's `reason` text.
     static func cordonOwner(of rule: Finding.Rule, inReason reason: String) -> String? {
         guard rule == .externalCordon, reason.hasSuffix(ownCordonReason) else { return nil }
         return String(reason.dropLast(ownCordonReason.count))
     }
 
-    /// True if this waiver (an accepted finding) is for the cordon of `node` by the user `owner`.
+    /// True if this waiver accepts the cordon that the user `owner` has set on `node`.
     package func isForCordon(of node: String, by owner: String?) -> Bool {
         cordonOwner != nil && cordonOwner == owner && subject == node
     }
 }
 
 extension MaintenancePolicy {
-    /// The plan accepts its author's own cordons through waivers. Returns the waivers whose cordons still exist.
+    /// The plan's author may have cordoned nodes before planning. Each such cordon has a `Waiver`, which accepts it.
+    /// Returns these waivers for the cordons that still exist.
     ///
     /// - Parameter cluster: The unmodified cluster. Its annotations say who set each cordon.
     func ownCordons(in cluster: Cluster) -> [Waiver] {
@@ -41,8 +41,8 @@ extension MaintenancePolicy {
 }
 
 extension Cluster {
-    /// Like ``markingCordonsAsExternal(except:)``, but leaves the plan author's own cordons unmarked. A mark would hide
-    /// the node's `evenkeel.io/hold` annotation or another tool's lock.
+    /// Marks the cordons of other runs and users as `externalMaintenance`, except `ownCordons`. The plan's author set
+    /// those cordons. A mark on them would hide an `evenkeel.io/hold` annotation or another tool's lock.
     func markingCordonsAsExternal(except run: String?, accepting ownCordons: [Waiver]) -> Cluster {
         var cluster = self
         for waiver in ownCordons where waiver.cordonOwner != run {

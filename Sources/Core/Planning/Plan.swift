@@ -13,7 +13,7 @@ package struct Plan: Hashable, Sendable {
     /// The UIDs of some nodes, by name. They identify the cluster, because names such as `worker-1` are common.
     package var nodeUIDs: [String: String]
     package var waves: [Wave]
-    /// Versions that no wave installs, because no node needs them. Only the machines without a Node object get them.
+    /// Only machines without a Node object need these versions, so no wave installs them.
     package var versionsWithoutWaves: [Version] = []
     /// The work between the waves, in the order in which it runs.
     package var tasks: [BetweenWavesTask] = []
@@ -55,8 +55,8 @@ package struct Plan: Hashable, Sendable {
         return waves.flatMap(\.nodes).filter { seen.insert($0).inserted }
     }
 
-    /// A reversible upgrade must include all control-plane nodes. Returns one that the plan lacks. Nil if none is
-    /// missing, or for other kinds of plans.
+    /// A control-plane node that is missing from a `--trial` upgrade plan. Such a plan must include all control-plane
+    /// nodes. Always nil for other plans.
     package var missingControlPlaneNode: String? {
         if request.trialPhase == nil { return nil }
         let planned = Set(nodes)

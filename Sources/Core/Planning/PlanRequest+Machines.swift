@@ -7,11 +7,12 @@ extension PlanRequest {
 
     package func hasMachine(named name: String) -> Bool { allMachines.contains { $0.name == name } }
 
-    /// True if the plan upgrades API servers on machines that are no Nodes. These machines get each new version before
-    /// the cluster's nodes.
+    /// True if the plan upgrades API servers on machines without a Node object. These machines get each new version
+    /// before the nodes do.
     package var upgradesControllers: Bool { targetVersion != nil && machines.contains { $0.role == .controller } }
 
-    /// Chooses which machines that are no Nodes to maintain. The node selector treats them as control-plane nodes.
+    /// Selects the non-Kubernetes machines to maintain, such as external etcd hosts. The node selector treats them as
+    /// control-plane nodes.
     ///
     /// - Parameter roles: The machine roles that have steps in the playbook.
     package mutating func selectMachines(withRoles roles: Set<NonNodeControlPlaneMachine.Role>, in cluster: Cluster) {
@@ -35,8 +36,8 @@ extension PlanRequest {
         guard returnsNodes, !skippedNodes.contains(machine.name), nodeNames?.contains(machine.name) ?? true else {
             return false
         }
-        // A negative selector such as `role!=master` also matches a machine without labels. Accept such a selector only
-        // if it matches all API server nodes too.
+        // A negative selector such as `role!=master` would match a machine just because it has no labels. So such a
+        // selector must also match all API server nodes.
         if selector.matches([:]), !servers.allSatisfy({ selector.matches($0.labels) }) { return false }
         return selector.matches(machine.labels.merging(Self.roleLabels(of: servers)) { own, _ in own })
     }

@@ -36,8 +36,8 @@ package struct PlanRequest: Hashable, Sendable {
 
     /// The control-plane machines outside the cluster to maintain, in order.
     package var machines: [NonNodeControlPlaneMachine] = []
-    /// The machines that are no Nodes, from the settings, that this plan does not maintain. They still count toward the
-    /// etcd quorum.
+    /// Control-plane machines outside the cluster that this plan does not maintain. They come from the settings, and
+    /// count toward the etcd quorum.
     package var otherMachines: [NonNodeControlPlaneMachine] = []
 
     package init(
@@ -96,8 +96,8 @@ package struct PlanRequest: Hashable, Sendable {
         if case .upgrade(let version) = purpose { version } else { nil }
     }
 
-    /// The version that the playbook installs. In the test phase of a reversible upgrade, only the control plane gets
-    /// it.
+    /// The version that the playbook installs. With `--trial` (a reversible upgrade), only the control plane gets this
+    /// version.
     package var installedVersion: Version? { targetVersion ?? trialPhase?.to }
 }
 

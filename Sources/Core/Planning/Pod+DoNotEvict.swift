@@ -1,8 +1,8 @@
 package import ClusterModel
 
 extension Pod {
-    /// True if an annotation forbids evicting the pod. `safe-to-evict: "false"` counts only if work would be lost: for
-    /// a Job pod, or a pod that is not recreated.
+    /// True if an annotation forbids evicting the pod. `safe-to-evict: "false"` protects only Job pods and pods that
+    /// are not recreated. Only these pods would lose work.
     package var isEvictionForbidden: Bool {
         switch doNotEvictAnnotation {
         case nil: false

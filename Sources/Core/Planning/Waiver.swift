@@ -8,7 +8,8 @@ package struct Waiver: Hashable, Sendable {
     package var subject: String
     package var reason: String
     package var expires: Instant
-    /// If set, only a cordon by this user is accepted. Annotations and other tools' work still block the node.
+    /// Limits the waiver to a cordon by this user. Annotations and maintenance by other tools then still block the
+    /// node.
     package var cordonOwner: String?
 
     package init(rule: Finding.Rule, subject: String, reason: String, expires: Instant, cordonOwner: String? = nil) {
@@ -36,8 +37,8 @@ extension Waiver {
     /// True if this waiver allows an unschedulable pod to stay Pending until its node is back.
     package var letsPodsWait: Bool { Self.placementRules.contains(rule) }
 
-    /// True if this waiver lets all pods of the PDB be down at once, in a one-node cluster. Waivers for other PDB
-    /// problems count too, because with one node the pods cannot move one by one.
+    /// True if the user has accepted that all pods of the PDB go down together in a one-node cluster. Accepting another
+    /// problem of this PDB is enough, because the pods cannot move one by one.
     package func letsAllPodsLeave(_ budget: BudgetID, onOnlyNode node: String) -> Bool {
         ActiveWaivers.oneNodeRules.contains(rule) && ["\(budget)", node].contains(subject)
     }
@@ -55,8 +56,8 @@ extension Pod {
 }
 
 extension MaintenancePolicy {
-    /// Whether the user has accepted a finding of the kind `rule` for one of the `subjects`. The acceptance must still
-    /// be valid at `moment`.
+    /// True if the user has accepted findings of `rule` for one of the `subjects`. Waivers that have expired at
+    /// `moment` do not count.
     package func waives(_ rule: Finding.Rule, subjects: [String], at moment: Instant) -> Bool {
         waivers.contains {
             $0.rule == rule && $0.cordonOwner == nil && moment < $0.expires && subjects.contains($0.subject)

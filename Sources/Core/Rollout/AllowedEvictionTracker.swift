@@ -9,11 +9,11 @@ import Planning
 struct AllowedEvictionTracker {
     enum EvictionDecision: Hashable {
         case mayBeEvicted
-        /// The PDB allows no disruption, although all its pods are there. Evenkeel may request the eviction anyway,
-        /// because some Kubernetes operators then move the pod or relax the PDB.
+        /// The PDB allows no disruption, although no pod is missing. Evenkeel may still request the eviction. Some
+        /// Kubernetes operators react by moving the pod or relaxing the PDB.
         case mayAskOperator
-        /// The user allows deleting the pod in spite of its PDBs. `isRefused` is true if the API server will never
-        /// allow an eviction.
+        /// The user allows Evenkeel to delete the pod and bypass its PDBs. `isRefused` means that the API server will
+        /// never allow the eviction.
         case mayBeDeleted(waiver: String, isRefused: Bool)
         /// The pod must wait, because another pod of its PDB is being deleted. The user allows bypassing this PDB, but
         /// only for one pod at a time.
@@ -31,12 +31,12 @@ struct AllowedEvictionTracker {
     private let healthyBefore: [WorkloadID: Int]
     /// By cordoned node and workload: the number of pods that can run only on that node.
     private let pinnedPodCounts: [String: [WorkloadID: Int]]
-    /// Counts evicted pods by PDB or workload, until the watch shows them as terminating. `staying` is the total, and
-    /// `healthy` counts those that still look healthy.
+    /// The evicted pods that the watch does not yet show as terminating, by PDB or workload. `staying` counts all of
+    /// them. `healthy` counts those that still look healthy.
     private var leaving: [PDBOrDefaultBudgetID: (staying: Int, healthy: Int)] = [:]
     private var disruptionsLeft: [PDBOrDefaultBudgetID: Int] = [:]
-    /// The user may allow deleting pods in spite of a PDB, but only one pod at a time. These PDBs already have one such
-    /// deletion in this batch.
+    /// The PDBs that a pod deletion has already bypassed in this batch. Even with the user's permission, only one pod
+    /// at a time may bypass a PDB.
     private var bypassedBudgets: Set<BudgetID> = []
 
     private enum PDBOrDefaultBudgetID: Hashable {
@@ -111,8 +111,8 @@ struct AllowedEvictionTracker {
         return .mayBeDeleted(waiver: waiver, isRefused: true)
     }
 
-    /// Decides what happens to a pod whose PDBs allow no disruption. If the user allows bypassing a PDB, its pods are
-    /// deleted one at a time. In a cluster of one node, no replacement can start, so all of them are deleted.
+    /// Decides what to do with a pod when its PDBs allow no disruption. The user can allow bypassing a PDB. Its pods
+    /// are then deleted one at a time. A one-node cluster loses them all at once, because no replacement can start.
     private mutating func decideForExhaustedBudgets(_ pod: Pod, _ budgets: [DisruptionBudget]) -> EvictionDecision {
         var reasons: [String] = []
         for budget in budgets where disruptionsLeft[.budget(budget.id)] ?? count(under: budget).allowed(by: budget) <= 0
@@ -132,8 +132,8 @@ struct AllowedEvictionTracker {
         }
         if budgets.count > 1, permission(for: pod, under: budgets) == .mayBeEvicted { return .mustStay }
         bypassedBudgets.formUnion(budgets.map(\.id))
-        // On a one-node cluster, only a PDB's Kubernetes operator could still allow the eviction. Without such an
-        // operator, waiting would only extend the outage.
+        // On a one-node cluster, waiting for the PDB only makes the outage longer. Exception: a Kubernetes operator
+        // manages the PDB, and might still allow the eviction.
         let isFinal = cluster.snapshot.onlyNode != nil && budgets.allSatisfy { $0.managingOperator == nil }
         return reasons.first.map { .mayBeDeleted(waiver: $0, isRefused: budgets.count > 1 || isFinal) } ?? .mustStay
     }
@@ -182,10 +182,10 @@ struct AllowedEvictionTracker {
         .workload(cluster.snapshot.defaultBudgetOwner(of: workload))
     }
 
-    /// True if one more pod may be evicted, beyond Evenkeel's limit for workloads without a PDB.
+    /// True if the pod may be evicted despite Evenkeel's limit for workloads without a PDB.
     ///
-    /// The user must have allowed this. Also, the workload must be as healthy as at the start of the wave. So its pods
-    /// leave one at a time.
+    /// This needs the user's permission. Pods then leave one at a time: the workload must first be as healthy as when
+    /// the wave started.
     private func mayExceedDefaultLimit(_ disruptionLimit: PDBOrDefaultBudgetID, healthy: Int) -> Bool {
         guard case .workload(let id) = disruptionLimit,
             waiver(of: Self.budgetRules, ["\(id.namespace)/\(id.name)"]) != nil
@@ -204,11 +204,10 @@ struct AllowedEvictionTracker {
         return totalBefore > 0 && (isGrouped ? healthyPods : healthy) >= totalBefore
     }
 
-    /// Counts the workload's evicted pods that stay Pending until `node` is uncordoned. They are treated as healthy, or
-    /// the drain would never finish.
+    /// Counts the workload's evicted pods that stay Pending until `node` is uncordoned. The drain treats them as
+    /// healthy, or it would never finish.
     ///
-    /// Exception: a workload has several pods, and only one needs `node`. That pod is evicted last and blocks nothing,
-    /// so it is not counted.
+    /// A single such pod in a larger workload is not counted. It is evicted last, so it blocks no other eviction.
     private func podsWaitingForNode(of workload: WorkloadID, on node: String?) -> Int {
         guard let node, let waiting = pinnedPodCounts[node],
             !cluster.snapshot.leaderStatefulSets.contains(cluster.snapshot.defaultBudgetOwner(of: workload))
@@ -220,8 +219,10 @@ struct AllowedEvictionTracker {
         }
     }
 
-    /// How many pods of this workload may be evicted now. A quorum and a webhook's last pod must survive. One eviction
-    /// is always allowed if the workload is as healthy as at the wave's start.
+    /// How many pods of this workload may be evicted now. A quorum must keep its majority, and a webhook must keep one
+    /// pod.
+    ///
+    /// One eviction is always allowed if the workload has lost no healthy pods since the wave began.
     private func maxEvictions(forWorkloadOf pod: Pod) -> Int {
         let kept = cluster.snapshot.minHealthyPods(inWorkloadOf: pod)
         guard kept > 0, let id = pod.workload else { return .max }

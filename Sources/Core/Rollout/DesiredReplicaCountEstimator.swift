@@ -1,11 +1,9 @@
 import ClusterModel
 
-/// Estimates the desired replicas of a workload by counting its pods. Used for kinds that Evenkeel cannot read, such as
-/// CloneSet.
+/// Evenkeel cannot read the replica count of some kinds, such as CloneSet. This type estimates it by counting pods.
 ///
-/// A pod without a replacement after one minute lowers the estimate, because an autoscaler might have removed it. The
-/// run's own evictions normally do not lower the estimate. The exception is an unknown controller, which might never
-/// replace the pod.
+/// The estimate drops if a lost pod is not replaced within one minute. An autoscaler might have removed that pod. Pods
+/// evicted by the run lower it only if their controller is unknown. Such a controller might never replace them.
 struct DesiredReplicaCountEstimator: Sendable {
     private(set) var wanted: [WorkloadID: Int] = [:]
     /// For each workload: the times when pods disappeared without an eviction by this run.
@@ -26,8 +24,8 @@ struct DesiredReplicaCountEstimator: Sendable {
         }
     }
 
-    /// Restores the workload's estimated replica count after a resume. The estimate is `pods`, but only `present` pods
-    /// exist. It drops if the missing pods are not back by `end`.
+    /// Restores the workload's estimated replica count, `pods`, after a resume. Only `present` pods exist now. The
+    /// missing pods must be back by `end`, or the estimate is lowered.
     mutating func restoreCount(_ pods: Int, of workload: WorkloadID, present: Int, until end: Instant) {
         if pods <= present { return }
         wanted[workload] = pods
@@ -122,10 +120,10 @@ extension RunStateMachine {
         for id in lastKnownReplicas.wanted.keys { storeEstimatedReplicas(id) }
     }
 
-    /// Restores the replica estimate after a resume. Uses the healthy pod count from the start of the wave, because
-    /// evicted pods might be missing now.
+    /// After a resume, evicted pods might still be missing. So the estimate is restored from the healthy pods at the
+    /// start of the wave.
     ///
-    /// The estimate expires after `timeouts.recover`, because an autoscaler might have removed those pods.
+    /// It expires after `timeouts.recover`, because an autoscaler might have removed those pods.
     private mutating func restorePodCount(of workload: WorkloadID, present: Int) {
         guard let lastNodeEventAt, now.since(lastNodeEventAt) < spec.timeouts.recover else { return }
         let end = lastNodeEventAt + spec.timeouts.recover
@@ -179,8 +177,8 @@ extension RunStateMachine {
             || inFlight.effects(on: node).contains { $0.removes(pod) }
     }
 
-    /// Adds the estimate to the run's copy of the cluster, as a `Workload` entry. The entry exists only while pods are
-    /// missing.
+    /// Stores the estimated replica count as a `Workload` in the run's in-memory copy of the cluster. Removes that
+    /// `Workload` once no pod is missing.
     private mutating func storeEstimatedReplicas(_ id: WorkloadID) {
         let wanted = lastKnownReplicas.wanted[id, default: 0]
         if wanted > cluster?.unfinishedPods[id] ?? 0 {

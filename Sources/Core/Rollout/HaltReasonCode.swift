@@ -16,8 +16,8 @@ package enum HaltReasonCode: String, Hashable, Sendable, Codable {
 
     /// Reads the halt reason from the journal's code and text.
     ///
-    /// Older releases stored no code, or stored `other` for an interrupted run. The text then decides. It must match
-    /// completely, because a text can include any playbook output.
+    /// Older releases stored no code, or stored `other` for an interrupted run. For those, the reason is read from the
+    /// text. Only an exact match counts, because the text can contain any playbook output.
     package init(stored: HaltReasonCode?, reason text: String) {
         let wave = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
         if text == "interrupted" {

@@ -26,8 +26,8 @@ enum NodeAction {
     /// Uncordon the node without maintaining it, because the run is pausing or stopping. This is safe, because no
     /// playbook step has started on the node.
     case release
-    /// Clean up after the node has failed. Uncordon it if no step has started, or once its steps are undone. Steps are
-    /// undone only if the settings ask for it.
+    /// Clean up a failed node. Undo its playbook steps if the settings ask for that. Uncordon the node if no step has
+    /// started, or all steps are undone.
     case cleanUp
     /// Undo the node's steps as far as possible, and uncordon it if that is safe.
     case rollBack

@@ -64,8 +64,9 @@ package struct NodeProgress: Hashable, Sendable {
         var at: Instant
         /// The kubelet's last heartbeat time, read right after the reboot. Nil if the Node object was not visible then.
         var heartbeat: Instant?
-        /// When Evenkeel sent the reboot command. Nil if a script rebooted the node. Reset to nil when a later step
-        /// changes the node. The reboot then proves nothing about the node's current state.
+        /// When Evenkeel sent the reboot command. Nil if a script rebooted the node.
+        ///
+        /// A later step that changes the node resets this to nil. The reboot has not tested that change.
         var requestedAt: Instant?
     }
 

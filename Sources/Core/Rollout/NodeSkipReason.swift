@@ -74,8 +74,8 @@ package enum SkipReasonCode: String, Hashable, Sendable, Codable {
     /// The node was skipped for any other reason, and still needs its maintenance.
     case other
 
-    /// Derives the code from the text, because older releases stored only the text. Compares only its start, because
-    /// the end might quote any webhook message.
+    /// Derives the code from the reason's text, because older releases stored only the text. The text might end with
+    /// any webhook message, so only its start is compared.
     package init(legacyReason text: String) {
         let words = text.split(separator: " ")
         if text == NodeSkipReason.gone.text {

@@ -1,9 +1,10 @@
 import ClusterModel
 
-/// A quick check of whether PDBs or StatefulSet ordering block a node's drain now. If so, the run skips the expensive
-/// full validation.
+/// Checks quickly whether a PDB or a StatefulSet's pod order blocks a node's drain now. For a blocked node, the run
+/// skips the expensive full validation.
 ///
-/// This check ignores findings that the user has accepted. If there are any, only the full validation can decide.
+/// The quick check does not know which findings the user has accepted. So any accepted finding makes the full
+/// validation necessary.
 struct QuickDrainBlockerCheck {
     fileprivate enum DrainBlockerID: Hashable {
         case budget(BudgetID)
@@ -75,8 +76,8 @@ struct QuickDrainBlockerCheck {
         return allowed <= 0 || pendingEvictions[blocker.account].map { $0 + blocker.pods > allowed } ?? false
     }
 
-    /// The pod's PDBs, or its workload's default limit. Leaves out PDBs of a Kubernetes operator, because the operator
-    /// might relax them during the drain.
+    /// Returns the pod's PDBs. Without a PDB, returns Evenkeel's own limit for the workload. Operator-managed PDBs are
+    /// left out, because the operator might relax them during the drain.
     private func limitKeys(of pod: Pod) -> [DrainBlockerID] {
         guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.startsFirst, pod.owner?.kind != "Job" else {
             return []

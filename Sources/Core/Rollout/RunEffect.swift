@@ -91,8 +91,8 @@ extension RunEffect {
         }
     }
 
-    /// True if the effect changes the cluster or a node's machine. Such an effect must be written to the journal before
-    /// it is performed.
+    /// True if this action changes the cluster or a node's machine. The journal must record such an action before it
+    /// starts.
     package var isMutating: Bool {
         switch self {
         case .steer, .runTask: true

@@ -361,8 +361,8 @@ package struct PlannedWave: Hashable, Sendable, Codable {
 package struct WorkloadHealth: Hashable, Sendable, Codable {
     package var workload: WorkloadID
     package var healthy: Int
-    /// How many of the healthy pods can run only on their current node. The user has accepted that they stay Pending
-    /// until its uncordon. Nil if there are none.
+    /// How many of the healthy pods can run only on their current node. Nil if none. The user allows them to stay
+    /// Pending until that node is uncordoned.
     package var waiting: Int?
 
     package init(workload: WorkloadID, healthy: Int, waiting: Int? = nil) {

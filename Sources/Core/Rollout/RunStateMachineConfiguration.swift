@@ -8,8 +8,8 @@ package struct RunStateMachineConfiguration: Hashable, Sendable {
     package var tasks: [BetweenWavesTask] = []
     /// The control-plane nodes in the waves. They determine between which waves each of the `tasks` runs.
     package var controlPlaneNodes: Set<String> = []
-    /// The run's ID. The run annotates each cordoned node with it, to recognize its own cordons. If nil, the cordons of
-    /// all Evenkeel runs count as its own.
+    /// The run's ID. The run writes it on each cordoned node, to recognize its own cordons later. If nil, the run
+    /// treats every Evenkeel run's cordon as its own.
     package var run: String?
     /// The names of the playbook's steps for each node.
     package var steps: [String: [String]]
@@ -47,8 +47,8 @@ package struct RunStateMachineConfiguration: Hashable, Sendable {
     package var pace: NextWaveStartPolicy
     /// The maximum number of unavailable nodes. If nil, only the safety check before each wave limits the number.
     package var maxOut: CountOrPercent?
-    /// How many nodes beyond `maxOut` may be drained in advance, and then wait for their playbook. Nil means none.
-    /// Applies only if `pace` is `eager`.
+    /// With `pace: eager`, this many extra nodes may be drained on top of `maxOut`. They then wait for their playbook.
+    /// Nil means none.
     package var drainAhead: CountOrPercent?
     /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
     package var maxConcurrentEvictions: Int?
@@ -56,8 +56,8 @@ package struct RunStateMachineConfiguration: Hashable, Sendable {
     package var lastWave: Int?
     /// True if `evenkeel maintain` or `evenkeel agent` started the run.
     ///
-    /// The run then halts between maintenance windows, so that the clock, settings and instructions are read again. It
-    /// can finish even if preparation steps failed on some nodes.
+    /// Such a run halts between maintenance windows. The next start then reads the clock, the settings and the
+    /// instructions again. The run can also finish despite failed preparation steps on some nodes.
     package var isUnattended = false
     /// True if the run starts no new wave, and halts when the nodes in maintenance are done.
     package var onlyFinishesStartedNodes = false
@@ -162,10 +162,10 @@ package enum NextWaveStartPolicy: String, Hashable, Sendable, Codable, CaseItera
 }
 
 extension RunStateMachineConfiguration {
-    /// Converts wall-clock times, such as maintenance windows, to the run's own clock.
+    /// Shifts times such as the maintenance windows from the computer's clock to the run's clock. The two differ after
+    /// the computer's clock was set back, because the run's clock never goes back.
     ///
-    /// - Parameter lead: how far the computer's clock was set back. The run's clock never goes back, so it is that far
-    ///   ahead.
+    /// - Parameter lead: how far the run's clock is ahead.
     package func convertedToRunClock(aheadBy lead: Duration) -> RunStateMachineConfiguration {
         var spec = self
         spec.windows.clockOffset = lead

@@ -14,8 +14,8 @@ enum UncordonBlocker {
     /// The probe pod, which tests that the node can start pods, has not started. `reason` is nil until the pod's status
     /// was first read.
     case probePodNotStarted(reason: String?)
-    /// The node's Ready condition might date from before the last playbook step. No test pod can be started to check
-    /// the node. So the run waits until a broken node would have turned NotReady.
+    /// The Ready condition might be older than the last playbook step, and no test pod can start. So the run waits long
+    /// enough for a broken node to turn NotReady.
     case staleReady(until: Instant)
 
     /// Describes why the node cannot be uncordoned.
@@ -53,8 +53,8 @@ extension RunStateMachine {
         if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, in: cluster) {
             return .missingComponent(missing)
         }
-        // A node with `hasFailedInService` has already passed the version check, so skip it. The node was moved to the
-        // current wave, and `wantedVersion` might now be higher.
+        // Do not check the version again if the node failed after its uncordon. Such a node has moved to the current
+        // wave. That wave might want a higher version than the node was meant to get.
         if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .outdatedAPIServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
@@ -80,11 +80,11 @@ extension RunStateMachine {
         return heartbeat + spec.windows.clockOffset > moment
     }
 
-    /// Returns when the node's Ready condition can be trusted again after the last playbook step. Nil if it can be
-    /// trusted already.
+    /// Right after the last playbook step, the node's Ready condition might be outdated. Returns the time when it is
+    /// reliable again. Nil if it is reliable now.
     ///
-    /// A node that the step broke turns NotReady within `notReadyDelay`. Waiting for a new status would be slower,
-    /// because a healthy kubelet writes one only every five minutes.
+    /// A broken node turns NotReady within `notReadyDelay`. Waiting for a new status takes longer: a healthy kubelet
+    /// writes one every five minutes.
     func endOfStaleReady(_ liveNode: Node, _ progress: NodeProgress) -> Instant? {
         guard let check = spec.podCheck, progress.podStartCheck == .awaitsFirstPod, let step = progress.lastStepEnd
         else {

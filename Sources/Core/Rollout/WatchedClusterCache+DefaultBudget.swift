@@ -1,11 +1,11 @@
 import ClusterModel
 
 extension WatchedClusterCache {
-    /// Returns how many pods may be evicted from a workload without a PDB. `count` must exclude the pods that are being
+    /// Returns how many pods may be evicted from a workload without a PDB. `count` must exclude pods that are being
     /// evicted.
     ///
-    /// Pods that were already unhealthy must not block the drain forever. So one eviction may still be allowed, unless
-    /// health has dropped since the wave began.
+    /// A pod that was already unhealthy must not block the drain forever. So one eviction may be allowed anyway. This
+    /// requires as many healthy pods as at the start of the wave.
     func allowedEvictions(
         _ count: DisruptionBudgetPodCounts,
         of workload: WorkloadID,

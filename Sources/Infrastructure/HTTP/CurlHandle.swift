@@ -208,9 +208,9 @@ final class CurlHandle {
     /// The error message of libcurl or OpenSSL.
     private var errorMessage: String { String(cString: errorBuffer) }
 
-    /// Why the server's certificate was rejected, from OpenSSL's verification result (`x509_vfy.h`).
+    /// Why the server's certificate was rejected. The codes are OpenSSL's verification results (`x509_vfy.h`).
     ///
-    /// The results 0 (no error) and 1 (not set) count as a host name mismatch, because libcurl checks the name itself.
+    /// libcurl checks the host name itself. So the codes 0 (no error) and 1 (not set) also mean a wrong host name.
     private var verificationError: HTTPError.TLSError {
         switch evenkeel_curl_number(curl, CURLINFO_SSL_VERIFYRESULT) {
         case 0, 1, 62, 64: .hostNameMismatch

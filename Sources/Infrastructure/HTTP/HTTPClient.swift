@@ -52,8 +52,8 @@ package struct HTTPClient: Sendable {
 
     /// True if the server rejects the client certificate, or demands one.
     ///
-    /// The check uses TLS 1.2, which rejects during the handshake. TLS 1.3 rejects later, and the client can miss that
-    /// if the connection breaks.
+    /// The check uses TLS 1.2, because the rejection then comes during the handshake. With TLS 1.3 it comes later, and
+    /// can get lost when the connection breaks.
     package func isClientCertificateRejected(by url: String, within timeout: Duration) async throws -> Bool {
         do {
             try await transfer(HTTPRequest(.GET, url, timeout: timeout), .handshakeOnly) { try await $0.end() }

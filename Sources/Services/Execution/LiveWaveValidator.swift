@@ -109,8 +109,8 @@ package struct LiveWaveValidator: WaveValidator {
             let obstacle = rest.mainBlocker(of: wave)
             return .blocked(reason: obstacle?.message ?? "its pods stand elsewhere than planned", fix: obstacle?.fix)
         }
-        // Verify the first wave of the new plan. If it has the same nodes as the failed wave, the run keeps its
-        // original waves.
+        // The remaining nodes were planned again, so verify the new first wave. If that wave equals the original one,
+        // the run keeps its old plan.
         if let violation = input.violations(on: first, by: verifier(of: cluster)).first {
             return .blocked(reason: "\(violation)")
         }
@@ -120,10 +120,10 @@ package struct LiveWaveValidator: WaveValidator {
         return .replaced(reason: "wave \(wave.number) no longer fits where its pods stand now", by: waves)
     }
 
-    /// Puts the nodes that cannot be planned now into an extra, last wave.
+    /// Some nodes cannot be planned now. Returns one extra wave with them, to run last.
     ///
-    /// In an upgrade, they go directly to the target version. This is safe: their version skew is checked before each
-    /// control plane upgrade.
+    /// In an upgrade, this wave installs the final version directly. That is safe, because every control plane upgrade
+    /// first checks their version skew.
     private func lastWave(of remaining: [String], _ unplannedNodes: Set<String>) -> [PlannedWave] {
         if unplannedNodes.isEmpty { return [] }
         var unplannedNodes = unplannedNodes
@@ -171,7 +171,8 @@ package struct LiveWaveValidator: WaveValidator {
 
     /// Finds nodes that can be drained together. Tries all nodes, then the first half, and so on.
     ///
-    /// - Parameter waiting: returns the pods that a batch would leave Pending, or nil if the batch cannot be drained.
+    /// - Parameter waiting: tests one batch. It returns the pods that would stay Pending, or nil if the drain is
+    ///   impossible.
     private static func largestSafeBatch(
         of nodes: [String],
         waiting: (ArraySlice<String>) -> Set<PodID>?
@@ -194,8 +195,8 @@ package struct LiveWaveValidator: WaveValidator {
         return []
     }
 
-    /// Returns the pods that would stay Pending if `batch` were drained now too. Nil if the cluster lacks the capacity
-    /// for this drain.
+    /// Checks whether the nodes in `batch` can join the drains in progress. Returns the pods that would stay Pending,
+    /// or nil if the cluster has too little capacity.
     private func podsLeftPending(
         draining batch: some Collection<String>,
         _ request: DrainAheadOfScheduleCandidates,
@@ -231,8 +232,8 @@ package struct LiveWaveValidator: WaveValidator {
         return fresh.podsLeftPending
     }
 
-    /// True if draining now would take a whole workload down, but draining later would not. Nodes that are cordoned now
-    /// might have room later, and availability matters more than speed.
+    /// True if a later drain would avoid a workload's complete outage. The cordoned nodes might have room for its pods
+    /// once they are back. Availability matters more than speed.
     private func isNeedlessOutage(
         _ waiting: Set<PodID>,
         _ request: DrainAheadOfScheduleCandidates,

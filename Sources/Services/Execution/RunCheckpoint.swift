@@ -2,8 +2,8 @@ import ClusterModel
 package import Planning
 package import Rollout
 
-/// A compact form of a run's events. It has only what another computer needs to take the run over. A finished node has
-/// one short entry instead of all its events.
+/// A short form of a run's events, enough for another computer to continue the run. Each finished node has only one
+/// entry.
 package struct RunCheckpoint: Sendable {
     /// The finished waves. Each wave is its end time, followed by one entry for each node. Times are milliseconds since
     /// 1970.
@@ -11,7 +11,7 @@ package struct RunCheckpoint: Sendable {
     /// A maintained node is `NAME,OUT,BACK,STEPS`: when it left service, when it returned, and how many steps it
     /// completed. A skipped node is `NAME,-,CODE,REASON`. Older Evenkeel releases wrote `-` for the code.
     private(set) var finishedWaves: [[String]] = []
-    /// The events since the last finished wave. Also has the earlier events of each node that is not yet finished or
+    /// All events since the last finished wave. Older events are kept only for nodes that are neither finished nor
     /// skipped.
     private(set) var recentEvents: [TimestampedRunEvent] = []
 
@@ -43,8 +43,8 @@ package struct RunCheckpoint: Sendable {
         }
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
-        // Drop the events of finished nodes, except `probeUnavailable`. That event means that no test pod has checked
-        // the node. So the run must keep watching the node.
+        // Drop the events of finished nodes. Keep `probeUnavailable`: it says that no test pod has checked the node, so
+        // the run must still watch it.
         recentEvents.removeAll { entry in
             !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }

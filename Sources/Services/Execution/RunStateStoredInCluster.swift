@@ -29,8 +29,8 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
     var isReplanned: Bool?
     /// The finished waves, in the format of `RunCheckpoint`.
     var finishedWaves: [[String]]?
-    /// The healthy pods of each workload at the start of the current wave. The format is `KIND NAMESPACE NAME HEALTHY
-    /// WAITING`. During the observation after a canary wave, the canary wave's counts are kept.
+    /// The healthy pod count of each workload at the start of the current wave. Each entry is `KIND NAMESPACE NAME
+    /// HEALTHY WAITING`. The canary wave's counts stay here while the run observes the canary nodes.
     var baseline: [String]?
     /// The run's events since the last finished wave. In the JSON, their healthy pod counts are stored in `baseline`
     /// instead.
@@ -63,10 +63,11 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
         return holder.dropLast(8) + bytes.joined()
     }
 
-    /// True if `journal` is the journal that last executed the run. Renaming its folder or host makes no difference.
+    /// True if the run was last executed with this journal. The journal is still recognized after its folder or host is
+    /// renamed.
     ///
-    /// - Throws: `FatalRunError.journalTruncated` if the cluster has newer events. For example, a copy of the folder
-    ///   continued the run.
+    /// - Throws: `FatalRunError.journalTruncated` if the cluster has newer events than the journal. For example, the
+    ///   run was continued from a copy of the folder.
     package func isLatest(in journal: any RunJournal) async throws -> Bool {
         guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
         // Each event goes to the journal first, and then to the cluster. So a complete journal has an event at
@@ -92,8 +93,8 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
         let waves = stateMachine.spec.waves.map(PlannedWave.init)
         copy.waves = waves
         copy.isReplanned = waves != planned.map(PlannedWave.init)
-        // While the canary nodes are being observed, store the pod counts from the start of the canary wave. The run
-        // compares with those counts.
+        // The run is observing the canary nodes. It compares the healthy pod counts with those from before the canary
+        // wave. So store those earlier counts.
         if stateMachine.soakEnd != nil {
             copy.baseline = stateMachine.healthyPodsAtWaveStart.sorted { $0.key < $1.key }
                 .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
@@ -233,10 +234,11 @@ actor InClusterRunStateWriter {
         self.version = version
     }
 
-    /// Writes the run's state to the cluster, and waits for the result. A failure pauses the writes for `retryDelay`.
+    /// Writes the run's state to the cluster, and waits for the result. After a failure, writes are skipped for
+    /// `retryDelay`.
     ///
-    /// - Throws: `FatalRunError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable` if
-    ///   the write fails; repeated failures do not throw.
+    /// - Throws: `FatalRunError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable`
+    ///   only for the first failure in a row.
     func save(_ state: RunStateStoredInCluster, after event: RunEvent) async throws {
         latest = state
         wanted += 1
@@ -249,8 +251,8 @@ actor InClusterRunStateWriter {
             for waiter in waiters { waiter.resume() }
             waiters = []
         }
-        // After a failed write, skip further writes until the retry delay has passed. But always try to write the last
-        // event of this process, because no later write will follow.
+        // After a failed write, do not write again until `nextTry`. The last event of this process is an exception,
+        // because it gets no second chance.
         if let nextTry, time.now < nextTry, !event.endsProcess {
             return try await requireNoOtherWriter()
         }
@@ -312,8 +314,8 @@ actor InClusterRunStateWriter {
 
     /// Replaces the run state in the cluster. Returns false if another process has written it.
     ///
-    /// A conflict can also come from this process's own earlier write, if the server is slow. The stored text shows who
-    /// wrote it. The holder name does not, because a cloned computer has the same name.
+    /// On a slow server, a write can conflict with this process's own earlier write. So the stored text is compared to
+    /// identify the writer. The holder name is unreliable, because cloned computers share it.
     private func replaceStoredState(with text: String) async throws -> Bool {
         unconfirmedTexts.insert(text)
         for attempt in 1...Self.maxAttempts {

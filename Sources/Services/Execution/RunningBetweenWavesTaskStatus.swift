@@ -2,8 +2,8 @@ package import ClusterModel
 package import Planning
 package import Rollout
 
-/// The status of the current work between two waves: a run-once playbook step, or the maintenance of a machine that is
-/// no Node.
+/// The status of the current work between two waves. The work is a run-once playbook step, or the maintenance of a
+/// machine without a Node object.
 package struct RunningBetweenWavesTaskStatus: Hashable, Sendable, Codable {
     package var task: BetweenWavesTask
     /// The reason why the task cannot continue yet, such as an unhealthy etcd member.

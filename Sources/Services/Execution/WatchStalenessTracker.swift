@@ -11,8 +11,7 @@ struct WatchStalenessTracker {
 
     mutating func end() { lastResponse = nil }
 
-    /// A response that takes longer is ignored as outdated. Even a slow API server is faster, so this computer has
-    /// probably slept.
+    /// Slower responses are ignored as outdated. No API server takes this long, so this computer was probably asleep.
     private static let maxRoundTrip: Duration = .seconds(60)
 
     /// Records a response from the API.

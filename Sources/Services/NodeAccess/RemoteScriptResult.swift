@@ -24,8 +24,8 @@ enum RemoteScriptResult: Equatable {
             case .timedOut: return Self.timeoutMessage(limit)
             }
         case .exited(.signal(let name), let elapsed):
-            // Treat TERM or KILL after the time limit as a timeout. `timeout -k` also kills itself, so its usual exit
-            // status is missing.
+            // `timeout -k` kills itself together with the script, so it gives no exit status. A TERM or KILL signal
+            // after the time limit therefore means a timeout.
             let isTimeout = ["TERM", "KILL"].contains(name) && elapsed >= limit
             return isTimeout ? Self.timeoutMessage(limit) : "killed by signal \(name)"
         case .timedOut: return Self.timeoutMessage(limit)

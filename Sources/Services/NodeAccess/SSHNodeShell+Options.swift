@@ -37,10 +37,10 @@ extension SSHNodeShell {
         /// Measures how long a script runs.
         package var clock: any Clock<Duration>
 
-        /// Reboots with `systemctl`, and uses `reboot` only if systemd is not usable.
+        /// Reboots with `systemctl`. Falls back to `reboot` only if systemd is not usable.
         ///
-        /// Package managers block reboots with inhibitor locks, which `reboot` ignores. Since systemd 257, `systemctl`
-        /// honors them even for root (org.freedesktop.login1(5)).
+        /// A package manager can block reboots with an inhibitor lock. `reboot` ignores that lock. Since systemd 257,
+        /// `systemctl` respects it even for root (org.freedesktop.login1(5)).
         package static let defaultRebootScript = """
             export LC_ALL=C
             words=$(systemctl reboot 2>&1) && exit 0

@@ -105,8 +105,8 @@ extension SSHNodeShell {
         }
         if work.bootID == nil, let script = work.step.run {
             let end = try await execute(script, work, tail, by: stepGuard)
-            // The node skips scripts that have already succeeded, which helps a resumed run. A retry must really run
-            // the script, so turn the skipping off.
+            // Normally the node skips a script that has already succeeded, which helps after a resume. This flag makes
+            // a retry run the script again.
             work.hasRun = true
             if let failure = end.failure(limit: work.step.timeout) {
                 guard case .connectionLost = end else { return failure }

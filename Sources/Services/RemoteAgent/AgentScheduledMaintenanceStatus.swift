@@ -1,8 +1,8 @@
 package import ClusterModel
 import Execution
 
-/// The status of scheduled maintenance in the agent's report. The report leaves the site, so only fields that explain a
-/// problem may name nodes or workloads.
+/// The status of scheduled maintenance in the agent's report. The report is sent outside the site. So names of nodes or
+/// workloads may appear only in explanations of problems.
 package struct AgentScheduledMaintenanceStatus: Hashable, Sendable, Codable {
     /// The status of one scheduled maintenance.
     package struct ScheduleStatus: Hashable, Sendable, Codable {

@@ -56,8 +56,8 @@ package struct EvenkeelSubprocessRunner: Sendable {
 
     /// The signals that halt a run when the agent must exit.
     ///
-    /// SIGUSR1 lets the run finish its current nodes, and marks the stop as not coming from a user. If that takes too
-    /// long, SIGINT stops the run after its current playbook steps.
+    /// First, SIGUSR1 lets the run finish its current nodes. It also tells the run that no user requested the stop. If
+    /// that takes too long, SIGINT stops the run after its current playbook steps.
     private static let shutdownSequence: [TeardownStep] = [
         .send(signal: .userDefinedOne, allowedDurationToNextStep: .seconds(600)),
         .send(signal: .interrupt, allowedDurationToNextStep: .seconds(3600)),

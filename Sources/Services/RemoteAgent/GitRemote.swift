@@ -21,9 +21,9 @@ struct GitRemote {
         if var parts = URLComponents(string: rawURL), ["http", "https"].contains(parts.scheme), let user = parts.user {
             variables = ["EVENKEEL_USER": user, "EVENKEEL_PASSWORD": parts.password ?? ""]
             if parts.password == nil {
-                // The URL has a user name, but no password. The name might be an access token, or a configured
-                // credential helper might know the password. Both cases work, because Git asks the configured helpers
-                // before Evenkeel's helper.
+                // The URL has a user name but no password. The name might be an access token. Or one of the user's
+                // credential helpers knows the password. Git asks those helpers before Evenkeel's helper, so both cases
+                // work.
                 variables.merge(Self.setting("credential.username", user)) { $1 }
             } else {
                 // An empty value disables the Git credential helpers that are configured on this computer.

@@ -3,8 +3,8 @@ import ClusterModel
 /// Digests of the agent's last report. They decide whether the next report is skipped, overwrites the last one, or gets
 /// a new file.
 struct LastAgentReportHashes: Codable {
-    /// The digest of the report's key fields, such as the run's ID. If they change, the next report gets a new file, so
-    /// the old values are kept.
+    /// The digest of the report's important fields, such as the run's ID. A report with a different digest goes into a
+    /// new file. So the old values are not overwritten.
     var historyDigest: String
     /// The digest of the report's content. It leaves out the fields that change in every report: the number, the time
     /// and the availability figures.

@@ -12,8 +12,8 @@ struct PersistedAgentState: Codable {
         /// The name of the order's file.
         var name: String
         var order: WorkOrder
-        /// The latest run at the time when the agent began this instruction. If the latest run differs later, this
-        /// instruction has started or resumed a run.
+        /// The latest run before the agent began this instruction. The agent compares it later to see whether the
+        /// instruction started or resumed a run.
         var runBefore: RunIDAndStartCount?
         /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
@@ -123,8 +123,8 @@ extension PersistedAgentState {
         return lastOrderDigest != text.digest
     }
 
-    /// True if this `pause`, `abort` or `revoke` instruction must still be executed. An instruction never stops work
-    /// that is newer than itself.
+    /// True if the agent must still execute this `pause`, `abort` or `revoke` instruction. An old instruction never
+    /// stops newer work.
     ///
     /// - Parameter standing: the serial number of the active recurring maintenance, if any.
     func isPending(stop order: WorkOrder, _ text: SignedDocument, standing: Int?) -> Bool {

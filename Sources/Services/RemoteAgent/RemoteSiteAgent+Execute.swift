@@ -128,8 +128,8 @@ extension RemoteSiteAgent {
     ) async throws {
         let now = try await status()
         let hasBegun = now?.marker != work.runBefore
-        // Older agents set `isInterrupted` when they exit. Clear it, or a later pause by a user would look like an
-        // agent exit.
+        // Older agent versions set `isInterrupted` when they exit. Clear the flag. Otherwise a user's later pause would
+        // be mistaken for an exit of the agent.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
         let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == "person"
@@ -152,8 +152,8 @@ extension RemoteSiteAgent {
         case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
         default:
             _ = try await execute(work, &record)
-            // The attempt above fails if a leftover child process has just started the same run. In that case, wait for
-            // the child's run.
+            // A leftover child process might have just started the same run. Then `execute` above has failed, so wait
+            // for the child's run instead.
             guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
             if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }

@@ -84,7 +84,7 @@ extension RemoteSiteAgent {
 
     /// Converts the last run's status to the report's format.
     ///
-    /// - Parameter pause: a pause requested after the run had stopped, which the run's own status does not show.
+    /// - Parameter pause: a user's request to pause. `status` does not show it if the run had already stopped.
     private static func runReport(
         _ status: EvenkeelSubprocessRunner.RunStatusOutput,
         pause: UnattendedMaintenanceState.PendingPauseRequest?

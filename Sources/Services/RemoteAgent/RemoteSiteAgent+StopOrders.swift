@@ -77,10 +77,10 @@ extension RemoteSiteAgent {
         return found
     }
 
-    /// Applies `pause`, `abort` and `revoke` instructions at once. The agent marks them as accepted later, after the
-    /// run has halted.
+    /// Applies `pause`, `abort` and `revoke` instructions at once. They are marked as accepted only after the run has
+    /// halted.
     ///
-    /// - Parameter applied: the digests of the instructions applied so far.
+    /// - Parameter applied: the digests of the instructions to skip, because they were already applied.
     private func applyStopOrders(
         in files: [WorkOrderAwaitingSignatureCheck],
         except applied: inout Set<String>,
@@ -100,8 +100,8 @@ extension RemoteSiteAgent {
     func stopWork(by order: WorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
         guard order.action == .revoke else { return try await pause(by: order).failure == nil }
         try revokeStandingOrder(by: order, &record)
-        // The scheduled maintenance is revoked, so pause its run. Normally the scheduler pauses it. But a resumed run
-        // might be outside the scheduler's control.
+        // Pause the run of the revoked maintenance. The scheduler normally does this, but it might not control a
+        // resumed run.
         guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
         else { return true }
         return try await pause(by: order).failure == nil

@@ -15,8 +15,8 @@ struct VerifiedWorkOrder {
         "\(incoming.name): order \(order.serial), \(order.action.rawValue), signed by \(signers.joined(separator: ", "))"
     }
 
-    /// Sorts instructions by serial number. On a tie, `pause`, `abort` and `revoke` come last, so that they win. Of two
-    /// copies, the one with attached files comes first.
+    /// Instructions are sorted by serial number. With equal numbers, `pause`, `abort` and `revoke` come last, so that
+    /// they win. If an instruction arrives twice, the copy with attached files comes first.
     fileprivate var sortKey: (Int, Int, Int) {
         (order.serial, order.action.isStopOrder ? 1 : 0, incoming.bundle == nil ? 1 : 0)
     }

@@ -103,8 +103,8 @@ package struct RemoteSiteAgent: Sendable {
         return isUpdated
     }
 
-    /// Handles an instruction while the cluster is unreachable. Only `pause`, `abort` and `revoke` take effect. Others
-    /// are postponed, because they would waste their only attempt.
+    /// Handles an instruction while the cluster is unreachable. Only `pause`, `abort` and `revoke` work without the
+    /// cluster. Other instructions wait, because each gets only one attempt.
     private func processWithoutCluster(
         _ verified: VerifiedWorkOrder,
         _ record: inout PersistedAgentState
@@ -116,8 +116,8 @@ package struct RemoteSiteAgent: Sendable {
         return false
     }
 
-    /// Rejects the instructions that already exist at the first poll, because an earlier agent might have executed
-    /// them. Only a `revoke` of the active recurring maintenance is kept.
+    /// A new agent rejects all instructions of its first poll. An earlier agent might have executed them already.
+    /// Exception: an instruction to revoke the active recurring maintenance is kept.
     private func rejectOrdersOlderThanAgent(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
         record.serial = orders.map(\.order.serial).max() ?? 0
         (record.lastStartSerial, record.isNew) = (record.serial + 1, nil)
@@ -181,8 +181,8 @@ package struct RemoteSiteAgent: Sendable {
     package func runTrial() async throws {
         var record = try PersistedAgentState.read(from: recordFile)
         _ = try await transport.orders()
-        // During a self-update, the new executable passes its test only if the report number increases. Forget the last
-        // report, so that the next report gets a new number.
+        // The self-update succeeds only if the report number increases. Forget the last report, so that the next one
+        // gets a new number.
         record.lastReportDigests = nil
         try await sendReport(&record)
     }

@@ -1,10 +1,10 @@
 import Foundation
 import Support
 
-/// Lets the agent switch to a newer Evenkeel executable from a signed instruction.
+/// Updates the agent to a newer Evenkeel executable from a signed instruction.
 ///
-/// The installed executable is never overwritten. Instead, it launches the newer one at each startup. This ends if the
-/// newer file is missing, or the user installs another version.
+/// The installed executable stays unchanged, and launches the newer one at each startup. It stops doing so if the newer
+/// file is missing, or the user installs another version.
 package struct SelfUpdate: Sendable {
     /// Records which executable the agent should use. The agent might have received several Evenkeel executables
     /// through self-updates.

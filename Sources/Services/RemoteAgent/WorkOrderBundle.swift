@@ -59,8 +59,7 @@ package struct WorkOrderBundle: Sendable {
         return text
     }
 
-    /// Extracts each file to its path in `localPaths`, unless it is already there. A file with a wrong digest never
-    /// reaches that path.
+    /// Extracts the files that are not yet at their local paths. A file is put in place only if its digest is correct.
     func unpack(_ localPaths: [(file: WorkOrderAttachment, place: String)]) throws {
         defer { if isTemporaryCopy { tryOrLog { try FileManager.default.removeItem(atPath: path) } } }
         let missing = localPaths.filter { !$0.file.matchesFile(at: $0.place) }

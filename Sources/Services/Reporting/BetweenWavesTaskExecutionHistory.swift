@@ -25,7 +25,7 @@ package struct BetweenWavesTaskExecutionHistory: Sendable {
         )
     }
 
-    /// Returns the plan's tasks in their order, as they stand after the last event.
+    /// Returns the state of each task (work between waves) after the last event, in plan order.
     ///
     /// - Parameter isRunning: true if a process is executing the run.
     package static func all(

@@ -1,8 +1,8 @@
 package import ClusterModel
 import Rollout
 
-/// The result of one piece of work between waves: a run-once playbook step, or the maintenance of a machine that is no
-/// Node.
+/// The result of work between two waves. That work is a run-once playbook step, or the maintenance of a non-Kubernetes
+/// machine.
 package struct BetweenWavesTaskSummary: Hashable, Sendable, Codable {
     package enum State: String, Hashable, Sendable, Codable, CaseIterable {
         case waiting, running
@@ -62,7 +62,8 @@ extension BetweenWavesTaskSummary.State {
 }
 
 extension [BetweenWavesTaskSummary] {
-    /// Returns a text such as `3 of 5 nodes and 1 of 3 machines`. A machine is done only after all its version steps.
+    /// Returns a text such as `3 of 5 nodes and 1 of 3 machines`. A machine can be upgraded several times, and is done
+    /// only after all these upgrades.
     package func progressText(nodesDone: Int, nodesTotal: Int) -> String {
         let nodes = "\(nodesDone) of \(nodesTotal) nodes"
         let byMachine = Dictionary(grouping: filter { $0.role != nil }, by: \.name)

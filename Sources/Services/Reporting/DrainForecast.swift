@@ -212,8 +212,8 @@ extension DrainForecast {
         let blocked = pods.count { $0.fate == .blocked }
         if blocked > 0 { return "Nothing would be done: \(blocked) of \(pods.count) \(wording.pod)s cannot leave." }
         if findings.contains(where: { $0.severity == "obstacle" }) { return "Nothing would be done." }
-        // Each batch of evictions waits for the replacement pods of the previous batch. So mention batches only if some
-        // pod is replaced on another node.
+        // The text about rounds says that each batch of evictions waits for replacement pods. Show it only if some pod
+        // gets a replacement on another node.
         let isReplaced = pods.contains { [.evicted, .deleted].contains($0.fate) }
         let rounds =
             rounds > 1 && isReplaced ? " in \(rounds) rounds, each awaiting the replacements of the one before" : ""

@@ -46,8 +46,10 @@ extension NodeNotReadyPeriod {
 }
 
 extension [NodeNotReadyPeriod] {
-    /// Lists each node with its total NotReady time, the longest first. `inMaintenance` selects the periods during the
-    /// node's maintenance, or those outside it.
+    /// Returns a text with the nodes and their total NotReady times, the longest first.
+    ///
+    /// - Parameter inMaintenance: true counts only the time during a node's maintenance. False counts only the other
+    ///   time.
     func summary(inMaintenance: Bool) -> String? {
         let byNode = Dictionary(grouping: filter { $0.inMaintenance == inMaintenance }, by: \.node)
         if byNode.isEmpty { return nil }

@@ -54,8 +54,8 @@ struct NodeTimeline {
 
     /// Records that the node's wave starts.
     ///
-    /// A node that is upgraded twice is in two waves, and its durations are added up. If a resumed run repeats a wave,
-    /// a finished node stays finished.
+    /// An upgrade can put a node in two waves. Their durations are added up. A resumed run can repeat a wave, but its
+    /// finished nodes stay finished.
     mutating func admit(to wave: Int) {
         guard state == .pending || state == .recovered && wave != self.wave else { return }
         self.wave = wave

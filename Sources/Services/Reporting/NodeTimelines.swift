@@ -90,8 +90,8 @@ struct NodeTimelines {
 
     private mutating func startEarly(_ node: String) {
         let present = currentWave
-        // The node starts early, so move it from its next planned wave to the current wave. It stays in any later
-        // waves, which upgrade it further.
+        // Move the node from its next planned wave to the current wave. An upgrade over several versions lists the node
+        // in further waves. Keep those entries.
         let plannedWave = waves.filter { $0.key > present && $0.value.contains(node) }.keys.min()
         if let plannedWave { waves[plannedWave]?.removeAll { $0 == node } }
         waves[present, default: []].append(node)

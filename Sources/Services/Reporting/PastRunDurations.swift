@@ -48,10 +48,10 @@ package struct PastRunDurations: Sendable {
         return estimates
     }
 
-    /// How much a node's maintenance time varies between runs. Example: 12 minutes instead of the usual 10 is a factor
-    /// of 1.2.
+    /// How much maintenance times vary between runs, as a range of factors. Example: 12 minutes instead of the node's
+    /// usual 10 gives 1.2.
     ///
-    /// The range combines the factors of all nodes, because one node has too few measurements.
+    /// One node has too few measurements, so all nodes are combined.
     private var relativeSpread: EstimatedDurationRange? {
         let shares = maintenanceSecondsByNode.values.flatMap { seconds in
             let (sum, others) = (seconds.reduce(0, +), Double(seconds.count - 1))

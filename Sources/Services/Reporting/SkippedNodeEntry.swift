@@ -10,8 +10,8 @@ package struct SkippedNodeEntry: Hashable, Sendable, Codable {
 }
 
 extension SkippedNodeEntry {
-    /// Returns the skipped nodes: first the plan's, then the run's. Deleted nodes, up-to-date nodes and machines that
-    /// are no Nodes are not listed.
+    /// Lists the nodes that the plan skipped, then those that the run skipped. Leaves out deleted nodes, up-to-date
+    /// nodes, and machines without a Node object.
     package static func all(of plan: Plan, _ events: [TimestampedRunEvent]) -> [SkippedNodeEntry] {
         let unlisted = Set(plan.nodes + plan.request.allMachines.map(\.name))
         var found: [SkippedNodeEntry] = []

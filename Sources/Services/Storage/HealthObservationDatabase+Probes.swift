@@ -43,8 +43,8 @@ extension HealthObservationDatabase: ProbeLog {
                 var spans = try rows.map { try Self.statusPeriods(of: $0[0], in: window, db) }.filter { !$0.isEmpty }
                 let counts = try rows.flatMap { try Self.resultCounts(of: $0[0], in: window, db) }
                 if spans.isEmpty, counts.isEmpty { return nil }
-                // Also load the probe's last period before `window`. It shows that the probe existed, so a gap at the
-                // start counts as unobserved.
+                // Also load the probe's last period before `window`. That period proves that the probe already existed.
+                // Missing data at the start of `window` then counts as unobserved time.
                 let before = try rows.compactMap { try Self.lastSpan(of: $0[0], before: window.start, db) }
                 if !spans.isEmpty, let last = before.max(by: { $0.end < $1.end }) { spans.append([last]) }
                 let sum = counts.dropFirst().reduce(counts.first) { sum, next in sum.map { $0 + next } }
@@ -62,8 +62,8 @@ extension HealthObservationDatabase: ProbeLog {
         )
     }
 
-    /// Returns the up and down periods of one probe session in `window`. If an outage lasts beyond `window`, also
-    /// returns the period after it.
+    /// Returns the up and down periods of one probe session in `window`. An outage might continue past `window`. Then
+    /// the next period is included too.
     private static func statusPeriods(
         of session: Int64,
         in window: TimeRange,

@@ -11,8 +11,8 @@ extension HealthObservationDatabase {
             record.observedPeriods = all.filter { $0.end > window.start && $0.start < window.end }
             // If nothing was observed in `window`, also ignore the observations outside it.
             let around = record.observedPeriods.isEmpty ? [] : all
-            // The start of `window` might have no observations. So also load the last observed period before it. Assume
-            // that the workloads and nodes of that period still exist.
+            // Observations might begin later than `window` does. To fill that gap, use the last observed period before
+            // `window`. Assume that its workloads and nodes still exist.
             let before = all.filter { !$0.isEmpty && $0.end <= window.start }.max { $0.end < $1.end }
             let near = record.observedPeriods.isEmpty ? [] : [before].compactMap(\.self) + record.observedPeriods
             let shared = all.overlaps

@@ -58,8 +58,8 @@ extension HistoryImportExport {
             }
             let id = known ?? db.lastInsertedRowID
             for span in probe.spans {
-                // If the period is already stored, keep the later end time. An earlier import might have stored it
-                // while it was unfinished.
+                // An earlier import might have stored this period before it ended. In that case, keep the later end
+                // time.
                 try db.execute(
                     sql: """
                         INSERT INTO probe_spans VALUES (?, ?, ?, ?, ?)

@@ -3,11 +3,12 @@ import ClusterModel
 
 /// Merges the health observations of two computers into one history.
 ///
-/// A computer stores a value only if it differs from its own last value. The other computer might have stored a
-/// different value in between. The merger then adds the missing row.
+/// Each computer stores only changes, so merging can leave gaps. Example: A stores 3 healthy pods, and later B stores
+/// 2. When A sees 3 again, it stores nothing. The merger adds that missing row.
 struct ImportedHealthHistoryMerger {
-    /// The times when one computer started observing alone, the earliest first. Overlaps do not matter, because both
-    /// computers then see the same values. `isKept` is true for the existing history, and false for the imported one.
+    /// Each time when one computer began observing while the other was not, earliest first. Other starts do not matter,
+    /// because both computers then see the same values. `isKept` is true for the existing history, and false for the
+    /// imported one.
     private let observationStarts: [(at: Instant, isKept: Bool)]
 
     /// Prepares the merge from the observed periods of the database and of the imported history.
@@ -33,8 +34,8 @@ struct ImportedHealthHistoryMerger {
     /// True if the merge can skip `extraRows`. Example: only one of the two computers has observed the cluster.
     var needsNoExtraRows: Bool { observationStarts.isEmpty }
 
-    /// Returns extra rows for the merged history of one workload or node. Each row has its health at the moment when a
-    /// computer began observing.
+    /// Returns the rows that the merged history of one workload or node is missing. Such a row holds the health that a
+    /// computer saw when it began observing.
     func extraRows(existing: HealthTimeline, imported: HealthTimeline) -> [HealthTimeline.DataPoint] {
         // If an existing row and an imported row have the same time, the existing row is kept.
         let common = HealthTimeline(imported.dataPoints + existing.dataPoints)
@@ -42,8 +43,8 @@ struct ImportedHealthHistoryMerger {
         for begin in observationStarts {
             guard var present = common.dataPoint(at: begin.at) else { continue }
             if let last = rows.last, last.at > present.at { present = last }
-            // Use the value from the computer that began observing at this moment. A computer records all objects when
-            // it begins. So if it has no row, the object did not exist.
+            // One computer began observing at this moment, so use its value. It recorded all objects then. A missing
+            // row means that the object did not exist.
             let own = (begin.isKept ? existing : imported).dataPoint(at: begin.at)
             let (healthy, wanted) = (own?.healthy ?? 0, own?.wanted ?? 0)
             if present.at == begin.at || present.healthy == healthy && present.wanted == wanted { continue }

@@ -33,8 +33,7 @@ enum JournalSchema {
 
     /// Creates the tables that record which computer executed a run, and when.
     ///
-    /// Each start or takeover adds a row and increments a counter. If the counter is higher than the number of rows, a
-    /// run was deleted.
+    /// Each start or takeover adds a row. A separate counter counts these rows, so a deleted run can be detected.
     private static func createOwnerships(_ db: Database) throws {
         try db.execute(
             sql: """

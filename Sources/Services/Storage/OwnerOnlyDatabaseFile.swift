@@ -29,10 +29,10 @@ enum OwnerOnlyDatabaseFile {
             }
         }
         try restrictToOwner(folder, for: path)
-        // SQLite gives its -wal and -shm files the same mode, 0600.
+        // Create the file with mode 0600. SQLite copies this mode to its -wal and -shm files.
         //
-        // `O_EXCL` makes `open` fail if the file exists. Opening and closing that file would drop this process's POSIX
-        // locks on it. Another process could then delete the write-ahead log while it is in use.
+        // Never open an existing file (`O_EXCL`): closing it would drop this process's POSIX locks on it. Another
+        // process could then delete the write-ahead log while it is in use.
         let descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor >= 0 {
             close(descriptor)

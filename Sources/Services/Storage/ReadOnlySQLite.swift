@@ -5,10 +5,10 @@ import Support
 /// Opens an SQLite file without changing it. The file might be an archive, belong to another user, or be in use by an
 /// older release.
 enum ReadOnlySQLite {
-    /// Opens the file read-only, so that later writes of other processes are visible.
+    /// Opens the file read-only. Later writes by other processes are visible.
     ///
-    /// In WAL mode, SQLite must create a helper file in the same folder. If it cannot, a copy in memory is read
-    /// instead.
+    /// In WAL mode, SQLite needs to create a helper file in the same folder. If that fails, this method reads a copy in
+    /// memory instead.
     static func open(_ path: String, _ configuration: Configuration) throws -> DatabaseQueue {
         var reading = configuration
         reading.readonly = true

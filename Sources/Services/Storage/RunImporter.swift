@@ -105,8 +105,8 @@ struct RunImporter {
         }
     }
 
-    /// Several computers can each execute a part of a run. True if the export has more entries for this part than the
-    /// journal. The journal might hold only a summary of another computer's part.
+    /// True if the export has more entries than the local journal, for one computer's part of a run. The journal might
+    /// hold only a summary of another computer's part.
     private func hasMoreEntries(
         _ lines: [HistoryImportExport.ExportedHistoryLine],
         than ownership: RunPeriodOnOneComputer,

@@ -93,14 +93,14 @@ struct RunHistoryAcrossComputers {
     }
 
     private(set) var parts: [JournalEntryRange] = []
-    /// Journal ranges that supply only health samples. They are needed if another computer ended the run. The events
-    /// copied from that computer include no samples.
+    /// Only the health samples are read from these journal ranges. They are needed when another computer ended the run,
+    /// because its copied events have no samples.
     private(set) var sampleOnlyParts: [JournalEntryRange] = []
     /// The ID of the `RunPeriodOnOneComputer` of the last computer that executed the run.
     private(set) var lastOwnershipID: String?
 
-    /// The time of one computer's last journal entry. `wroteNewEntries` is false if the computer only copied entries
-    /// when it took the run over.
+    /// The time of one computer's last journal entry. A computer copies the old entries when it takes a run over.
+    /// `wroteNewEntries` is true if it also added its own.
     private struct LastJournalEntry {
         var time: Int64
         var wroteNewEntries: Bool
@@ -143,8 +143,8 @@ struct RunHistoryAcrossComputers {
         }
     }
 
-    /// Returns the entry ranges of all computers that executed the run. Follows the takeovers backwards, from the last
-    /// computer to the first known one.
+    /// Several computers might have executed the run. Returns the range of journal entries from each, by following the
+    /// takeovers back from `last`.
     private static func parts(
         to last: RunPeriodOnOneComputer,
         among ownerships: [RunPeriodOnOneComputer]

@@ -44,8 +44,8 @@ package enum StateFolder {
         return "\(folder)-\(own.prefix(8))/\(journal)"
     }
 
-    /// Returns the journal path in the folder `state`, or those of all clusters if `state` is nil. The files need not
-    /// exist.
+    /// Returns the path of the journal in the folder `state`. Without `state`, returns the journal paths of all
+    /// clusters. The files might not exist.
     package static func journalPaths(state: String?) -> [String] {
         if let state { return ["\(state)/\(journal)"] }
         return (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted().map {
@@ -96,10 +96,10 @@ package enum StateFolder {
         URL(fileURLWithPath: file).deletingLastPathComponent().path
     }
 
-    /// Returns the journal path for a report. Uses the folder `state` if given, and otherwise the folder of `cluster`.
-    /// Without both, uses the only recorded cluster.
+    /// Finds the journal for a report. The first choice is the folder `state`, and the second is the folder of
+    /// `cluster`. If both are nil, only one cluster may have records.
     ///
-    /// - Throws: ``UserError`` if nothing was ever recorded there.
+    /// - Throws: ``UserError`` if the folder has no records.
     package static func existingJournalPath(state: String?, cluster: String?) throws -> String {
         if let state { return try recorded(in: state, "correct --state-dir") }
         let all = (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted()
@@ -162,8 +162,8 @@ package enum StateFolder {
         }
     }
 
-    /// A hint that the runs are in the user's real home folder, or an empty text. With sudo or in a container, `$HOME`
-    /// can point elsewhere.
+    /// A hint for the user if runs are stored in the real home folder, otherwise empty. With sudo or in a container,
+    /// `$HOME` might not be the real home folder.
     private static var otherHomeHint: String {
         let other = "\(NSHomeDirectory())/.local/state/evenkeel"
         let files = FileManager.default
@@ -177,8 +177,8 @@ package enum StateFolder {
         return " (there is a record in \(other)/\(name))"
     }
 
-    /// Returns the lock folders for scripts on this computer. The first folder is the same for every journal. So a run
-    /// still finds its locks after a takeover with a new state folder.
+    /// Returns the lock folders for scripts on this computer. All journals share the first folder. So a run finds its
+    /// locks even if its state folder changes in a takeover.
     package static func scriptLockFolders(beside journal: String) -> [String] {
         [base + "/evenkeel-locks", folder(of: journal) + "/locks"].map { URL(fileURLWithPath: $0).path }
     }

@@ -101,9 +101,10 @@ extension ComposeCluster: ClusterBackend {
         restartedContainers.withLock { $0.subtract(state.containers.map(\.id)) }
         try await drainInBalancer(link.name, for: owner)
         let wasOurs = state.maintenance?.owner == owner
-        // Finish removing the host from the load balancer, once it is idle. Normally the first eviction does this, but
-        // two cases need it here. An empty host gets no eviction. A repeated cordon reruns `balancer.out`, and that
-        // might let sticky sessions in again.
+        // Take the idle host fully out of the load balancer. Normally the first eviction does this, except in two
+        // cases:
+        // - The host is empty, so it gets no eviction.
+        // - The cordon is repeated. `balancer.out` then runs again, and might let sticky sessions back in.
         if wasOurs || running.isEmpty { _ = try await balancer?.finishDraining(link.name) }
         await refresh(link)
         return wasOurs ? .alreadyOurs : .cordoned

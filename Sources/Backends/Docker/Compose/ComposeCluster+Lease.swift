@@ -17,8 +17,8 @@ extension ComposeCluster {
         if fence.holder == holder { await detectLeaseLoss(of: holder) }
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [ComposeHostClient] = []
-        // The lock's start time must be the same on all hosts. If the first reachable host already stores one, that
-        // time is used instead.
+        // All hosts must store the same start time for the lock. Use the current time, unless the first reachable host
+        // already has a start time.
         var since = "\(time.now)"
         for link in reachableClients {
             guard let found = await tryOrLog({ try await recordHolder(holder, since: since, on: link) }) else {
@@ -52,8 +52,8 @@ extension ComposeCluster {
         if let holder = fence.holder,
             try await link.read("/volumes/\(Self.name)")["Labels"].labels[Self.holderLabel] != holder
         {
-            // A host that was down when this run took the lock has no lock volume. So check the lock on the other
-            // hosts.
+            // This host does not name the run as lock holder. It might just have been down when the run took the lock.
+            // So ask the other hosts.
             await detectLeaseLoss(of: holder)
         }
         if case .lost(let other) = fence.state(at: time.now) { throw ClusterAPIError.leaseLost(to: other) }
@@ -72,9 +72,9 @@ extension ComposeCluster {
         return try await link.createMarker(Self.name, [Self.holderLabel: holder, Self.sinceLabel: since])
     }
 
-    /// Each host stores the name of the lock holder. If no host has `holder` any more, marks the cluster lock as lost.
+    /// Marks the cluster lock as lost if no reachable host names `holder` as the lock's owner.
     ///
-    /// The run must not take the lock again, because a user might have run `evenkeel lock break`.
+    /// A user might have run `evenkeel lock break`, so the run must not take the lock again.
     private func detectLeaseLoss(of holder: String) async {
         var others: [String] = []
         for link in reachableClients {

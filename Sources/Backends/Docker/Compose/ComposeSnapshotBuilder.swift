@@ -81,8 +81,8 @@ struct ComposeSnapshotBuilder {
 
     private static let maxContainers: Int64 = 10_000
 
-    /// Returns eviction risks if a host has never answered. A service with containers on only one known host gets a
-    /// risk. Its only other container might be on the silent host.
+    /// If a host has never answered, its containers are unknown. It might run a service's only other container. So each
+    /// service with just one known host gets an eviction risk.
     private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
         guard let unreachable = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
         let risk = EvictionRisk.forbidden(

@@ -71,8 +71,8 @@ extension SwarmCluster {
                 return nil
             }
             outcome = .uncordoned
-            // Only a run, which holds the Lease, can wait for `reopenDelay`. Other commands exit too early, so they
-            // activate the host at once.
+            // Commands without the Lease activate the host at once. Unlike a run, they exit before `reopenDelay` has
+            // passed.
             guard host.availability == .drain, self.lease.writeGuard.holder != nil else {
                 return host.spec(.active, owner: nil)
             }
@@ -90,8 +90,8 @@ extension SwarmCluster {
         if let host = try await host(named: node) { try await removeExcludingConstraints(host) }
     }
 
-    /// Lets services use this host again. If a run has cordoned the host, that run's constraints stay. The run might
-    /// still be resumed.
+    /// Removes the constraints that keep services off this host. The run that cordoned the host keeps its constraints,
+    /// because it might be resumed.
     private func removeExcludingConstraints(_ host: SwarmNode) async throws {
         try await removeTemporaryConstraints(
             TemporarySwarmServiceDrainEdits.excludeLabelPrefix,
@@ -114,8 +114,8 @@ extension SwarmCluster {
         return returningHosts(in: state).map { state.name(of: $0) }
     }
 
-    /// The hosts that are uncordoned, but not yet fully in service. A host drops out of this list after
-    /// `hostReturnTimeout`. The next run then activates it.
+    /// Returns the uncordoned hosts that are not fully in service yet. Evenkeel stops waiting for a host after
+    /// `hostReturnTimeout`, and leaves its activation to the next run.
     private func returningHosts(in state: SwarmState) -> [SwarmNode] {
         let hosts = state.nodes.filter { state.isReturning($0) }
         let now = time.now

@@ -48,8 +48,8 @@ extension SwarmCluster: NodeReplacementAPI {
         guard let host = try await host(named: name) else { return true }
         guard host.availability != .active, host.labels[SwarmNode.ownerLabel] == owner else { return false }
         if host.isManager { try await setRole(.worker, of: host, in: name) }
-        // First remove Evenkeel's placement constraints for this host. A task pinned to a deleted host could never
-        // start. The constraints are still there if the plan has no playbook steps.
+        // Without playbook steps, Evenkeel's placement constraints for this host still exist. Remove them first,
+        // because a task pinned to a deleted host could never start.
         try await removeTemporaryConstraints(TemporarySwarmServiceDrainEdits.excludeLabelPrefix, host.id)
         try await removeTemporaryConstraints(TemporarySwarmServiceDrainEdits.pinLabelPrefix, host.id)
         try await requireLease()

@@ -21,8 +21,8 @@ extension SwarmCluster: RunStateStore {
 
     package func storeRunState(_ text: String, replacing version: String?) async throws -> String? {
         let present = try await loadRunState()
-        // A different version normally means a write conflict. But if the text is equal, an earlier attempt succeeded
-        // and its response was lost.
+        // Another version normally means a write conflict. But the same text means that our earlier write succeeded,
+        // and only its response was lost.
         if present?.version != version { return present?.text == text ? present?.version : nil }
         let number = (version.flatMap { Int($0) } ?? 0) + 1
         let config = JSONValue.object([

@@ -17,13 +17,13 @@ extension SwarmCluster {
         guard let host = try await hostObject.map({ SwarmNode(json: $0) }),
             let service = try await serviceObject.map({ SwarmService(json: $0) })
         else { return .gone }
-        // The host must be cordoned. A task is moved by adding a placement constraint to its service. On an active
-        // host, that would stop all the service's tasks at once.
+        // Evenkeel moves a task by adding a placement constraint to its service. On an active host, this would stop all
+        // tasks of the service at once. So the host must be cordoned.
         guard host.availability != .active, !host.isAboutToReopen else {
             return .denied(message: "\(host.hostName) is not paused")
         }
-        // The move's owner is stored in a service label. Prefer the current run as the owner, even if it did not cordon
-        // the host.
+        // A label on the service records who moves this task. Use the current run, even if another owner cordoned the
+        // host.
         let owner = currentRunID ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
         if service.mode == .job { return try await stopJob(task, of: service, on: host) }
         if let denial = service.denialDuringUpdate { return denial }
@@ -88,8 +88,8 @@ extension SwarmCluster {
         let now = time.now
         let justReopenedHosts = try await list("/nodes").map { SwarmNode(json: $0) }
             .filter { $0.isJustReopened && $0.id != host && ($0.opensAt ?? now) > now }.map(\.id)
-        // Also exclude hosts that have just returned from maintenance. But keep a host allowed if the service already
-        // runs there. Otherwise Swarm would move that task too.
+        // Keep the service off hosts that have just returned from maintenance. Skip hosts that already run one of its
+        // tasks, or Swarm would move that task too.
         let avoided = justReopenedHosts.filter { id in !present.contains { $0.node == id } }
         try await changeService(service.id) { service in
             if service.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host] == owner { return nil }
@@ -105,8 +105,8 @@ extension SwarmCluster {
         }
     }
 
-    /// Stops a service that cannot move, by setting its host to `drain`. Refused while the host has movable tasks or
-    /// unfinished jobs.
+    /// Stops a service that cannot move, by setting its host to `drain`. The host's jobs must finish first, and its
+    /// movable tasks must leave. Until then, the request is refused.
     private func stop(_ service: SwarmService, with host: SwarmNode, for owner: String) async throws -> EvictionOutcome
     {
         // Wait for the host's jobs first, so that the service stays available in the meantime.
@@ -127,8 +127,8 @@ extension SwarmCluster {
             {
                 return .blockedByBudget(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
             }
-            // A service with local data cannot be pinned to its host during an unfinished update. Refuse the drain, or
-            // the service would start elsewhere with an empty volume.
+            // Refuse the drain if a service with local data has an unfinished update. Evenkeel cannot pin that service
+            // to its host. The service would start elsewhere with an empty volume.
             if TaskMoveStrategy(of: other) == .stay, let denial = other.denialDuringUpdate { return denial }
             staying[other.id] = other
         }
@@ -185,8 +185,8 @@ extension SwarmCluster {
             isReverted = spec != nil
             return spec
         }
-        // Write the same spec once more. Docker keeps the previous spec for `docker service rollback`, and that spec
-        // still has Evenkeel's constraint. A user's rollback would otherwise restore the constraint.
+        // Write the clean spec a second time, to overwrite Docker's copy of the previous spec. That copy still has
+        // Evenkeel's constraint, and `docker service rollback` would bring it back.
         if isReverted { try await changeService(id, timeout: timeout) { $0.spec } }
     }
 
@@ -197,11 +197,11 @@ extension SwarmCluster {
         try await list("/tasks", where: ["service": [service]], timeout: timeout).map { SwarmTask(json: $0) }
     }
 
-    /// How long a service update waits for a new task to start. Updating sooner could stop the old task, which still
-    /// serves. So after this timeout, the update is given up.
+    /// How long Evenkeel waits for a new task to start before it updates the service. An earlier update could stop the
+    /// old task while it still serves. After this timeout, Evenkeel gives up the update.
     private static let newTaskTimeout: Duration = .seconds(120)
-    /// A longer form of `newTaskTimeout`, used if another host's drain has started the new tasks. That drain might have
-    /// only just begun.
+    /// Replaces `newTaskTimeout` if the new tasks come from another host's drain. It is longer, because that drain
+    /// might have only just begun.
     private static let otherDrainTimeout: Duration = .seconds(600)
 
     private func waitForNewTasks(of service: String, from host: String) async throws {

@@ -57,8 +57,8 @@ extension SwarmCluster {
         let reopened = state.nodes.filter { host in
             host.isJustReopened && (areAllMovesDone || host.opensAt.map { $0 <= now } ?? true)
         }
-        // Keep the host's `opensAtLabel` while any service still excludes the host. After a label change, Docker checks
-        // all constraints again. It would then reject that service's tasks.
+        // Remove `opensAtLabel` only when no service excludes the host any more. A label change makes Docker check all
+        // constraints again. Docker would then reject the tasks of such a service.
         for host in reopened
         where !state.services.contains(where: {
             $0.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host.id] != nil
@@ -138,8 +138,8 @@ extension SwarmState {
 
     private func hasHost(_ id: String) -> Bool { nodes.contains { $0.id == id } }
 
-    /// True if the constraint that keeps tasks off this host is a leftover of the earlier run `owner`. It is no
-    /// leftover while that run still has the host cordoned, because the run might be resumed.
+    /// True if another run, `owner`, has left behind its constraint that keeps tasks off `host`. False while `owner`
+    /// still has the host cordoned, because that run might be resumed.
     private func isConstraintAbandoned(_ host: String, by owner: String, _ run: String?) -> Bool {
         guard let run, owner != run else { return false }
         return !nodes.contains { $0.id == host && $0.labels[SwarmNode.ownerLabel] == owner }

@@ -28,8 +28,8 @@ package struct AWSProfile: Hashable, Sendable {
         let variable = ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].first { environment[$0]?.isEmpty == false }
         let named = name ?? variable.flatMap { environment[$0] }
         if let profile = AWSProfile(named ?? "default", environment: environment, home: home) { return profile }
-        // The profile is missing. That is no error if its name came from the environment and `AWS_ACCESS_KEY_ID` is
-        // set. The key takes precedence then.
+        // The profile does not exist. If an environment variable named it, `AWS_ACCESS_KEY_ID` takes precedence. So
+        // with that key set, this is no error.
         guard let named, name != nil || environment["AWS_ACCESS_KEY_ID"] == nil else { return nil }
         throw ClusterAPIError.refused(
             "\(name == nil ? variable ?? "" : "ecs.profile"): there is no profile \(named) in ~/.aws: "

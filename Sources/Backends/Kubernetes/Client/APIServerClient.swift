@@ -148,8 +148,8 @@ final class APIServerClient: Sendable {
     /// True if the server rejects the client certificate, or demands one.
     var isClientCertificateRejected: Bool {
         get async {
-            // Skip this test if there is a credential plugin. The test would not send the plugin's certificate, so its
-            // result could be wrong.
+            // The request below cannot send a credential plugin's certificate. With a plugin, the server's answer would
+            // prove nothing.
             guard baseURL.hasPrefix("https"), plugin == nil else { return false }
             return await tryOrLog {
                 try await HTTPClient(options).isClientCertificateRejected(by: baseURL, within: .seconds(2))

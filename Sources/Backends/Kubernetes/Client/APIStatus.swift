@@ -82,8 +82,8 @@ extension APIStatus {
     /// True if a required admission webhook does not answer.
     var isWebhookFailure: Bool { message.contains("failed calling webhook") }
 
-    /// The RBAC manifest for each request that needs an optional permission. `docs/rbac.yaml` omits these permissions,
-    /// because they allow far more than Evenkeel needs.
+    /// Some requests need an optional permission. This table names the RBAC manifest that grants it. `docs/rbac.yaml`
+    /// omits these permissions, because they allow far more than Evenkeel needs.
     private static let extraRBACFiles = [
         ("get deployments ", "docs/rbac-start-first.yaml"), ("patch deployments ", "docs/rbac-start-first.yaml"),
         ("create pods ", "docs/rbac-way-back.yaml"),

@@ -107,8 +107,8 @@ final class APITransport: Sendable {
         }
     }
 
-    /// Checks whether a 401 or 403 is permanent: sends the request again if the server is ready. A starting API server
-    /// might deny requests temporarily.
+    /// An API server might answer 401 or 403 while it starts. To rule that out, this method repeats the request if the
+    /// server is ready.
     private func confirmDenial(
         _ errorResponse: Response,
         to request: Request,
@@ -125,7 +125,7 @@ final class APITransport: Sendable {
         return response
     }
 
-    /// Pauses before a retry, but only in a command that resumes a run.
+    /// Pauses before a retry if the API server is down. Only commands that resume a run wait like this.
     ///
     /// - Returns: true after a pause.
     /// - Throws: `ClusterAPIError` when Evenkeel gives up waiting.

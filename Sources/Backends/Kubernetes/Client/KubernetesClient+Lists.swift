@@ -102,8 +102,8 @@ extension KubernetesClient {
         return listed
     }
 
-    /// True if the user needs a warning that this kind could not be listed. A 403 can also mean that the kind does not
-    /// exist, so API discovery decides.
+    /// True if the user should be warned that listing this kind has failed. The API might answer 403 for a kind that
+    /// does not exist. So API discovery checks whether the kind exists.
     private func isWorthReporting(_ note: SnapshotWarning, about kind: WatchedResourceKind) async throws -> Bool {
         guard case .notPermitted = note else { return !kind.isListOnly }
         return kind.mayBeAbsent ? try await serves(kind) : true

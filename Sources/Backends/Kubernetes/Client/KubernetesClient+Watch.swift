@@ -194,8 +194,8 @@ extension KubernetesClient {
         return errorResponse.map { APIStatus($0) } ?? ended
     }
 
-    /// Builds a watch request. The server should close the watch after about a minute. If it does not, the connection
-    /// is dead.
+    /// Builds a watch request with a server-side timeout of about a minute. If the watch stays open much longer, the
+    /// connection is dead.
     private func request(_ kind: WatchedResourceKind, _ version: String) -> APITransport.Request {
         let seconds = Int64(50 + retryPolicy.jitter() * 20)
         let query = "watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion=\(version)"

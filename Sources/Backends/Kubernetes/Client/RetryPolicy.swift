@@ -10,7 +10,7 @@ struct RetryPolicy: Sendable {
     var timeLimit: Duration = .seconds(30)
     /// True if requests are retried while the server is unreachable. The server might only be restarting.
     var waitsForServer = true
-    /// Pauses the retries while the API server is down, if the command resumes a run. The pauses do not count toward
+    /// Used when a run is resumed. Retries then wait while the API server is down. This wait does not count toward
     /// `timeLimit`.
     var transport: APITransport?
 

@@ -11,8 +11,8 @@ final class TransientAuthErrorDetector: Sendable {
         /// Whether the server last allowed each kind of request, such as "list pods". The empty key records whether it
         /// accepted the user's credentials.
         var wasAllowed: [String: Bool] = [:]
-        /// For each kind of request, such as "list pods": the time of the first 401 or 403 that might still be
-        /// temporary.
+        /// When the server began answering 401 or 403, by kind of request, such as "list pods". These denials might
+        /// still be temporary.
         var deniedSince: [String: Instant] = [:]
         /// The last time when the server was unavailable.
         var lastUnavailable: Instant?

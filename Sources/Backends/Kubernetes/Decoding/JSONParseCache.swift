@@ -61,10 +61,11 @@ final class JSONParseCache {
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
         let make = PartiallyParsedPodSpec(pod, reading, self)
-        // If the next pod is nearly identical, the parser copies this pod. Three kinds of pods cannot be copied:
-        // - A pod with ephemeral volumes: the claim names depend on the pod's name.
-        // - A static pod: its commands must be read.
-        // - A pod with `hostPath` or `emptyDir` but no template: its mounts might differ, and are not compared.
+        // The parser saves time by copying this pod if the next one is nearly identical. It never copies:
+        // - A pod with ephemeral volumes. Its claim names contain the pod's name.
+        // - A static pod. The parser must read its commands.
+        // - A pod without a template that uses `hostPath` or `emptyDir`. The parser does not compare mounts, and they
+        //   might differ.
         let areFoldersAlike = !hasFolders || pod.owner?.recreatesPods == true
         let isReusable = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
         previousPod = isReusable ? currentPod?.finished(pod, make, at: cursor) : nil

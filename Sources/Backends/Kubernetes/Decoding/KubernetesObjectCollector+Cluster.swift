@@ -126,8 +126,9 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// True if the input tells whether this Service exists. It does if it contains any Services. It also does if it
-    /// lists namespaces, and the Service's namespace is missing.
+    /// True if the input is enough to decide whether this Service exists. There are two cases:
+    /// - The input lists Services.
+    /// - The input lists namespaces, but not the namespace of this Service.
     private func isExistenceKnown(of service: PodID) -> Bool {
         !serviceSelectors.isEmpty || !namespaces.isEmpty && namespaces[service.namespace] == nil
     }
@@ -147,8 +148,8 @@ extension KubernetesObjectCollector {
         }
     }
 
-    /// Guesses whether the input has all kinds of objects, because `kubectl get` output does not say so. Namespaces
-    /// together with controllers suggest a full dump.
+    /// True if the input is probably a full dump of the cluster: it has both Namespaces and controllers. This is a
+    /// guess, because `kubectl get` output does not say which kinds were requested.
     private var hasAllKinds: Bool {
         kinds.contains("Namespace") && !kinds.isDisjoint(with: KubernetesObjectType.controllers)
     }

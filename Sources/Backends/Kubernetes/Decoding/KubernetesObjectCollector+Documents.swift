@@ -110,8 +110,8 @@ extension KubernetesObjectCollector {
         return try cursor.map().compactMapValues { Version($0) }
     }
 
-    /// Reads one of two lists in an Evenkeel snapshot. With `areAPIs`, it reads the deprecated APIs in use. Otherwise
-    /// it reads the kinds that Evenkeel failed to list.
+    /// Reads a list from an Evenkeel snapshot. If `areAPIs` is true, it holds the deprecated APIs in use. Otherwise it
+    /// holds the resource kinds that Evenkeel could not list.
     private mutating func readFindings(_ cursor: inout JSONCursor, areAPIs: Bool) throws {
         guard try cursor.peek() == .array else { return try cursor.skip() }
         for fields in try cursor.list({ try $0.map() }) {

@@ -92,10 +92,10 @@ struct KubernetesObjectCollector: Sendable {
         "Pod", "ReplicaSet", "Node", "Lease", "Endpoints", "EndpointSlice", "Event", "Job",
     ]
 
-    /// Returns the API version in the user's manifest, if known, and records it if Kubernetes removes that version.
+    /// Returns the API version that the user's manifest has, if known. Also records that version if Kubernetes removes
+    /// it.
     ///
-    /// Reads the `last-applied-configuration` annotation, because the API server converts the object's own
-    /// `apiVersion`.
+    /// The API server converts `apiVersion`, so the original comes from the `last-applied-configuration` annotation.
     private mutating func recordManifestAPIVersion(_ type: KubernetesObjectType, _ cursor: JSONCursor) -> String? {
         let manifest = "kubectl.kubernetes.io/last-applied-configuration"
         var ahead = cursor

@@ -18,9 +18,9 @@ struct SkippableJSONFields: Sendable {
     }
 }
 
-/// The pod fields of Kubernetes 1.37 that affect neither scheduling nor eviction.
+/// These pod fields of Kubernetes 1.37 are safe to ignore. They affect neither scheduling nor eviction.
 ///
-/// An unknown field might be a new scheduling rule. Evenkeel then cannot be sure that the pod fits on another node.
+/// An unknown field is not safe: it might be a new scheduling rule. The pod might then not fit on another node.
 extension SkippableJSONFields {
     static let podSpec = SkippableJSONFields([
         "ephemeralContainers", "restartPolicy", "terminationGracePeriodSeconds", "activeDeadlineSeconds", "dnsPolicy",

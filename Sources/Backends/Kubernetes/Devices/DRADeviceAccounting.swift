@@ -1,9 +1,10 @@
 import ClusterModel
 
-/// Counts the Dynamic Resource Allocation devices that nodes offer and pods claim, for each `DeviceRequestMatcher`.
+/// Counts offered and claimed devices (Dynamic Resource Allocation). Each `DeviceRequestMatcher` describes one kind of
+/// request, and has its own count.
 ///
-/// If two matchers accept the same device, a claim counts for both, because the scheduler might give the device to
-/// either.
+/// One device can suit two kinds of request, and the scheduler might give it to either. So a claim then counts for both
+/// kinds.
 struct DRADeviceAccounting {
     private let objects: DRAObjectIndex
     private let requested: Set<String>
@@ -12,8 +13,8 @@ struct DRADeviceAccounting {
     private var users: [ClaimID: Int] = [:]
     private var filterIndices: [DeviceRequestMatcher: Int] = [:]
     private var names: [String] = []
-    /// The same devices can have several extended resource names. `names` has the first name, and this has the others.
-    /// The key is the index of the `DeviceRequestMatcher`.
+    /// Further extended resource names for the same devices, by the index of their `DeviceRequestMatcher`. The first
+    /// name is in `names`.
     private var extraResourceNames: [Int: [String]] = [:]
     /// How many devices each pod requests, by the index of their `DeviceRequestMatcher`.
     private var requestedCounts: [PodID: [Int: Int64]] = [:]

@@ -132,10 +132,10 @@ struct AgentCommand: AsyncParsableCommand {
         }
     }
 
-    /// Reads the cluster's name and other details. Falls back to the last known values if the cluster is unreachable.
-    /// The agent can then still send reports and revoke instructions.
+    /// Reads the cluster's name and other details. If the cluster is unreachable, returns the last known values. So the
+    /// agent can still send reports and revoke instructions.
     ///
-    /// There is no fallback while a self-update tests a new executable.
+    /// While a self-update tests a new executable, it throws instead.
     private func cluster(
         _ settings: Settings,
         lastKnown: ClusterStatusCachedByAgent?

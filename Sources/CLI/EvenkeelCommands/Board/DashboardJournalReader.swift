@@ -215,7 +215,8 @@ actor DashboardJournalReader {
         }
     }
 
-    /// Shows a task as a row without a wave. The page lists the row while the task runs or needs the user.
+    /// Builds the dashboard row for a task (work between waves). The page shows the row while the task runs or needs
+    /// the user.
     private func row(of task: RunStatusReport.TaskEntry) -> DashboardState.Node {
         let summary = task.summary
         let start = summary.startedAt.flatMap { Instant(text: $0)?.milliseconds }

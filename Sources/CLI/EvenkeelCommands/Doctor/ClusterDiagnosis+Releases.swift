@@ -35,8 +35,8 @@ extension ClusterDiagnosis {
             let isNext = minor == server.minor + 1
             var missing = report.deprecated.count { Version($0.removedIn)?.minor == minor }
             if isNext, EmulatedVersionFlags(in: cluster) != nil { missing += 1 }
-            // Problems with API objects, such as a removed API version, would block the upgrade of the API servers. So
-            // report them for the API server nodes.
+            // Report problems with API objects, such as a removed API version, on the API server nodes. These problems
+            // would block the upgrade of those nodes.
             var found = check.objectIssues(from: minor - 1, kubelets: minor - 1, to: minor)
                 .map { UpgradeFinding(concern: $0, nodes: servers) }
             for node in cluster.nodes where !node.isVirtual {

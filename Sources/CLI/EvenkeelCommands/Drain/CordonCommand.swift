@@ -77,9 +77,9 @@ struct UncordonCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// The run or user whose cordons are removed; by default, the current user.
+    /// The run or user whose cordons this command removes. The default is the current user.
     ///
-    /// Nil (`none` on the command line) selects nodes that were cordoned without Evenkeel.
+    /// The value `none` gives nil, which selects the cordons that Evenkeel did not set.
     private var cordonOwner: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? CurrentUser.name }
 
     func run() async throws {

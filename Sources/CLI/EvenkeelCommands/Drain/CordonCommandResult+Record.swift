@@ -41,8 +41,8 @@ extension CordonCommandResult {
         } catch { Console.printNote("evenkeel: no record says that the nodes are cordoned: \(error)") }
     }
 
-    /// Records a manual uncordon. If `run` can still be resumed, its journal is not changed. A resumed run checks its
-    /// nodes itself.
+    /// Records a manual uncordon. The journal of `run` is updated only if that run is finished or aborted. Any other
+    /// run checks its nodes itself when it resumes.
     ///
     /// - Parameters:
     ///   - run: the run or user that had cordoned the nodes.

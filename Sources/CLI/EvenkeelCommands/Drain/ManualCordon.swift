@@ -25,8 +25,8 @@ struct ManualCordon {
         )
     }
 
-    /// Uncordons those of the nodes that `owner` (a run or a user) has cordoned. Nil selects nodes that were cordoned
-    /// without Evenkeel.
+    /// Uncordons each named node, but only if `owner` (a run or a user) has cordoned it. Pass nil for cordons that were
+    /// set without Evenkeel.
     func uncordon(_ names: [String], of owner: String?) async throws -> CordonCommandResult {
         let nodes = try await change(names, for: "uncordon") {
             try await uncordon($0, $1, of: owner)
@@ -106,10 +106,9 @@ struct ManualCordon {
         return try await removeOutOfServiceTaint(on: node, of: expectedOwner, after: state(name, outcome))
     }
 
-    /// Returns the value of `evenkeel.io/cordoned-by` on a schedulable node. For example, `kubectl uncordon` leaves
-    /// this annotation behind.
+    /// Returns the owner in a leftover `evenkeel.io/cordoned-by` annotation, as after `kubectl uncordon`.
     ///
-    /// `expectedOwner` must be that value or the current user. Otherwise the result is nil.
+    /// Nil unless `expectedOwner` is that owner or the current user.
     private func staleOwner(of node: Node?, _ expectedOwner: String?) -> String? {
         guard let node, !node.unschedulable, let owner = node.cordonOwner else { return nil }
         return [owner, CurrentUser.name].contains(expectedOwner) ? owner : nil

@@ -24,8 +24,8 @@ struct NodePowerOffVerifier: Hashable, Sendable {
         (self.confirmedNode, self.check, self.removesEtcdMember) = (confirmedNode, check, removesEtcdMember)
     }
 
-    /// True if the user has given a confirmation or a check command. The node is then drained as powered off, without
-    /// help from its kubelet.
+    /// True if the user has confirmed that the node is off, or has given a command to check that. The drain then works
+    /// without the node's kubelet.
     var isProvided: Bool { confirmedNode != nil || check != nil }
 
     /// Checks the user's evidence that the node's machine is powered off.

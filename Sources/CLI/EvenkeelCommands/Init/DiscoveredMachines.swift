@@ -15,8 +15,7 @@ struct DiscoveredMachines {
             if lacksControlPlaneNode { unconfirmed = match.machines } else { confirmed = match.machines }
             return
         }
-        // The Ansible inventory has an `etcd` group, and all its hosts are cluster nodes. So there is no external etcd
-        // machine to guess.
+        // The Ansible inventory lists only cluster nodes in its `etcd` group. So etcd has no external machines.
         if match?.hosts.values.contains(where: { $0.groups.contains("etcd") }) == true { return }
         unconfirmed = ExternalControlPlane(of: cluster, cluster.controlPlane, machines: []).unlistedHosts.enumerated()
             .map {

@@ -92,8 +92,8 @@ struct UpgradeAdvice {
         return [ShellCommandFormatter.command(arguments + configArguments)]
     }
 
-    /// The target version for the example command. Normally a release of the next minor version. During an unfinished
-    /// upgrade, the API server's version.
+    /// The example command upgrades to this version, normally of the next minor release. If some kubelets still lag
+    /// behind the API server, it is the server's version.
     private var exampleTarget: String {
         guard let current = cluster.currentVersion else { return "VERSION" }
         let isUnfinished = cluster.nodes.compactMap(\.kubeletVersion).contains { current.hasLaterMinor(than: $0) }

@@ -126,8 +126,8 @@ struct MaintainCommand: AsyncParsableCommand {
                     "the next window opens at \(ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now))"
                 )
             }
-            // Wake up every second to check for a pause request. It must be saved in the cluster quickly, or it is lost
-            // when Evenkeel's pod is deleted.
+            // Check for a pause request every second. The request must be saved in the cluster quickly. Otherwise it is
+            // lost when Evenkeel's pod is deleted.
             let end =
                 MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.pollInterval)
             let known = tool.pauseRequest

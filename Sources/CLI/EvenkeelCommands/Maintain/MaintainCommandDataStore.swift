@@ -76,15 +76,15 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
             let remote = try Self.run(of: copy, isActive: isLeased)
             guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
             if history.record.id != copy.run.id { return local }
-            // The cluster holds a copy of the run's state. If this pod wrote that copy, prefer the local journal. The
-            // journal is written first, so it is never older.
+            // `copy` is the run's state in the cluster. If this pod wrote it, prefer the local journal. Evenkeel writes
+            // the journal first, so the journal is never older.
             let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
             return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
         }
     }
 
-    /// Returns the last run that is recorded on this computer. The run is reported as finished if another computer has
-    /// taken it over and ended it.
+    /// Returns this computer's last run. Another computer might have taken it over and ended it. The run is then marked
+    /// as finished.
     private func lastRunOutsideCluster(_ local: LastRunResumeData?) async throws -> LastRunResumeData? {
         guard var run = local, !run.summary.isOver else { return local }
         let copy = try await options.withBackend(lastSettings) { try await Self.sharedRunState(in: $0) }

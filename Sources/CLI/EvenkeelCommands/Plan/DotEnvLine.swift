@@ -2,8 +2,8 @@ import Support
 
 /// One `NAME=VALUE` line of a `.env` file.
 ///
-/// A shell might read the same file, so a line is rejected if `sh` would get a different value. Unquoted values such as
-/// `two words` or `a&b` are still accepted, because their meaning is clear.
+/// A shell might read the same file. So Evenkeel rejects values that `sh` would read differently. The exception is an
+/// unquoted value with a clear meaning, such as `two words` or `a&b`.
 struct DotEnvLine {
     let name: String
     let value: String

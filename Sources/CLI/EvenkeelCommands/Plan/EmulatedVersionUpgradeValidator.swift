@@ -7,11 +7,10 @@ import Rollout
 import Storage
 import Support
 
-/// A trial upgrade: a first phase of an upgrade that can still be rolled back. The control plane gets the new version,
-/// but emulates the old one.
+/// Checks a `--trial` upgrade, which can still be rolled back. The control plane runs the new version, but emulates the
+/// old one (KEP-4330).
 ///
-/// Source: KEP-4330. Evenkeel allows only the tested cases: an upgrade by one minor version, from Kubernetes 1.33 or
-/// newer.
+/// Evenkeel allows only what was tested: one minor version up, from Kubernetes 1.33 or newer.
 struct EmulatedVersionUpgradeValidator {
     private let step: EmulatedVersionUpgradePhase
     private let servers: [String]
@@ -61,9 +60,10 @@ struct UpgradeFinalizationOrRollbackPlanner {
 
     private var option: String { kind == .confirm ? "--finish-upgrade" : "--rollback" }
 
-    /// Creates the plan that confirms or rolls back the last upgrade with `--trial`.
+    /// Creates a plan to confirm or roll back the last `--trial` upgrade.
     ///
-    /// - Parameter waivers: the findings that the user accepts, in addition to those accepted for that upgrade.
+    /// - Parameter waivers: more findings that the user accepts. Findings accepted for the `--trial` upgrade stay
+    ///   accepted.
     /// - Throws: ``CommandError`` if there is no such upgrade, or a rollback is no longer possible.
     func plan(
         on backend: any ClusterBackend,
@@ -155,8 +155,8 @@ struct UpgradeFinalizationOrRollbackPlanner {
     }
 }
 
-/// Checks after a rollback that the API server still admits every workload's pods. A pod that uses a newer feature
-/// could not be recreated after a drain.
+/// Checks that every workload can still create pods after a rollback. The older API server might reject a pod that uses
+/// a newer feature. That pod would not come back after a drain.
 enum PodCreationDryRunCheck {
     /// Runs the check and prints the result.
     static func runAndPrint(_ backend: any ClusterBackend) async throws {

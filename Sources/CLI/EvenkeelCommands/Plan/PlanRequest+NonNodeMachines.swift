@@ -4,10 +4,10 @@ import Planning
 import Support
 
 extension PlanRequest {
-    /// Selects the control-plane machines outside the cluster for this plan. The playbook must have steps for their
-    /// role.
+    /// Adds the control-plane machines outside the cluster to the plan. A machine is added only if the playbook has
+    /// steps for its role.
     ///
-    /// - Throws: ``UserError`` if an upgrade would include only some of the API server machines.
+    /// - Throws: ``UserError`` if an upgrade would leave out some API server machines.
     mutating func selectMachines(for playbook: Playbook?, in cluster: Cluster) throws {
         let withSteps = allMachines.filter { playbook?.steps(for: PlaybookNodeRole(of: $0)).isEmpty == false }
         selectMachines(withRoles: Set(withSteps.map(\.role)), in: cluster)

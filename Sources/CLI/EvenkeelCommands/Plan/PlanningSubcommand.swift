@@ -35,8 +35,8 @@ extension PlanningSubcommand {
         let settings = try clusterOptions.settings()
         let now = MonotonicWallClock().now
         var chosen = try options.playbook.map { try ChosenPlaybook(file: $0, inputs: options.inputs) }
-        // Normally only `--ssh` turns on the playbook's checks. If the playbook needs no SSH, they are always on,
-        // except when planning from a snapshot.
+        // `--ssh` turns on the playbook's checks. Some playbooks need no SSH. Their checks run on a live cluster even
+        // without that option.
         let checksMachines = options.ssh || snapshot.cluster.isEmpty && chosen?.playbook.needsSSH == false
         if checksMachines || need.onlyNeeded { try chosen?.readSecrets(from: settings.secretsFile) }
         var request = try request(settings)

@@ -4,8 +4,8 @@ import SSH
 import Support
 
 extension Settings {
-    /// Throws if `nodes` in the settings names an unknown node, which is probably a typo. `file` is the settings file,
-    /// for the message. Also throws if an entry under `machines` is a node.
+    /// Checks the names in the settings against the cluster. An unknown name under `nodes` is probably a typo, and
+    /// throws. A node listed under `machines` throws too. `file` is the settings file, for the message.
     func checkNodes(against cluster: Cluster, file: String?) throws {
         try checkMachines(against: cluster, file: file ?? "evenkeel.yaml")
         // `nodes` may also name the jump hosts in `kubernetes.via`, which need not be nodes of the cluster.

@@ -12,9 +12,10 @@ struct OutageTimeRangeFinder {
     let window: TimeRange
     let now: Instant
 
-    /// Some outages extend beyond the report's period. Loads the earlier and later health data of their `workloads`.
+    /// Loads health data from before and after the report's period. This data shows the full length of outages that
+    /// cross the period's start or end.
     ///
-    /// - Returns: false if there is no such outage.
+    /// - Returns: false if no workload has such an outage.
     func add(
         to entries: inout [AvailabilityHistory.RunLoadedFromJournal],
         _ watch: inout RecordedClusterHealth,
@@ -37,8 +38,8 @@ struct OutageTimeRangeFinder {
         return true
     }
 
-    /// Loads health samples from `runs` in order, to find the start or end of an outage. Stops when every workload has
-    /// an "up" sample.
+    /// Searches `runs` in order for the start or end of an outage, and loads their health samples. The search ends once
+    /// each workload has been seen up.
     private func addSamples(
         of workloads: Set<WorkloadID>,
         to entries: inout [AvailabilityHistory.RunLoadedFromJournal],

@@ -19,8 +19,8 @@ struct AbortCommand: StartResumeOrAbortCommand {
     @Flag(help: "Abort a run whose machine or pod is gone, using the copy of the run in the cluster.")
     var fromCluster = false
 
-    /// The name of the scheduled maintenance that started the run. If its settings change, `evenkeel maintain` or
-    /// `evenkeel agent` aborts the waiting run with this option.
+    /// The name of the scheduled maintenance that started the run. `evenkeel maintain` and `evenkeel agent` pass this
+    /// option. They abort a waiting run when the settings of its maintenance change.
     @Option(help: .hidden)
     var maintenance: String?
 

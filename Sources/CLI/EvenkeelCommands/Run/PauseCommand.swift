@@ -33,8 +33,7 @@ struct PauseCommand: AsyncParsableCommand {
     @Flag(help: "Return once the run has halted.")
     var wait = false
 
-    /// The name to record as the requester of the pause. For a remote request, `evenkeel agent` passes its serial
-    /// number, such as `order 12`.
+    /// Who requested the pause. `evenkeel agent` passes the number of the remote instruction, such as `order 12`.
     @Option(help: .hidden)
     var by: String?
 

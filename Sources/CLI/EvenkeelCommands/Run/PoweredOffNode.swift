@@ -11,11 +11,11 @@ struct PoweredOffNode {
     let proof: String?
     let control: PodAndEtcdMemberRemover
 
-    /// Verifies that the node to replace is powered off, and prepares the removal of its pods. Nil if no node is
-    /// declared powered off.
+    /// Checks that the node to replace is powered off, and prepares to remove its pods. Nil if the user has not
+    /// declared it powered off.
     ///
-    /// `claim` is new proof from the user. Older proof in `events` stays valid until the node contacts the cluster
-    /// again.
+    /// The proof comes from the user (`claim`) or from earlier `events`. An earlier proof expires when the node
+    /// contacts the cluster again.
     init?(
         of plan: Plan,
         after events: [TimestampedRunEvent],

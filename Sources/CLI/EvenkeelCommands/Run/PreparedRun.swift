@@ -122,8 +122,8 @@ struct PreparedRun {
         return (try await machines.uploadAllFiles(through: shell, skipping: done, isQuiet: isQuiet), unreached)
     }
 
-    /// Refuses a new run if SSH fails on a host that cannot be skipped. These are the hosts of run-once steps, and an
-    /// upgrade's machines that are no Nodes.
+    /// Refuses a new run if SSH fails on a required host. A host is required if it runs a run-once step. A machine
+    /// without a Node object is required if the run upgrades it.
     private func requireLoginsForTasks(failures: [String: String]) throws {
         let upgradedMachines = choice.plan.tasks.filter { $0.version != nil }.compactMap(\.machine?.name)
         let required = machines.jobs.once.map(\.target.node) + upgradedMachines

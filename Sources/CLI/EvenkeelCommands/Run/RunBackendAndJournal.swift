@@ -48,8 +48,8 @@ struct RunBackendAndJournal {
         )
     }
 
-    /// Compares the node UIDs, to check that the plan belongs to this cluster. A mismatch is allowed if the plan's run
-    /// has already started, because a playbook can reinstall nodes.
+    /// Checks by the node UIDs that the plan belongs to this cluster. Once the run has started, the UIDs may differ: a
+    /// playbook can reinstall nodes.
     private static func requireOwnNodes(
         _ source: ParsedPlanWithRawJSON,
         in cluster: Cluster,
@@ -76,7 +76,7 @@ struct RunBackendAndJournal {
                     from: "the run in the cluster"
                 )
                 try approval.require(playbook)
-                try await PreviousRunnerScriptFinishedCheck(plan: plan, state: state)
+                try await TakeoverScriptOverlapCheck(plan: plan, state: state)
                     .requireEndOfOldScripts(on: backend, at: MonotonicWallClock().now)
             }
         }

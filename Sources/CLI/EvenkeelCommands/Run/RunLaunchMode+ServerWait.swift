@@ -5,10 +5,11 @@ import Storage
 import Support
 
 extension RunLaunchMode {
-    /// Returns a waiter for an unreachable API server, if this command continues a stopped run.
+    /// Returns an object that waits for the API server to come back. Reads only local files, because the cluster might
+    /// be down.
     ///
-    /// Nil if this computer has no record of that run. A connection error then probably means a wrong address. Reads
-    /// only local files, because the cluster might be down.
+    /// Nil unless this command continues a stopped run from a local journal. In other cases, a connection error
+    /// probably means a wrong address.
     func apiServerWaiter(state: String?, cluster: String?) async -> APIServerWaiter? {
         for file in StateFolder.journalPaths(state: state) {
             // Ignore an unreadable journal here. The error is reported later, when the run opens the journal.

@@ -84,8 +84,8 @@ struct RunLauncher: Sendable {
         Console.printNote("evenkeel: the playbook runs code on this computer, with your keys: \(steps.text)")
     }
 
-    /// Clears an earlier `evenkeel pause` if a user starts the run. Throws if the run starts unattended, because only a
-    /// user may end a pause.
+    /// Only a user may end an earlier `evenkeel pause`. So a manual start clears the pause, and an unattended start
+    /// throws.
     private func handlePauseRequest(at context: RunBackendAndJournal) throws {
         guard rules.startSettings.maintenance != nil else { return try context.maintenanceFiles.clearPauseRequest() }
         if let who = context.maintenanceFiles.pauseRequest { throw UserError("the maintenance was paused by \(who)") }
@@ -376,8 +376,8 @@ struct RunLauncher: Sendable {
         if let kept = stored.flatMap({ stored in tryOrLog { try RunStateStoredInCluster(text: stored.text) } }),
             await tryOrLog({ try await kept.isLatest(in: context.journal) }) == true
         {
-            // This computer wrote the stored state, so there was no takeover. The stored holder name could wrongly
-            // suggest one: moving the state folder changes the name.
+            // This computer wrote the stored state, so ignore its holder name. Moving the state folder changes the
+            // name, and that would look like a takeover.
             stored = nil
         }
         let holder = "\(run.run.id) \(context.holder)"

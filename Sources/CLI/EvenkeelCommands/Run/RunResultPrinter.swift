@@ -91,8 +91,8 @@ struct RunResultPrinter {
         }
     }
 
-    /// Returns the nodes in `left` that are still cordoned. For a node uncordoned by hand, prints a note with the run's
-    /// reason for the cordon.
+    /// Returns the nodes in `left` that are still cordoned. For each other node, prints a note that asks the user to
+    /// check it.
     private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
         var cordoned: [(node: String, reason: String)] = []
         for (node, reason) in left {

@@ -40,9 +40,10 @@ struct SkipNodeRequestSender {
             ?? "the run continues without \(node)"
     }
 
-    /// Skips a `BetweenWavesTask` (work between two waves). For a halted run, only records the request.
+    /// Skips a `BetweenWavesTask` (work between two waves). If the run is halted, the request is only recorded.
     ///
-    /// Fails for a killed run. Its script might still be running, and only a resumed run can stop the script.
+    /// Throws if the run was killed, because the task's script might still be running. Only a resumed run can stop that
+    /// script.
     private func skipTask(named name: String, in history: RunHistory, journal: String) async throws -> String {
         guard let task = history.stateMachine.remainingTasks.first(where: { $0.name == name }) else {
             throw CommandError("\(name): is done or skipped already: see `evenkeel status`")

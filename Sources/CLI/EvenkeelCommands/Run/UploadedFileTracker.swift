@@ -10,8 +10,8 @@ struct UploadedFileTracker: Sendable {
     /// The digest of the last uploaded version of each file, by path.
     private var digests: [String: String] = [:]
 
-    /// The indices of the finished upload steps of each cordoned node. A resumed run skips these steps. So the node
-    /// does not get later edits to those files.
+    /// For each cordoned node: the indices of its finished upload steps. A resumed run skips them, so a file edited
+    /// since then does not reach the node.
     private var completedUploadSteps: [String: Set<Int>] = [:]
 
     /// Reads from the run's events which files were uploaded so far. `steps` has the indices of each node's upload

@@ -49,8 +49,8 @@ struct ReadOnlyHTTPServer: Sendable {
         }
     }
 
-    /// Wraps a connection in async streams. Call this just before serving the connection, not when accepting it. During
-    /// shutdown, an accepted connection might never be served, and its streams would stay open.
+    /// Wraps a connection in async streams. Call this only when serving begins. A shutdown can drop a connection
+    /// between accepting and serving, and its streams would stay open.
     private static func open(_ channel: any Channel) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)

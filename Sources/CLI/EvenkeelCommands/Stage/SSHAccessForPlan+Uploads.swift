@@ -32,8 +32,8 @@ final class UploadProgressPrinter: Sendable {
 extension SSHAccessForPlan {
     /// Uploads the files to `parallel` nodes at a time. Returns the results sorted by node name.
     ///
-    /// - Parameter withPreparations: true to include the files of the steps before the cordon. In a run, those steps
-    ///   upload their own files.
+    /// - Parameter withPreparations: if true, also uploads the files of `prepare` steps, which run before the cordon.
+    ///   During a run, these steps upload their files themselves.
     func stage(
         through shell: SSHNodeShell,
         parallel: Int,

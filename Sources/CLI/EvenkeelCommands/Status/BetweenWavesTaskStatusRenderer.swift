@@ -10,8 +10,8 @@ struct BetweenWavesTaskStatusRenderer {
 
     private static let maxRows = 6
 
-    /// The table of run-once steps and machines that are no Nodes. A long table is shortened: it starts one row above
-    /// the first unfinished entry.
+    /// The table of work between waves: run-once steps, and machines without a Node object. A long table shows only a
+    /// few rows, from just before the first unfinished one.
     var table: [String] {
         if tasks.isEmpty { return [] }
         let current = tasks.firstIndex { ![.done, .notNeeded, .skipped].contains($0.summary.state) } ?? tasks.count

@@ -139,8 +139,7 @@ struct RunHistory: Sendable {
         }
     }
 
-    /// True if the run was interrupted, for example by Ctrl-C. False if the run was resumed or something failed after the
-    /// interruption.
+    /// True if the run was interrupted, for example by Ctrl-C. A later resume or failure makes this false again.
     private var wasInterrupted: Bool {
         for entry in events.reversed() {
             switch entry.event {

@@ -29,8 +29,8 @@ struct UnattendedMaintenanceStatus: Encodable {
     /// abort`.
     let pausedBy: String?
 
-    /// After this long without a check, unattended maintenance has probably stopped. `evenkeel maintain` checks every
-    /// minute, and `evenkeel agent` as set in `orders.every`.
+    /// If the last check is older than this, unattended maintenance has probably stopped. `evenkeel maintain` checks
+    /// every minute. `evenkeel agent` checks at the interval in `orders.every`.
     private static let staleAfter: Duration = .seconds(3600)
 
     /// Returns nil if unattended maintenance has never run on the local computer.

@@ -35,8 +35,8 @@ private struct DrainRelevantPodFilter {
         var evicted: [Pod] = []
         /// The PDBs that select a pod to evict.
         var budgets: [DisruptionBudget] = []
-        /// Pods that match these selectors also affect the drain. The selectors come from topology spread constraints,
-        /// and from an operator's failover targets.
+        /// Selectors for other pods that matter for the drain. They come from topology spread constraints, or select
+        /// the pods that an operator can fail over to.
         var selectors: [LabelSelector] = []
         var terms: Set<PodAffinityTerm> = []
     }
@@ -101,8 +101,8 @@ private struct DrainRelevantPodFilter {
     func isRelevant(_ pod: Pod) -> Bool {
         if pod.revealsNodeRoleOrMaintenance || pod.workload.map(workloads.contains) == true { return true }
         if bindPorts && !pod.hostPorts.isEmpty || haveVolumes && pod.mountsVolumes { return true }
-        // Keep pods that request devices, such as GPUs. Their requests cannot always be subtracted from `allocatable`,
-        // because a driver might report the device instead of the kubelet.
+        // Keep pods that request devices, such as GPUs. Dropping a pod means subtracting its requests from
+        // `allocatable`. But a device is missing there if a driver reports it, not the kubelet.
         if haveDevices, !pod.requests.extended.isEmpty { return true }
         if webhooks.contains(where: { $0.isServed(by: pod) }) { return true }
         if let rules = rulesByNamespace[pod.id.namespace] {

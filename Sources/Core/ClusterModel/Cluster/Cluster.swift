@@ -78,8 +78,8 @@ package struct Cluster: Hashable, Sendable {
     package var autoscalers: [WorkloadID: String] = [:]
     /// The volumes and Services that refer to each node address or host name.
     package var dependentsByAddress: [String: Set<String>] = [:]
-    /// Whether KubeVirt protects its VMs with PDBs. Set only in a reduced copy of the cluster, which lacks the data to
-    /// compute it.
+    /// Whether KubeVirt creates PDBs for its VMs. Only a partial copy of the cluster stores this, because it cannot
+    /// compute the answer.
     var cachedHasKubeVirtPDBs: Bool?
 
     package init(
@@ -170,8 +170,8 @@ package struct Cluster: Hashable, Sendable {
         return other
     }
 
-    /// A PDB's `expectedPods`: the sum of its workloads' desired replicas, as in the disruption controller. A workload
-    /// without a replica count adds its selected pods.
+    /// Computes a PDB's `expectedPods` as the disruption controller does: it sums the workloads' desired replicas. If a
+    /// workload has no replica count, its selected pods are counted instead.
     package func expectedPods(of budget: DisruptionBudget) -> Int {
         let selected = pods.filter { budget.selects($0) && !$0.isFinished }
         let counted = Set(selected.compactMap(\.workload)).compactMap { workloads[$0]?.replicas }

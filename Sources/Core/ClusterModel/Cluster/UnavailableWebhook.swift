@@ -69,8 +69,8 @@ extension Cluster {
         if let first = backends.first {
             return backends.contains { pods[$0].isHealthy } ? nil : .noReadyPod(pods[first].id)
         }
-        // The snapshot has no pods of the webhook, but it might be incomplete. So report the webhook as down only if
-        // its workload is scaled to zero.
+        // The snapshot has no pods of the webhook, but it might just be incomplete. Only a workload that is scaled to
+        // zero proves that the webhook is down.
         let scaledToZero = workloads.values.filter { workload in
             workload.scaledToZeroLabels.map { webhook.selects($0, in: workload.id.namespace) } ?? false
         }

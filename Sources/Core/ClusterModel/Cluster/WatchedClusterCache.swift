@@ -138,10 +138,10 @@ extension WatchedClusterCache {
         }
     }
 
-    /// Returns how many more pods the PDB's workloads have than they want. Negative if pods are missing.
+    /// Returns the number of pods minus the desired replicas, for the PDB's workloads. Negative if pods are missing.
     ///
-    /// Counts all non-terminating pods of these workloads, even if the PDB selects only one, such as a database
-    /// primary.
+    /// A PDB might select only one pod, such as a database primary. Even then, all non-terminating pods of the workload
+    /// count.
     package func surplus(under budget: DisruptionBudget) -> Int {
         let selection = selections[budget.id, default: PDBPodCounts()]
         return selection.pods.keys.reduce(0) { sum, key in

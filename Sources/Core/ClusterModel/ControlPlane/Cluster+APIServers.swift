@@ -30,10 +30,10 @@ extension Cluster {
         apiVersionFromPod(on: node)?.isBehind(version) ?? false
     }
 
-    /// Records the API server version of one node. Once all API servers are newer than `serverVersion`, updates that
-    /// too.
+    /// Records the API server version of one node. Raises `serverVersion` once all API servers are newer.
     ///
-    /// This keeps it current during an upgrade: `/version` is read again only when a watch is lost.
+    /// Otherwise `serverVersion` would be outdated during an upgrade. Evenkeel rereads `/version` only after it loses a
+    /// watch.
     mutating func setEffectiveServerVersion(_ version: Version, on name: String) {
         effectiveServerVersions[name] = version
         let servers = controlPlane.servers.keys
@@ -43,9 +43,9 @@ extension Cluster {
         serverVersion = oldest
     }
 
-    /// The API server's version, read from its pod. Nil if that is probably not the real version:
-    /// - It has no patch number, so it comes from `--emulated-version`.
-    /// - It is over three minor versions behind the kubelet, so it is a custom image tag.
+    /// The API server's version, read from its pod. Nil for a doubtful version:
+    /// - A version without a patch number comes from `--emulated-version`.
+    /// - A version more than three minor versions behind the kubelet is probably a custom image tag.
     private func apiVersionFromPod(on node: Node) -> Version? {
         guard let server = effectiveServerVersions[node.name], server.patch != nil, let kubelet = node.kubeletVersion,
             let ahead = kubelet.minorsAhead(of: server), ahead <= 3

@@ -77,15 +77,14 @@ extension Pod {
         return mayRunControlPlane ? ControlPlane.Components(of: self) : []
     }
 
-    /// True if the pod might run a control-plane component. If Evenkeel has not inspected the pod's containers, this is
-    /// true only for static pods.
+    /// True if the pod might run a control-plane component. If its containers were not inspected, only a static pod
+    /// qualifies.
     var mayRunControlPlane: Bool { components.map { !$0.isEmpty } ?? (isMirror || owner?.kind == "Node") }
 
-    /// The names that might identify this pod as a control-plane component: its own name, and labels such as
-    /// `component`.
+    /// The pod's name and labels such as `component`. They might show which control-plane component it runs.
     ///
-    /// A DaemonSet pod gives only the DaemonSet's name, because a metrics exporter often has the labels of the
-    /// component that it monitors.
+    /// For a DaemonSet pod, only the DaemonSet's name is used. Metrics exporters often carry the labels of the
+    /// component they monitor.
     fileprivate var possibleComponentNames: [String] {
         if isDaemon { return owner.map { [$0.name] } ?? [] }
         let end = node.map { "-\($0)" } ?? ""

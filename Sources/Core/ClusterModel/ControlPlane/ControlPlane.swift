@@ -122,10 +122,10 @@ private struct ControlPlanePods {
         }
     }
 
-    /// Returns the health of the etcd pods, by node. `nodes` are the nodes with an etcd member.
+    /// Returns the health of the etcd pods, by node. `nodes` have an etcd member.
     ///
-    /// Pods outside the system namespaces are only a fallback. They count only if they run on a majority of `nodes`. A
-    /// minority has no quorum, so it cannot be the cluster's own etcd.
+    /// If the system namespaces have no etcd pods, those of other namespaces are used. They must run on most of
+    /// `nodes`, because the cluster's own etcd needs a quorum.
     func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.ComponentHealth] {
         if !members.isEmpty { return members }
         let strays = nonSystemMembers.filter { nodes.contains($0.key) }

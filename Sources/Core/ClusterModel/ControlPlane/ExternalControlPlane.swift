@@ -7,8 +7,8 @@ package struct ExternalControlPlane: Hashable, Sendable {
     package let members: Int
     /// The number of API servers.
     package let servers: Int
-    /// The unknown hosts in `--etcd-servers`, sorted. Nodes and the machines in the settings count as known. Empty if
-    /// the hosts might only be second addresses of known members.
+    /// The hosts in `--etcd-servers` that are neither Nodes nor machines in the settings, sorted. An etcd member can
+    /// have two addresses. If that might explain these hosts, the list is empty.
     package let unlistedHosts: [String]
     private let controllersRunEtcd: Bool
 
@@ -35,11 +35,11 @@ package struct ExternalControlPlane: Hashable, Sendable {
     /// Whether the machine counts as an etcd member.
     package func isMember(_ machine: NonNodeControlPlaneMachine) -> Bool { machine.role == .etcd || controllersRunEtcd }
 
-    /// True if `--etcd-servers` seems to list each etcd member exactly once. Its hosts outside the cluster are then
-    /// voting members.
+    /// True if `--etcd-servers` seems to list each etcd member exactly once. The listed hosts outside the cluster then
+    /// count as voting members.
     ///
-    /// The flag might instead name a load balancer, or addresses in a second network. The signs are a single host, an
-    /// even number of hosts, or a missing etcd node.
+    /// False if the list has one host or an even number of hosts, or lacks an etcd node. Such a list might name a load
+    /// balancer, or addresses in a second network.
     private static func namesEachMemberOnce(_ cluster: Cluster, _ plane: ControlPlane, otherHosts: Int) -> Bool {
         let hosts = cluster.datastoreHosts
         guard hosts.count >= 3, !hosts.count.isMultiple(of: 2), hosts.count - otherHosts == plane.members.count else {

@@ -2,8 +2,8 @@
 /// its workload.
 package struct EvictionRiskFinder: Sendable {
     private let uncountedDevices: [PodID: String]
-    /// The first unready or stuck pod of each `OrderedReady` StatefulSet, with advice for the user. No pod with a
-    /// higher ordinal is recreated until it recovers.
+    /// An `OrderedReady` StatefulSet does not recreate later pods while an earlier pod is unready or stuck. This is the
+    /// first such pod of each StatefulSet, with advice for the user.
     private var blockingPods: [WorkloadID: (pod: PodID, fix: LocalizableMessage)] = [:]
     /// The local volumes that have no node affinity. Maps each claim to the name of its PersistentVolume.
     private let unpinnedLocalVolumes: [ClaimID: String]
@@ -17,8 +17,7 @@ package struct EvictionRiskFinder: Sendable {
     /// Some StatefulSets might recreate a pod with a different revision, for example during a rolling update. These are
     /// their revisions.
     private let revisions: [WorkloadID: StatefulSetRevisions]
-    /// A revision is broken if none of its pods is Ready. Holds one example pod for each, by StatefulSet and revision
-    /// name.
+    /// The StatefulSet revisions without any Ready pod. Maps the StatefulSet and the revision name to one example pod.
     private let brokenRevisions: [WorkloadID: [String: PodID]]
     /// The namespaces in which Pod Security admission would reject the replacement of an existing pod. The value is the
     /// enforced level.

@@ -7,8 +7,8 @@ package enum EvictionBlockReason: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// Returns why the operator that manages the PDB blocks evictions, or nil if it allows them. For example, it has no
-    /// healthy pod to fail over to.
+    /// Some PDBs are managed by a Kubernetes operator. Returns why that operator blocks evictions, or nil if it does
+    /// not. Example: there is no healthy pod to fail over to.
     package func operatorBlocker(
         of budget: DisruptionBudget,
         without unavailableComponents: [UnhealthyDrainCriticalController]

@@ -107,8 +107,8 @@ package struct DisruptionBudget: Hashable, Sendable {
         /// Advice for the user if no failover is possible. Editing the PDB does not help, because the operator reverts
         /// the edit.
         package var fix: LocalizableMessage?
-        /// True if the Kubernetes operator lets all pods of a node be evicted together, even if the PDB's numbers would
-        /// allow fewer.
+        /// True if the Kubernetes operator allows evicting all pods of one node together. This overrides the numbers in
+        /// the PDB.
         package var releasesWholeNodes: Bool
         /// Tells the user what must happen before the operator relaxes its PDB. Nil if a cordon is enough.
         package var condition: LocalizableMessage?

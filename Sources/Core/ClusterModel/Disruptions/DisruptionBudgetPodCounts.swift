@@ -32,11 +32,10 @@ package struct DisruptionBudgetPodCounts: Hashable, Sendable {
         return desired > 0 && healthy >= desired
     }
 
-    /// Returns how many evictions Evenkeel's default limit allows for a workload without a PDB. Negative if too many
-    /// pods are down.
+    /// Returns how many pods of a workload without a PDB may be evicted. Negative if too many pods are down.
     ///
-    /// With `toleratesUnhealthy`, a mostly healthy workload gets one eviction even if the limit is used up. Its team
-    /// did not choose this limit, so it must not block a drain forever.
+    /// The limit is Evenkeel's default, not the team's choice, so it must not block a drain forever. With
+    /// `toleratesUnhealthy`, a mostly healthy workload gets one eviction even when the limit is used up.
     package func allowedWithoutPDB(limit share: CountOrPercent, toleratesUnhealthy: Bool) -> Int {
         let maxUnavailable = share.roundedUp(of: desired)
         let allowed = maxUnavailable - max(0, desired - healthy)

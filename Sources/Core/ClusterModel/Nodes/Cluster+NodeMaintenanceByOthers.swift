@@ -31,8 +31,8 @@ extension Cluster {
 }
 
 extension Cluster {
-    /// Returns a copy in which cordons by other Evenkeel runs or users count as `externalMaintenance`. `run` is the ID
-    /// of the current run.
+    /// Returns a copy that treats Evenkeel's cordons as maintenance by others (`externalMaintenance`). Only the cordons
+    /// of the current `run` are left unchanged.
     package func markingCordonsAsExternal(except run: String?) -> Cluster {
         var other = self
         for var node in nodes where node.unschedulable && node.cordonOwner != nil && node.cordonOwner != run {

@@ -3,8 +3,8 @@ extension Cluster {
     /// True if KubeVirt protects its running VMs with PDBs, as it did until version 1.6.
     var kubeVirtCreatesPDBs: Bool { cachedHasKubeVirtPDBs ?? !vmPodsWithPDB.isEmpty }
 
-    /// The pods of the VMs that KubeVirt restarts instead of live-migrating them. These VMs have no PDB, while other
-    /// VMs have one.
+    /// KubeVirt restarts the VMs in these pods instead of live-migrating them. The sign is that KubeVirt created PDBs
+    /// for other VMs, but not for these.
     package var vmPodsRestartedOnEviction: Set<PodID> {
         if budgets.isEmpty || !kubeVirtCreatesPDBs { return [] }
         return Set(virtualMachinePods.map(\.id)).subtracting(vmPodsWithPDB)
@@ -31,8 +31,8 @@ extension Cluster {
     /// The label that identifies the virtual machine of a pod.
     private static let virtualMachineLabel = "kubevirt.io/created-by"
 
-    /// For each KubeVirt VM pod, a PVC without `ReadWriteMany`. Such a PVC prevents live migration, so KubeVirt might
-    /// refuse the eviction. Empty if KubeVirt creates PDBs for its VMs.
+    /// A PVC without `ReadWriteMany` prevents a VM's live migration, so KubeVirt might refuse the eviction. This maps
+    /// each affected VM pod to such a PVC. Empty if KubeVirt creates PDBs for its VMs.
     var claimsBlockingLiveMigration: [PodID: ClaimID] {
         if kubeVirtCreatesPDBs { return [:] }
         var disks: [PodID: ClaimID] = [:]

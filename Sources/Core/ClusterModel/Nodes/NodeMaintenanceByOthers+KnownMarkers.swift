@@ -5,8 +5,7 @@ extension NodeMaintenanceByOthers {
     /// The first match wins, so the weakest signs come last.
     static let markers: [MaintenanceIndicator] = updates + drivers + repairs + deletions + possibleDeletions
 
-    /// The name of kured, the Kubernetes reboot daemon. kured is a special case, because it annotates a node before it
-    /// gets the reboot lock.
+    /// kured, the Kubernetes reboot daemon, needs special handling. It annotates a node before it has the reboot lock.
     static let kuredName = "kured"
 
     /// The signs of an OS or configuration update. The node returns to service afterwards.

@@ -51,8 +51,8 @@ package struct NodeMaintenanceByOthers: Hashable, Sendable {
         return until <= moment
     }
 
-    /// True if this entry replaces `other`, an `evenkeel.io/hold` annotation. Work that makes the node unavailable
-    /// replaces it, and so does a longer hold. Always false if `other` is not such an annotation.
+    /// True if `other` is an `evenkeel.io/hold` annotation, and this entry overrides it. Two things override it: work
+    /// that makes the node unavailable, and an `evenkeel.io/hold` that ends later.
     func takesPrecedence(_ other: NodeMaintenanceByOthers) -> Bool {
         guard other.state == .holding else { return false }
         guard state == .holding else { return takesNodeOut }

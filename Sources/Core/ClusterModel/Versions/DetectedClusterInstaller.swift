@@ -1,5 +1,5 @@
-/// The tool that installed the cluster, detected from flags and ConfigMaps. A snapshot omits those, so it stores this
-/// enum's raw values instead.
+/// The tool that installed the cluster. It is detected from flags and ConfigMaps. A snapshot file has neither, so it
+/// stores the detected tool as a raw value.
 package enum DetectedClusterInstaller: String, Hashable, Sendable, CaseIterable {
     case kubespray, kubeKey, sealos, clusterAPI
 }

@@ -49,8 +49,8 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
             return false
         }
         if target.patch != nil, preRelease != target.preRelease { return false }
-        // Also accept this version if its suffix only lacks the target's build number. For example, a k0s kubelet
-        // reports only `+k0s`, even if the installed release is `+k0s.1`.
+        // The suffix may lack the target's build number. For example, the k0s release `+k0s.1` has a kubelet that
+        // reports only `+k0s`.
         return target.suffix.isEmpty || suffix == target.suffix
             || !suffix.isEmpty && target.suffix.hasPrefix("\(suffix).")
     }

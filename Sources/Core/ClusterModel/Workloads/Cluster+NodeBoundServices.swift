@@ -27,8 +27,8 @@ extension Cluster {
             $0.nodes.count == 1 && ($0.pod.isMirror || receivesExternalTraffic($0.pod))
         }
         guard singleNode.contains(where: \.pod.isMirror) else { return singleNode }
-        // Skip static pods on control-plane nodes, because they are checked separately. Also skip those on a cluster's
-        // only worker: they are usually just its proxy to the API server.
+        // Ignore static pods on control-plane nodes: another check covers them. If the cluster has only one worker,
+        // ignore its static pods too. They are usually just a proxy to the API server.
         let controlPlane = controlPlane
         let workers = Set(nodes.map(\.name).filter { !controlPlane.contains($0) })
         return singleNode.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
@@ -76,10 +76,10 @@ extension Cluster {
         return pod.hostPorts.contains { $0.port < 1024 } || pod.workload.map(exposedDaemonSets.contains) == true
     }
 
-    /// How many pods of this DaemonSet, or of these static pods, may be down at once. Nil means no limit.
+    /// How many pods of one DaemonSet or static pod group may be down at once. Nil means no limit.
     ///
-    /// These pods go down with their node, so their PDB applies. Without a PDB, pods that serve clients must keep a
-    /// majority up. They might share load or need a quorum.
+    /// Their PDB decides, because the pods go down with their node. Without a PDB, only pods with clients are limited.
+    /// A majority of them must stay up, for load sharing or a quorum.
     private func maxUnavailable(of members: [Int]) -> Int? {
         let first = pods[members[0]]
         let count = DisruptionBudgetPodCounts(desired: members.count, healthy: members.count { pods[$0].isHealthy })

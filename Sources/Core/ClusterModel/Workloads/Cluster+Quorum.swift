@@ -1,7 +1,7 @@
 /// Limits on evictions that apply even if the PDB allows more.
 extension Cluster {
-    /// How many pods of the workload must stay healthy, even if its PDB requires fewer. A quorum needs a majority, and
-    /// an admission webhook that affects drains needs one pod.
+    /// How many pods of the workload must stay healthy, whatever its PDB allows. A workload with a quorum needs a
+    /// majority. An admission webhook needs one pod if drains depend on it.
     package func minHealthyPods(inWorkloadOf pod: Pod) -> Int {
         guard let workload = pod.workload, !leaderStatefulSets.contains(defaultBudgetOwner(of: workload)) else {
             return 0

@@ -1,5 +1,5 @@
-/// Groups the workloads of one application. Without a PDB, the group shares one disruption limit. Otherwise three
-/// single-pod StatefulSets could all be down at once.
+/// Groups the workloads of one application. If they have no PDB, Evenkeel gives the whole group one disruption limit.
+/// With separate limits, three single-pod StatefulSets could all be down at once.
 extension Cluster {
     /// Returns the workload that represents this workload's application. Without a PDB, all workloads of an application
     /// share one disruption limit.

@@ -152,8 +152,8 @@ package struct UnhealthyDrainCriticalController: Hashable, Sendable {
     package let reason: LocalizableMessage
     package let fix: LocalizableMessage
 
-    /// This component is down, so an evicted pod might not start again. Returns that risk, or nil if `pod` does not
-    /// need the component.
+    /// Returns the risk of evicting `pod` while this component is down: the pod might not start again. Nil if the pod
+    /// does not need the component.
     func risk(for pod: Pod, with volumes: [Volume]) -> EvictionRisk? {
         let loss: LocalizableMessage
         if component.isScheduler {

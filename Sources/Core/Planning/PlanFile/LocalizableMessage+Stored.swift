@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension LocalizableMessage {
-    /// Rebuilds a message from its plain text in a plan file. The `names` are marked as names again. A command at the
-    /// end, such as `kubectl …`, is marked as a command.
+    /// Rebuilds a message from its plain text in a plan file. Plain text does not show which parts are names or
+    /// commands. So this marks each word in `names`, and a final command such as `kubectl …`.
     init(stored text: String, naming names: [String]) {
         let starts = [": kubectl ", ": evenkeel ", ": sudo "].compactMap { text.firstRange(of: $0)?.lowerBound }
         guard let start = starts.min() else {

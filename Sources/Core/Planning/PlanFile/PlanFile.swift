@@ -69,8 +69,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         guard apiVersion == Self.apiVersion, kind == Self.kind else {
             throw PlanFileError.kind(apiVersion: apiVersion, kind: kind)
         }
-        // `createdAt` is required, because it decides whether the user's acceptance of a finding had expired at
-        // planning time.
+        // `createdAt` is required. It shows which accepted findings had already expired when the plan was made.
         createdAt = try container.decode(Instant.self, forKey: .createdAt)
         namesReplacedAt = try container.decodeIfPresent(Instant.self, forKey: .namesReplacedAt)
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)

@@ -18,8 +18,8 @@ struct ExternalEtcdCheck {
         return [unlistedHosts(plane, on: server), leftOut].compactMap(\.self)
     }
 
-    /// Reports etcd hosts that match no node and no machine in the settings. Such a host might still be a drained node,
-    /// under another address.
+    /// Reports etcd hosts that are neither a node nor a machine in the settings. Such a host might really be a node
+    /// with a second address, and so get drained.
     private func unlistedHosts(_ plane: ControlPlane, on server: String?) -> Finding? {
         let hosts = ExternalControlPlane(of: cluster, plane, machines: request.allMachines).unlistedHosts
         if hosts.isEmpty { return nil }

@@ -8,8 +8,8 @@ extension Finding {
             return false
         }
         if Rule.machineRules.contains(rule) { return node == other.node && problem == other.problem }
-        // A Kubernetes release might reject several arguments on one node. Each needs its own finding, so compare the
-        // messages too.
+        // Compare the messages too. A Kubernetes release might reject several arguments on one node, and each argument
+        // needs its own finding.
         if fact != nil || other.fact != nil { return (fact, node, message) == (other.fact, other.node, other.message) }
         if severity != .obstacle, pod != nil { return true }
         return node == other.node && (pod != nil || node != nil || budget != nil || message == other.message)

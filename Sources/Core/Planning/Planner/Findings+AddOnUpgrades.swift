@@ -2,8 +2,8 @@ import ClusterModel
 import KubernetesReleases
 
 extension [Finding] {
-    /// Adds to each add-on warning when the add-on must be upgraded, for example before 1.33. Only for control-plane
-    /// upgrades over several minor versions. The earlier checks cannot tell this, because each sees only one version.
+    /// Tells in each add-on warning when to upgrade the add-on, such as "before 1.33". This is needed if the control
+    /// plane passes through several minor versions. The earlier checks see only one version at a time.
     func withAddOnUpgrades(for request: PlanRequest, in cluster: Cluster) -> [Finding] {
         let steps = UpgradePath(of: request, in: cluster)?.versionSteps.filter { !$0.controlPlane.isEmpty } ?? []
         guard let first = steps.first?.version.minor, let last = steps.last?.version.minor, first < last,

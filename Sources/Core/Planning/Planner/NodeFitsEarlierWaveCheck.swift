@@ -40,7 +40,7 @@ struct NodeFitsEarlierWaveCheck {
         var moves = keptMoves + found
         if rejection == nil, let violation = firstViolation(moves: moves) { rejection = forbidden(by: violation) }
         if let first = rejection {
-            // The planned pod moves do not work with the added node. Try again with new target nodes for all pods.
+            // With the added node, the planned pod moves fail. Choose new target nodes for all pods, and check again.
             guard let fresh = replannedMoves(), firstViolation(moves: fresh) == nil else { return first }
             moves = fresh
         }
@@ -72,7 +72,7 @@ struct NodeFitsEarlierWaveCheck {
         return nil
     }
 
-    /// The message that a control-plane node must be drained alone. Nil if the added node does not break that rule.
+    /// Control-plane nodes must be drained alone. Returns a message if adding the node to the wave breaks this rule.
     private var controlPlaneRejection: String? {
         let member = wave.nodes.first(where: controlPlane.contains)
         switch (controlPlane.contains(nodeName), member) {

@@ -19,8 +19,8 @@ package struct NodeWaveAssignmentExplanation: Hashable, Sendable {
 
     package enum WaveFeasibility: Hashable, Sendable {
         case forbidden(by: BlockingRule, why: String)
-        /// The node could be drained in this earlier wave. The value says how many more waves and evictions the plan
-        /// would then need. It is nil if that was not computed.
+        /// The node could move to this earlier wave. The value is the cost of that move, in extra waves and evictions.
+        /// Nil if the cost was not computed.
         case possible(ExtraWavesAndEvictions?)
     }
 
@@ -51,6 +51,6 @@ package struct NodeWaveAssignmentExplanation: Hashable, Sendable {
     package var findings: [Finding]
     /// Why the request does not select the node. Nil if it does.
     package var skipReason: String?
-    /// True if this is a machine that is no Node, and the plan maintains it between the waves.
+    /// True for a machine without a Node object, if the plan maintains it between the waves.
     package var isMaintainedMachine = false
 }

@@ -17,9 +17,9 @@ struct NonNodeMachinePreflightCheck {
         external = ExternalControlPlane(of: cluster, plane, machines: request.allMachines)
     }
 
-    /// Adds the findings about machines that are no Nodes to the plan, and removes the blocked machines.
+    /// Some machines have no Node object. This adds their findings to the plan, and removes the blocked machines.
     ///
-    /// An upgrade does these machines before all nodes. So one blocked machine blocks the whole upgrade.
+    /// They are upgraded before all nodes, so one blocked machine blocks the whole upgrade.
     func apply(to plan: inout Plan) {
         let skew = skewProblem(of: plan)
         for machine in request.machines {

@@ -14,8 +14,8 @@ struct PlanRequestValidator {
         self.now = now
     }
 
-    /// Reports missing nodes, expired waivers (accepted findings) and empty node pools. Skips the first two checks if
-    /// `existingFindings` already has such findings.
+    /// Reports missing nodes, expired waivers (the user's exceptions) and empty node pools. Missing nodes and expired
+    /// waivers are not repeated if `existingFindings` has them.
     func findings(excluding existingFindings: [Finding]) -> [Finding] {
         var found: [Finding] = []
         if !existingFindings.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }

@@ -11,7 +11,7 @@ package struct Planner: Sendable {
     private let playbook: PlaybookStoredInPlan?
     private let createdAt: Instant
     private let estimates: WaveDurationEstimates
-    /// The maximum number of search strategies to try for each version of an upgrade, or for any other plan.
+    /// The maximum number of search strategies to try. In an upgrade, the limit applies to each version separately.
     package var effort = SinglePassWavePlanner.defaultEffort
     /// How much information the plan contains besides its waves.
     package var detail = PlanExplanationDepth.everything
@@ -202,12 +202,12 @@ private struct UpgradePlanBuilder {
     var policy: MaintenancePolicy
     var waves: [Wave] = []
     private var found: [Finding] = []
-    /// The "unused waiver" warnings. A waiver is the user's acceptance of a finding. Its warning stays only while no
-    /// version step has needed it.
+    /// The warnings about unused waivers. A waiver is the user's acceptance of a finding. A warning is dropped as soon
+    /// as any version step of the upgrade uses its waiver.
     private var unusedWaivers: Set<Finding>?
     var bounds = WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0)
-    /// An upgrade can pass through several versions. This is the first version that some control-plane node cannot
-    /// reach. Later versions are still checked, but get no waves.
+    /// The upgrade stops at this version, because a control-plane node cannot reach it. Later versions are still
+    /// checked, but get no waves.
     private var firstBlockedStep: BlockedVersionStep?
 
     private struct BlockedVersionStep {
@@ -226,7 +226,7 @@ private struct UpgradePlanBuilder {
         if let firstBlockedStep {
             holdBack(versionStep, for: firstBlockedStep)
         } else {
-            // The search computes lower bounds, such as the minimum number of evictions. They become invalid once an
+            // The search has computed minimums, such as the fewest possible evictions. They are valid only if no
             // earlier wave has moved a pod.
             let bound = MinimumWavesPerMinorVersion(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
@@ -303,8 +303,8 @@ private struct UpgradePlanBuilder {
     }
 }
 
-/// The minimum numbers of waves and evictions for one version step of an upgrade. They do not depend on where earlier
-/// steps have moved the pods.
+/// Lower bounds for the waves and evictions of one version step, such as 1.30 to 1.31. The bounds are valid wherever
+/// earlier steps have moved the pods.
 private struct MinimumWavesPerMinorVersion {
     let bounds: WaveAndEvictionLowerBounds
 

@@ -16,8 +16,8 @@ struct PodPlacementSearch {
         schedulableNodes = cluster.nodes.filter { $0.ready && !$0.unschedulable && !gone.contains($0.name) }
     }
 
-    /// Finds target nodes for the pods of `node`, and for the `displaced` pods that were planned to move onto it. If a
-    /// pod does not fit, returns the reason.
+    /// Finds target nodes for the pods on `node`. The `displaced` pods were planned to move to `node`, so they need new
+    /// targets too. If a pod does not fit, returns the reason.
     func findMoves(
         for node: String,
         _ displaced: [PlannedPodMove],

@@ -1,9 +1,9 @@
-/// Decides which nodes get a taint because they are drained in a later wave. The taint makes the scheduler prefer other
-/// nodes for evicted pods.
+/// Chooses the nodes that get a `PreferNoSchedule` taint. Evicted pods should avoid these nodes, because a later wave
+/// drains them.
 package enum PreferNoScheduleTaintPlanner {
-    /// Returns the nodes of later waves to taint, so that evicted pods avoid them and need not move twice.
+    /// Returns the nodes to taint: those of the later waves. Evicted pods then avoid them, and need not move twice.
     ///
-    /// Waves that install a later version are skipped, because they drain every node again anyway.
+    /// Only waves for the current version count. The next version drains every node again anyway.
     package static func nodes(of waves: [Wave], at index: Int) -> Set<String> {
         guard waves.indices.contains(index) else { return [] }
         let present = waves[index]

@@ -5,8 +5,8 @@ package import ClusterModel
 /// API servers go one minor version at a time. Workers skip minor versions if the skew policy and their distribution
 /// allow it.
 package struct UpgradePath: Hashable, Sendable {
-    /// The upgrade of some nodes to one version, control-plane nodes first. The node lists are empty if only
-    /// control-plane machines outside Kubernetes get this version.
+    /// One version of the upgrade, and the nodes that get it. Control-plane nodes go first. Both node lists are empty
+    /// if the version is only for non-Kubernetes control-plane machines.
     package struct VersionStep: Hashable, Sendable {
         package var version: Version
         package var controlPlane: [String]
@@ -49,10 +49,10 @@ package struct UpgradePath: Hashable, Sendable {
         intermediateVersions.filter { stop in !versionSteps.contains { $0.version == stop } }
     }
 
-    /// Computes the versions through which the nodes must pass to reach `target`.
+    /// Computes the upgrade steps to `target`.
     ///
-    /// - Parameter skipsMinors: Lets workers skip minor versions within the skew limit, even if their distribution does
-    ///   not support it.
+    /// - Parameter skipsMinors: If true, workers may skip minor versions, even if their distribution does not support
+    ///   that. The version skew limit still applies.
     package init(
         to target: Version,
         by intermediateVersions: [Version] = [],
@@ -75,7 +75,8 @@ package struct UpgradePath: Hashable, Sendable {
         if !last.nodes.isEmpty { versionSteps.append(last) }
     }
 
-    /// The user's patch release for this minor version, or else the minor version alone, such as `1.36`.
+    /// Returns the patch release that the user chose for this minor version. If there is none, returns a version
+    /// without a patch number, such as `1.36`.
     private func intermediateVersion(_ major: Int, _ minor: Int) -> Version {
         intermediateVersions.first { $0.major == major && $0.minor == minor } ?? Version(major: major, minor: minor)
     }
@@ -92,8 +93,8 @@ package struct UpgradePath: Hashable, Sendable {
         for index in behind { (members[index].version, members[index].apiServerVersion) = (version, nil) }
     }
 
-    /// Upgrades workers before the API servers move to `minor`, if the version skew would get too large. Other workers
-    /// are included if they then need fewer upgrades later.
+    /// The API servers are about to move to `minor`. Workers are upgraded first if the version skew would get too
+    /// large. Other workers join this step if that saves them upgrades later.
     private mutating func addWorkerStep(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
         let now = intermediateVersion(target.major, minor - 1)
         let limit = allowedLag(minor)
@@ -111,8 +112,8 @@ package struct UpgradePath: Hashable, Sendable {
         for index in leaving { workers[index].version = now }
     }
 
-    /// The minimum number of intermediate upgrades that a worker needs on its way to `target`. Assumes that each
-    /// upgrade is delayed as long as the skew limit allows.
+    /// Counts the extra upgrades that a worker needs before it reaches `target`. To get the minimum, the worker is
+    /// upgraded only when the version skew limit forces it.
     private func minIntermediateUpgrades(from worker: Int, server: Int, to target: Int) -> Int {
         var worker = worker
         var count = 0
@@ -162,8 +163,8 @@ extension UpgradePath {
                 return upgrading
             }
         }
-        // Always upgrade the control-plane machines outside the cluster. Only one of them reports its version, and the
-        // others might be older.
+        // Treat control-plane machines outside the cluster as outdated, so that they are always upgraded. Evenkeel sees
+        // the version of only one of them. The others might be older.
         var controllers = UpgradingNode(name: "", version: cluster.currentVersion)
         controllers.hasOlderServer = true
         self.init(

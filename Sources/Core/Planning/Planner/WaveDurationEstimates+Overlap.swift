@@ -38,8 +38,8 @@ extension WaveDurationEstimates {
         _ slow: ExtendedGracePeriodsByPod
     ) -> EstimatedDurationRange {
         let nodes = group.flatMap { wave, _ in
-            // Divide the wave's eviction time equally among its nodes. A node is not cordoned while it waits for its
-            // turn.
+            // Each node gets an equal share of the wave's eviction batches. Waiting for other nodes does not count,
+            // because the node is not cordoned yet.
             var own = wave
             own.rounds = (wave.rounds + wave.nodes.count - 1) / max(1, wave.nodes.count)
             let drain = drain(of: own, policy: policy, in: cluster, slow: slow)

@@ -8,8 +8,9 @@ struct DrainObstacle {
     var rule: Finding.Rule
     var pod: PodID?
     var budget: BudgetID?
-    /// The names with which `--waive` accepts this problem. Empty if it cannot be waived. Nil stands for the usual
-    /// names: the pod and its workload, or else the PDB or node.
+    /// The names that the user can pass to `--waive` to accept this problem. Empty if it cannot be accepted.
+    ///
+    /// Nil selects the default names: the pod and its workload, or else the PDB or node.
     var subjects: [String]?
     var fact: KubernetesBreakingChangeID?
     var message: LocalizableMessage

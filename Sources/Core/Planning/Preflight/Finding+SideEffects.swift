@@ -1,6 +1,6 @@
 extension Finding {
-    /// True if the finding describes a side effect of a drain, such as a single replica's downtime. Blocking findings
-    /// never count, even if the user has accepted them. An accepted finding has a `subject`.
+    /// True if the finding only reports a side effect of a drain, such as a single replica's downtime. A blocking
+    /// finding is no side effect. Neither is an accepted one, which has a `subject`.
     fileprivate var isSideEffect: Bool {
         severity != .obstacle && subject == nil && Self.sideEffectRules.contains(rule)
     }
@@ -12,8 +12,8 @@ extension Finding {
 }
 
 extension [Finding] {
-    /// Keeps a finding about a side effect only if its node is in `nodes`. The other nodes are not drained. Findings
-    /// without a node are kept.
+    /// Only a drained node has side effects. So this drops the side-effect findings of nodes outside `nodes`. All other
+    /// findings stay.
     func keepingSideEffects(onlyOn nodes: Set<String>) -> [Finding] {
         filter { finding in !finding.isSideEffect || finding.node.map(nodes.contains) != false }
     }

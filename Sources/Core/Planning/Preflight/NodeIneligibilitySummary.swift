@@ -6,7 +6,7 @@ struct UnschedulableReason {
     var why: LocalizableMessage
     var fix: LocalizableMessage
 
-    /// Extends the message: the pod also cannot wait for its own node. `reason.why` is appended to the node's name.
+    /// Appends "and it cannot wait for NODE" to the message, followed by `reason.why`.
     mutating func add(_ reason: (why: LocalizableMessage, fix: LocalizableMessage?), waitingFor node: String) {
         why += "; and it cannot wait for \(node)\(reason.why)"
         fix += reason.fix.map { ", or \($0)" } ?? ""
@@ -131,8 +131,8 @@ struct NodeIneligibilitySummary {
         return "add another node with \((labels + [requirements.images.text]).joined(separator: " and "))"
     }
 
-    /// The advice if other nodes lack labels that the pod requires. For hardware labels, it suggests adding a node,
-    /// because they cannot be copied.
+    /// The advice when no other node has the labels that the pod requires. A hardware label cannot be copied to another
+    /// node. In that case, the advice is to add a node.
     private var fixForLabels: LocalizableMessage {
         let facts = details[.labels, default: []].filter { label in
             UserDefinedNodeMetadata.isMachineSpecific(label: String(label.prefix { $0 != "=" }))
@@ -157,7 +157,7 @@ struct NodeIneligibilitySummary {
         return "take kubernetes.io/hostname out of the pod's nodeSelector, if it can run elsewhere"
     }
 
-    /// A hint to change the pod template in the workload's owner, such as a custom resource.
+    /// Text that tells the user which object to edit, such as the custom resource that owns the workload.
     private var ownerHint: LocalizableMessage {
         workloadOwner.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
     }

@@ -20,8 +20,8 @@ struct PreflightCheckResult {
     var ignoredNodes: Set<Int> = []
     /// Pods that fit on no other node, and may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
-    /// Lists the waivers (accepted findings) that this check has used. Other waivers may be reported as unused. Waivers
-    /// for `obstacles` need no entry.
+    /// The `--waive` entries that this check has used. Evenkeel may report the other entries as unused. Entries that
+    /// accept one of the `obstacles` need not be listed.
     var usedWaivers: Set<Waiver> = []
     /// The outages that the user has accepted. `PreflightRunner` adds each one to the existing warnings about its pod.
     var waivedOutages: [WaivedOutage] = []
@@ -33,8 +33,9 @@ struct PreflightCheckResult {
 
     mutating func add(_ obstacle: DrainObstacle) { obstacles.append(obstacle) }
 
-    /// Blocks `nodes`, because the `controlPlane` nodes must be upgraded first and cannot be. Does nothing if
-    /// `controlPlane` is empty.
+    /// Blocks `nodes`, because the control plane must be upgraded before them.
+    ///
+    /// - Parameter controlPlane: The control-plane nodes that cannot be upgraded. If empty, nothing is blocked.
     mutating func block(_ nodes: [Int], waitingFor controlPlane: [Int], in context: PreflightContext) {
         guard let first = controlPlane.first else { return }
         for node in nodes {

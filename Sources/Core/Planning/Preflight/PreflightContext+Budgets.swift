@@ -18,8 +18,8 @@ extension PreflightContext {
         return budgetChange(pods, under: limit, workload) + quorumWarning
     }
 
-    /// Advises how to allow `pods` unavailable pods at once. For a Kubernetes workload without a PDB, it suggests
-    /// adding one. The alternative, `--default-budget`, would affect all workloads.
+    /// Tells the user how to let `pods` pods be down at once. A Kubernetes workload without a PDB should get one,
+    /// because `--default-budget` would affect all workloads.
     private func budgetChange(
         _ pods: Int,
         under limit: PDBOrDefaultBudget,

@@ -1,13 +1,14 @@
 import ClusterModel
 
 extension PreflightContext {
-    /// Returns the pod's Job and its failure count. Nil if the pod has no Job that counts evictions as failures.
+    /// Returns the pod's Job and the Job's failure count. Nil if the pod has no Job, or the Job does not count
+    /// evictions as failures.
     func jobFailures(of pod: Int) -> (job: WorkloadID, failures: JobFailureCount)? {
         guard indexed.flags[pod].contains(.job), let job = indexed.pod(pod).workload else { return nil }
         return cluster.workloads[job]?.jobFailures.map { (job, $0) }
     }
 
-    /// The names that the user can type to accept this pod's eviction: those of the Job, the pod and the node.
+    /// The names of the Job, the pod and the node. The user can give any of them to accept this pod's eviction.
     func jobWaiverSubjects(of pod: Int) -> [String] {
         indexed.pod(pod).waiverSubjects + (indexed.initialNode[pod].map { [nodeName($0)] } ?? [])
     }

@@ -6,8 +6,8 @@ extension PreflightContext {
         indexed.mayWaitForNode(pod, for: node, isUncordoned: assumesUncordon(node))
     }
 
-    /// True if the checks pretend that the node is uncordoned. This applies to a cordon from another user or tool,
-    /// which must be removed before the run anyway. False if the user has accepted that cordon.
+    /// True if the checks ignore another user's or tool's cordon on this node. That cordon must be removed before the
+    /// run anyway, unless the user has accepted it.
     private func assumesUncordon(_ node: Int) -> Bool {
         indexed.node(node).staysCordoned && waivers.matchingWaiver(for: .externalCordon, [nodeName(node)]) == nil
     }
@@ -74,15 +74,15 @@ extension PreflightContext {
         )
     }
 
-    /// Explains why the pod could not return to its own node, even if that node were empty. `why` is appended to the
-    /// node's name: `node-1, which stays cordoned`.
+    /// Explains why the pod cannot return to its own node, even after the drain. `why` follows the node's name, as in
+    /// `node-1, which stays cordoned`.
     func reasonNotToReturn(_ pod: Int, to node: Int) -> (why: LocalizableMessage, fix: LocalizableMessage?)? {
         if !indexed.letsPodsWait { return nil }
         let fits = indexed.fitsWhenEmpty(node, pod)
         var reason = mismatch(of: pod, with: node)
         if reason == nil, let (why, fix) = misschedulingReason(pod) { reason = (": \(why)", fix) }
         if let (why, fix) = reason {
-            // Offer `fix` only if nothing else is wrong. The pod must fit on its node, and its PDB must let it stay
+            // Suggest `fix` only if it is enough. The pod must also fit on its node, and its PDB must let it stay
             // Pending.
             return (why: why, fix: fits && budgetsAllowWaiting(of: pod, on: node) ? fix : nil)
         }
@@ -139,8 +139,8 @@ extension PreflightContext {
     /// Builds the blocking finding for a pod that fits on no other node.
     ///
     /// - Parameters:
-    ///   - searchFailed: True if planning the node failed despite the user's waivers (accepted findings).
-    ///   - mayReturn: False if pod affinity or topology spread prevents the pod's return to its own node.
+    ///   - searchFailed: True if the node could not be planned, even with the findings that the user has accepted.
+    ///   - mayReturn: True if pod affinity and topology spread let the pod return to its own node.
     func obstacle(
         forUnschedulable pod: Int,
         on node: Int,
@@ -149,8 +149,8 @@ extension PreflightContext {
         mayReturn: Bool = true
     ) -> DrainObstacle {
         let id = indexed.pod(pod).id
-        // Suggest leaving the pod Pending only if it can return to this node. Its original node must admit it too:
-        // Evenkeel later checks the user's permission against that node.
+        // A pod may stay Pending only if it can return to this node. The pod's original node must accept it too.
+        // Evenkeel later checks the user's permission against the original node.
         let mayReturn =
             mayReturn && indexed.fitsWhenEmpty(node, pod) && !indexed.soleNodeWebhookPods.contains(id)
             && [node, indexed.initialNode[pod] ?? node].allSatisfy {

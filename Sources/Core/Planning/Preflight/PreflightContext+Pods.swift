@@ -32,8 +32,8 @@ extension PreflightContext {
         return groups
     }
 
-    /// Finds the single-pod workloads that replicate each other, such as the instances of a database. They stay
-    /// available, because their shared PDB never lets all of them be evicted.
+    /// Finds single-pod workloads that act as replicas of each other, such as database instances. Their shared PDB
+    /// always keeps at least one of them running.
     func replicatedMembers(among singlePods: [WorkloadID: Int]) -> Set<WorkloadID> {
         if singlePods.isEmpty { return [] }
         var groups: [Int: [MultiWorkloadApplicationID: Int]] = [:]
@@ -45,8 +45,8 @@ extension PreflightContext {
             singlePods.filter { _, pod in
                 var isMember = false
                 ledger.forEachLimit(of: pod) { limit in
-                    // Require that all workloads under the PDB have the same `MultiWorkloadApplicationID`, because a
-                    // namespace-wide PDB might cover unrelated pods.
+                    // All workloads under the PDB must belong to one application. Otherwise the PDB might just cover
+                    // unrelated pods in the namespace.
                     let groupSizes = groups[limit, default: [:]]
                     if groupSizes.count == 1, groupSizes.values.first == ledger.limits[limit].podCountByWorkload.count {
                         isMember = true
@@ -57,8 +57,8 @@ extension PreflightContext {
         )
     }
 
-    /// True if several workloads share this disruption limit (such as a PDB), and it always keeps one healthy pod
-    /// running.
+    /// True if this disruption limit, such as a PDB, covers several workloads and never lets all their healthy pods go
+    /// down.
     private func keepsOneMember(_ limit: Int) -> Bool {
         ledger.limits[limit].podCountByWorkload.count > 1 && ledger.limits[limit].healthy > ledger.allowed[limit]
     }
@@ -69,14 +69,15 @@ extension PreflightContext {
 private struct MultiWorkloadApplicationID: Hashable {
     private var kind: String
     private var manager: OwnerReference?
-    /// Several single-pod workloads can share one Service. The first workload identifies that group. Nil if the pod is
-    /// in no such group.
+    /// Single-pod workloads behind one Service form a group. This is the first workload of the pod's group. Nil if the
+    /// pod has no group.
     private var serviceGroup: WorkloadID?
     private var names: [String?]
 
     private static let nameLabels = ["app", "k8s-app", "app.kubernetes.io/name", "app.kubernetes.io/component"]
 
-    /// Creates the key for a pod. Nil unless its workload has an owner, or is in `Cluster.serviceGroups`.
+    /// Creates the key for a pod. The pod's workload must have an owner, or be in `Cluster.serviceGroups`. Otherwise
+    /// returns nil.
     init?(_ pod: Pod, in cluster: Cluster) {
         guard let id = pod.workload else { return nil }
         kind = id.kind

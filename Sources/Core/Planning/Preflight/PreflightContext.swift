@@ -41,8 +41,8 @@ final class PreflightContext {
         acceptsWaivers(for: rule) ? waivers.matchingWaiver(for: rule, subjects) : nil
     }
 
-    /// True if the user can accept findings of this rule. A finding that a pod fits on no other node is acceptable only
-    /// if the pod's node comes back.
+    /// True if the user can override this rule. A pod that fits on no other node must wait for its own node. So
+    /// overriding a placement rule requires that the node comes back.
     func acceptsWaivers(for rule: Finding.Rule) -> Bool {
         request.letsPodsWait || !ActiveWaivers.placementRules.contains(rule)
     }

@@ -31,8 +31,8 @@ struct PreflightRunner {
         run(NodeBeingDeletedCheck(context: context, blockedNodes: report.blockedNodes))
         run(CNIAndCSIReadinessCheck(context: context), from: .everything)
         run(VersionSkewCheck(context: context, nodes: nodes))
-        // Skip this check when a run plans its remaining nodes again, because the run has already changed the cluster's
-        // versions.
+        // A run skips this check when it replans its remaining nodes. By then, the run has already changed the
+        // cluster's versions.
         run(KubernetesBreakingChangesCheck(context: context, nodes: nodes), from: .everything)
         run(PlaybookHostRequirementsCheck(context: context, machineFindings: machineFindings, earlier: report))
         run(ControlPlaneQuorumCheck(context: context, nodes: nodes))

@@ -45,7 +45,8 @@ struct ResourceShortfall {
 }
 
 extension IndexedCluster {
-    /// Returns the name of the CSI driver whose attach limit is `resource`, if none of the `nodes` has that driver.
+    /// Returns a CSI driver's name if all `nodes` lack that driver. `resource` is the index of the driver's volume
+    /// attach limit.
     func missingDriver(_ resource: Int, on nodes: [Int]) -> Substring? {
         let driver = SchedulerResourceModel.driver(ofResource: resources[resource])
         return nodes.allSatisfy { capacity[$0, resource] == 0 } ? driver : nil

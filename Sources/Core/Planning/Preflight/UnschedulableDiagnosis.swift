@@ -1,8 +1,7 @@
 import ClusterModel
 
 extension SchedulingRuleOptionSet {
-    /// Pairs each scheduling rule with its finding rule. Findings are reported in this order. `.rounds` means a PDB
-    /// deadlock, and comes before pod affinity.
+    /// The finding to report for each broken scheduling rule, in reporting order. `.rounds` means a PDB deadlock.
     static let reportingOrder: [(rule: Finding.Rule, broken: SchedulingRuleOptionSet)] = [
         (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
         (.budgetDeadlock, .rounds),
@@ -56,8 +55,7 @@ struct UnschedulableDiagnosis {
                 continue
             }
             var rules = broken[pod] ?? .capacity
-            // The pod's affinity would be satisfied if all pods could move at once. The PDBs prevent that, so report
-            // them as the cause.
+            // Report the PDBs as the cause, not the affinity. The pod would fit if the PDBs let all pods move at once.
             if rules.contains(.affinity), !unschedulableIgnoringRounds.contains(pod) { rules = .rounds }
             for (rule, own) in SchedulingRuleOptionSet.reportingOrder where rules.contains(own) {
                 found += reasons(of: pod, rule).map { (pod, $0) }

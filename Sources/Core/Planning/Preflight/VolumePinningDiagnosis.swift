@@ -56,7 +56,7 @@ struct VolumePinningDiagnosis {
         )
     }
 
-    /// The advice for a pod with a local volume. If the node is removed, the volume is lost, so the advice might be to
+    /// Returns advice for a pod with a local volume. Removing the node destroys the volume. The advice might then be to
     /// copy the data from other replicas.
     private static func localVolumeFix(
         _ claim: ClaimID,

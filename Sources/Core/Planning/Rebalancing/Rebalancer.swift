@@ -1,15 +1,14 @@
 package import ClusterModel
 
-/// Proposes moves of pods from full nodes to emptier ones, one move at a time.
+/// Proposes pods to move from full nodes to emptier nodes, one pod at a time.
 ///
-/// After a run, the node that was drained last is empty, and the nodes that were drained first are full. Evenkeel can
-/// only evict a pod, and the scheduler picks the new node. So a pod is proposed only if the scheduler is expected to
-/// pick a much emptier node.
+/// A run leaves its first nodes full and its last node empty. Evenkeel cannot choose where an evicted pod goes. So it
+/// proposes a pod only if the scheduler will probably pick a much emptier node.
 package struct Rebalancer: IteratorProtocol {
     /// The maximum number of moves in one run.
     package static let maxMoves = 50
-    /// A move must gain at least this much utilization. Example with 0.1: a pod leaves a node at 80 %. Its new node may
-    /// then reach at most 70 %.
+    /// After a move, the pod's new node must be this much emptier than its old node was. For example, a pod from a node
+    /// at 80 % may fill its new node to 70 %.
     private static let minUtilizationGap = 0.1
     /// Pods are moved away from at most this many of the fullest nodes.
     private static let maxSourceNodes = 50
@@ -58,8 +57,8 @@ package struct Rebalancer: IteratorProtocol {
         return nil
     }
 
-    /// Chooses a pod to move off `node`, and its new node. The best move leaves the fuller of the two nodes as empty as
-    /// possible.
+    /// Chooses a pod to move off `node`, and its new node. Each move is rated by the higher utilization of the two
+    /// nodes afterwards. The lowest value wins.
     private mutating func bestMove(from node: Int) -> (pod: Int, place: Int)? {
         let limit = scheduler.utilization(node) - Self.minUtilizationGap
         var best: (pod: Int, place: Int, peak: Double)?

@@ -10,8 +10,8 @@ struct ActiveWaivers: Sendable {
     private let waivesPlacement: Bool
     private let ownCordons: [Waiver]
 
-    /// Collects the policy's unexpired waivers (accepted findings). Waivers with a `cordonOwner` are taken only from
-    /// `ownCordons`.
+    /// Collects the waivers (accepted findings) that have not expired. A waiver for the user's own cordon counts only
+    /// if it is in `ownCordons`.
     init(policy: MaintenancePolicy, moment: Instant, ownCordons: [Waiver] = []) {
         self.ownCordons = ownCordons.filter { moment < $0.expires }
         self.policy = policy
@@ -88,8 +88,8 @@ extension ActiveWaivers {
     /// anyway.
     func ownCordon(of node: String) -> Waiver? { ownCordons.first { $0.subject == node } }
 
-    /// Finds the waiver that accepts a blocking finding of this rule. A waiver for a related rule also matches; see
-    /// `relatedRules(of:)`. Nil if there is none.
+    /// Finds the user's acceptance (`Waiver`) of a blocking finding of this rule, or nil. Accepting a related rule also
+    /// counts; see `relatedRules(of:)`.
     func matchingWaiver(for rule: Finding.Rule, _ subjects: [String]) -> Waiver? {
         if rule == .externalCordon, let own = subjects.lazy.compactMap(ownCordon).first { return own }
         return Self.relatedRules(of: rule).lazy.compactMap { waiver($0, subjects) }.first

@@ -1,9 +1,8 @@
 import ClusterModel
 
-/// Handles pods that were Pending for lack of capacity before the drain.
+/// Some pods are already Pending before the drain, because no node has room.
 ///
-/// They are first in the scheduler's queue. So they might fill a node after its uncordon, and leave no room for the
-/// evicted pods.
+/// The scheduler places them first. They might fill an uncordoned node, and leave no room for the evicted pods.
 extension IndexedCluster {
     /// The Pending pods that the scheduler would place on the uncordoned node before `pod`.
     ///

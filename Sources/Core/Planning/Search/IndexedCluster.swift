@@ -107,8 +107,9 @@ final class IndexedCluster: Sendable {
 
     /// Computes what happens to each pod after its eviction.
     ///
-    /// A pod may stay Pending until its node is back, but only if the node would accept it again. The only pod of an
-    /// admission webhook for Nodes must move, because the uncordon needs it.
+    /// Some pods may stay Pending until their node is back. Such a pod must still move in two cases:
+    /// - Its node would not accept it again.
+    /// - It is the only pod of an admission webhook for Nodes. The uncordon needs that webhook.
     private static func evictionResults(
         of cluster: Cluster,
         _ waivers: ActiveWaivers,
@@ -142,8 +143,7 @@ final class IndexedCluster: Sendable {
         }
     }
 
-    /// Finds the nodes that run a database primary. If all pods of a workload are marked as primary, the mark is
-    /// ignored for that workload.
+    /// Finds the nodes that run a database primary. A workload is ignored if all its pods are marked as primary.
     private static func primaryNodes(_ cluster: Cluster, _ home: [Int?]) -> Set<Int> {
         let leaders = cluster.podIndices(whereTemplate: \.isPrimary).filter { home[$0] != nil }
         if leaders.isEmpty { return [] }
@@ -168,8 +168,8 @@ final class IndexedCluster: Sendable {
 // MARK: Capacity that is reserved for Pending pods
 
 extension IndexedCluster {
-    /// The amount that the scheduler reserves for Pending pods with this `nominatedNodeName`. Ignores pods with a lower
-    /// priority than `pod`.
+    /// How much of the resource the scheduler reserves on the node for Pending pods (`nominatedNodeName`). A
+    /// reservation counts only if its pod has at least the priority of `pod`.
     func reservedAmount(of resource: Int, on node: Int, from pod: Int) -> Int64 {
         guard let nominatedPods = initial.nominatedPods[node] else { return 0 }
         let rank = cluster.pods[pod].priority
@@ -198,8 +198,8 @@ struct InitialPodPlacement: Sendable {
     /// The requests of the pods that stay on a node after a drain, such as DaemonSet pods. Indexed by node and
     /// resource.
     private(set) var nodeBoundLoad: ResourceAmountMatrix
-    /// For each node: the pods that a drain leaves there, such as DaemonSet pods. Lists only pods that take part in
-    /// inter-pod rules, such as affinity.
+    /// For each node: the pods that stay during a drain, such as DaemonSet pods. A pod is listed only if it matters for
+    /// an inter-pod rule, such as affinity.
     private(set) var nodeBoundPods: [[Int]]
     /// The terminating pods that take part in inter-pod rules. Indexed by node.
     private(set) var terminatingPods: [[Int]]
@@ -262,8 +262,8 @@ struct InitialPodPlacement: Sendable {
 
     /// Adds a pod to the counts for inter-pod rules, such as affinity.
     ///
-    /// A terminating pod cannot satisfy an affinity, but it still counts in `totals`. The scheduler lets a group's
-    /// first pod start only if no matching pod exists, not even a terminating one.
+    /// The scheduler ignores an affinity for a group's first pod, if no matching pod exists. Even a terminating pod
+    /// prevents this exception, so it counts in `totals`. But it never satisfies an affinity.
     private mutating func countForRules(_ pod: Int, on node: Int?, _ relations: InterPodRules, isTerminating: Bool) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         let kind = relations.ruleSets[Int(relations.ruleSetOfPod[pod])]

@@ -10,8 +10,8 @@ struct SchedulingRuleOptionSet: OptionSet, Hashable {
     static let capacity = Self(rawValue: 32)
     /// PDBs force the pods to move in batches, not all at once.
     static let rounds = Self(rawValue: 64)
-    /// The pod's node selector and similar requirements. The search may ignore them, but only if they pin the pod to
-    /// its current node.
+    /// The pod's node selector and similar requirements. If they tie the pod to its current node, the search may ignore
+    /// them.
     static let nodeRequirements = Self(rawValue: 128)
 }
 
@@ -25,14 +25,15 @@ struct InterPodRuleCheck {
     /// True if the pod matches its own affinity, and no other pod matches yet. The scheduler lets such a first pod
     /// start.
     private let mayStartWithoutMatch: Bool
-    /// The pod's old node. Set only while the pods that satisfy its affinity still wait there for their eviction.
+    /// The pod's old node, if the pods that match its affinity are still there, waiting for their eviction. Otherwise
+    /// nil.
     private let origin: Int?
 
     /// Prepares to check `pod` on its candidate nodes.
     ///
     /// - Parameters:
-    ///   - mayBeFirst: If true, the pod's affinity may be unmet while no matching pod exists yet.
-    ///   - defersSpread: If true, topology spread is checked only when the wave is complete.
+    ///   - mayBeFirst: If true, the pod may start as the first of its affinity group, without a matching pod.
+    ///   - defersSpread: If true, topology spread is checked later, when the wave is complete.
     init(
         _ pod: Int,
         _ counts: MatchingPodsPerTopologyDomain,

@@ -31,11 +31,13 @@ struct InterPodRules: Sendable {
         var incrementedCounters: [Int] = []
         /// The counters of the affinity rules that match this pod.
         var satisfiedAffinityCounters: [Int] = []
-        /// The counters of pods that this pod must avoid. Each count must be zero in the pod's topology domain.
+        /// The counters for anti-affinity. The pod may run in a topology domain only if all of them are zero there.
         var antiAffinityCounters: [Int] = []
-        /// The counters of pods with a conflicting host port. Each count must be zero on the pod's node.
+        /// Each of these counters counts pods that use the same host port as this pod. All must be zero on the pod's
+        /// node.
         var hostPortCounters: [Int] = []
-        /// The counters of pods that this pod must be near. Each count must be above zero in the pod's topology domain.
+        /// One counter for each required pod affinity. Each must count at least one matching pod in this pod's topology
+        /// domain.
         var affinityCounters: [Int] = []
         /// True if the pod matches all of its own affinity terms.
         var matchesOwnAffinity = false
@@ -60,7 +62,7 @@ struct InterPodRules: Sendable {
     private let nodes: Int
     /// The length of the flat array that holds the pod counts of all inter-pod rules in all topology domains.
     let countArrayLength: Int
-    /// The indices of the topology spread counters that leave out cordoned nodes and the pods on them.
+    /// Some topology spread counters ignore cordoned nodes and their pods. These are their indices.
     let countersIgnoringCordons: [Int]
 
     init(
@@ -84,8 +86,8 @@ struct InterPodRules: Sendable {
     /// True if no pod has inter-pod rules.
     var isEmpty: Bool { ruleSets.count == 1 }
 
-    /// Each counter has one pod count per topology domain. Returns the array index of the count for this node's domain.
-    /// -1 if the counter ignores the node.
+    /// Returns the array index of the counter's pod count for this node's topology domain. Returns -1 if the counter
+    /// ignores the node.
     func countIndex(_ counter: Int, _ node: Int) -> Int {
         let entry = counters[counter]
         let domain = Int(domainOf[entry.domains * nodes + node])

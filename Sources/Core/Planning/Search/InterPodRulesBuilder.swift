@@ -284,8 +284,8 @@ extension InterPodRulesBuilder {
         }
     }
 
-    /// Adds two counters for each inline disk volume: all its pods, and its writers. While one pod writes to such a
-    /// disk, no other pod on the node may use it.
+    /// Adds the rule for inline disk volumes: a pod that writes to a disk must be its only user on the node. Each disk
+    /// gets two counters: one for all its pods, one for its writers.
     private mutating func addDisks() {
         var users: [String: [Int]] = [:]
         for index in cluster.podIndices(whereTemplate: { !$0.exclusiveDisks.isEmpty })
@@ -315,8 +315,8 @@ extension InterPodRulesBuilder {
             }
         }
         for (_, all) in users.sorted(by: { $0.key < $1.key }) where all.count > 1 {
-            // Ignore terminating pods, because they will soon release the volume. The other pods must wait for that on
-            // any node.
+            // Find the nodes that use the volume. Terminating pods do not count, because they release it soon. The
+            // other pods must wait for the release, whichever node they are on.
             let homes = Set(all.map { cluster.pods[$0] }.filter { !$0.terminating }.compactMap(\.node))
             let pods = all.filter { !cluster.pods[$0].terminating || cluster.pods[$0].node.map(homes.contains) == true }
             if pods.count < 2 { continue }

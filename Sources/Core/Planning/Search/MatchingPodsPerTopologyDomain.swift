@@ -39,15 +39,15 @@ struct MatchingPodsPerTopologyDomain {
         countForAffinity(pod, on: node, by: change)
     }
 
-    /// Counts an evicted pod that waits for its node's uncordon. Host port and anti-affinity rules see this pod.
-    /// Affinity and topology spread rules do not.
+    /// Counts an evicted pod that stays Pending until its node is uncordoned. It counts for host ports and
+    /// anti-affinity, but not for affinity or topology spread.
     mutating func countWaitingPod(_ pod: Int, on node: Int, by change: Int32) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         add(ruleSet(of: pod).incrementedCounters.filter { !relations.counters[$0].isSpread }, node, change)
     }
 
-    /// Counts the pod that is evicted last. It still runs on its old node while the others are scheduled, so it affects
-    /// their topology spread.
+    /// Adds the last evicted pod to the topology spread counts. That pod still runs on its old node while the other
+    /// pods are scheduled.
     mutating func countLastEviction(_ pod: Int, on node: Int) {
         add(
             ruleSet(of: pod).incrementedCounters.filter {
@@ -70,7 +70,7 @@ struct MatchingPodsPerTopologyDomain {
         add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].satisfiedAffinityCounters, node, change)
     }
 
-    /// Counts one more pod for an affinity rule. The topology domain is sure to have such a pod running at all times.
+    /// Counts one more pod for an affinity rule. Use this if a matching pod is always running in the topology domain.
     ///
     /// - Parameter index: the domain's position in `counts`.
     mutating func addAlwaysRunningPod(to counter: Int, at index: Int) {

@@ -49,8 +49,8 @@ struct MultiStrategyWaveSearch {
         return improvement.best
     }
 
-    /// Finds the best plan before `WaveMerger` combines waves. In this plan, no wave drains more slowly than its
-    /// slowest node would alone.
+    /// Finds the best plan in which each wave drains as fast as its slowest node would alone. `WaveMerger` combines
+    /// waves afterwards.
     private func searchUnmerged(from start: WaveSearchState) -> (draft: PlanDraft, end: WaveSearchState) {
         var start = start
         var found = search(from: start)
@@ -81,14 +81,14 @@ struct MultiStrategyWaveSearch {
         return wider.draft.unplanned.count < found.draft.unplanned.count ? wider : found
     }
 
-    /// The maximum number of retries for a failed search. Each retry lets more pods stay Pending.
+    /// How often a failed search is retried. Each retry lets more pods stay Pending.
     ///
-    /// One retry is not enough: problems with workers appear only after the control plane is planned.
+    /// One retry is not enough. The control plane is planned first, and can hide problems with the workers.
     private static let maxWaitingRetries = 4
 
-    /// Runs the strategies. Returns the best plan, and the simulated cluster after its last wave.
+    /// Runs the search strategies. Returns the best plan, and the simulated cluster after its last wave.
     ///
-    /// - Parameter known: The result of an earlier search. A large cluster retries only the strategy of that result.
+    /// - Parameter known: A plan from an earlier search. In a large cluster, only that plan's strategy runs again.
     private func search(
         from start: WaveSearchState,
         like known: PlanDraft? = nil

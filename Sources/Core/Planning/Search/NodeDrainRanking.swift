@@ -1,4 +1,5 @@
-/// Decides in which order the search adds nodes to waves. Nodes under the slowest PDBs go first.
+/// Decides in which order the search adds nodes to waves. A node goes first if its PDBs need the most batches of
+/// evictions.
 struct NodeDrainRanking {
     /// For each PDB or other disruption limit: how many batches of evictions remain. For example, 6 evictions with 2
     /// allowed at once need 3 batches.
@@ -32,8 +33,8 @@ struct NodeDrainRanking {
         return late.isEmpty ? order : order.filter { !late.contains($0) } + order.filter(late.contains)
     }
 
-    /// How urgent the node's drain is. Each PDB or other limit of its pods still needs some batches of evictions. The
-    /// highest number is the urgency.
+    /// How urgent it is to drain the node. Each PDB or other limit of the node's pods has some batches of evictions
+    /// left. The result is the largest of these counts.
     func urgency(of node: Int, in state: WaveSearchState) -> Double {
         state.limitUsage[node].reduce(0) { max($0, remainingRounds[$1.limit]) }
     }

@@ -1,7 +1,7 @@
 /// Finds nodes that might have to be drained together, because their pods need or block each other.
 enum NodesToDrainTogetherFinder {
-    /// Groups of nodes that might be drainable together, the most promising first. Nodes whose pods are linked by pod
-    /// affinity come first. Then come all pairs of nodes whose pods have inter-pod rules.
+    /// Returns groups of nodes to try draining together, the best first. The first groups are nodes linked by pod
+    /// affinity. The rest are all pairs of nodes with any inter-pod rules.
     static func groups(of waiting: [Int], in state: WaveSearchState, upTo limit: Int) -> [[Int]] {
         var groups: [[Int]] = []
         for node in waiting {

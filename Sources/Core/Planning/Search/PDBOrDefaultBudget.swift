@@ -20,8 +20,8 @@ struct PDBOrDefaultBudget {
     /// True if an unready pod may be evicted without counting against the limit.
     var allowsEvictingUnready: Bool
     var isCurrent = true
-    /// The kind of a selected pod's controller, if that controller has no replica count. For example, `Job`. Kubernetes
-    /// then cannot compute the PDB's status.
+    /// Set if the PDB selects a pod whose controller has no replica count, such as a `Job`. Kubernetes then cannot
+    /// compute the PDB's status.
     var controllerKindWithoutReplicas: String?
     /// Lists only workloads that have a replica count.
     var podCountByWorkload: [WorkloadID: Int] = [:]
@@ -30,8 +30,8 @@ struct PDBOrDefaultBudget {
 
     /// The Kubernetes operator that relaxes the PDB when a node is cordoned. It lets one node be drained at a time.
     var managingOperator: DisruptionBudget.ManagingOperator?
-    /// The Kubernetes operator that manages the PDB, if a cordon alone does not make it relax the PDB. See
-    /// `ManagingOperator.condition`.
+    /// The Kubernetes operator that manages the PDB. Set only if the operator needs more than a cordon to relax the
+    /// PDB. `ManagingOperator.condition` says what it needs.
     var conditionalOperator: DisruptionBudget.ManagingOperator?
     /// The reason why the Kubernetes operator that manages the PDB will not allow an eviction.
     var operatorBlocker: EvictionBlockReason?
@@ -40,17 +40,17 @@ struct PDBOrDefaultBudget {
 
     /// True if several workloads share this limit, for example single-pod workloads behind one Service.
     var isShared = false
-    /// How many pods may be down together on one node. Unlike `allowed`, this number is not lowered to protect a
-    /// quorum.
+    /// How many pods may be down together on one node. `allowed` can be lower, because it also protects a quorum.
     var allowedOnNode = 0
-    /// True if all pods on one node may be down during its maintenance, even if they are more than `allowed`.
+    /// True if the maintenance of a node may take down all of this limit's pods on that node. Their number may then
+    /// exceed `allowed`.
     var toleratesNodeOutage = false
-    /// In a single-node cluster, a drain takes all pods of this limit down together. This is their number. Nil if the
-    /// limit allows that outage.
+    /// How many pods of this limit go down together in the drain of a single-node cluster. Set only if the limit
+    /// forbids that outage.
     var podsDownWithOnlyNode: Int?
 
-    /// Evenkeel may allow one eviction although a pod is unhealthy. This is the index of that pod. Only set for
-    /// workloads without a PDB.
+    /// The index of an unhealthy pod that does not block the drain. Evenkeel still allows one eviction from its
+    /// workload. Only set for workloads without a PDB.
     var toleratedUnhealthyPod: Int?
 
     /// The value of `allowed` before the user overrode this limit. Nil if the user did not override it.
@@ -77,8 +77,7 @@ struct PDBOrDefaultBudget {
 extension PDBOrDefaultBudget {
     /// Creates the disruption limit for a PDB.
     ///
-    /// - Parameter finishedPods: The PDB's finished pods. Pass a pod only if its controller has no replica count, like
-    ///   a Job.
+    /// - Parameter finishedPods: The PDB's finished pods of Jobs and other controllers without a replica count.
     init(
         _ budget: DisruptionBudget,
         pods: [Int],
@@ -99,9 +98,8 @@ extension PDBOrDefaultBudget {
         unready = counts.unready
         firstUnready = counts.firstUnready
         desired = budget.rule.desiredHealthy(of: expected)
-        // Kubernetes cannot compute this PDB's status if a selected pod's controller has no replica count. Look for
-        // such a controller only if the status is missing or outdated. A current status shows that the computation
-        // works.
+        // Kubernetes cannot compute this PDB's status if a pod's controller has no replica count. A current status
+        // rules this problem out. So look for such a controller only without a current status.
         if budget.rule.usesControllerScale, budget.status?.isCurrent != true {
             controllerKindWithoutReplicas =
                 counts.controllerKindWithoutReplicas ?? finishedPods.first.flatMap { cluster.pods[$0].owner?.kind }
@@ -132,7 +130,7 @@ extension PDBOrDefaultBudget {
         pods.lazy.flatMap { cluster.volumes(of: cluster.pods[$0]) }.first { !$0.isForManyNodes }?.claim
     }
 
-    /// Records that a Kubernetes operator will relax the PDB during a drain. A PDB that is exhausted by unhealthy pods
+    /// Records that a Kubernetes operator will relax the PDB during a drain. If unhealthy pods have used up the PDB, it
     /// still blocks the drain.
     private mutating func delegate(to manager: DisruptionBudget.ManagingOperator) {
         if manager.condition != nil {
@@ -155,15 +153,15 @@ extension PDBOrDefaultBudget {
             (expected, healthy) = (groups.desired, groups.healthy)
         } else if let members = cluster.serviceGroups[workload] {
             isShared = true
-            // Several workloads share this limit. A workload without pods still adds its desired replicas to the
-            // expected pods.
+            // Several workloads share this limit. The expected pod count includes all their desired replicas, even if a
+            // workload has no pods now.
             let empty = members.filter { counts.workloads[$0] == nil }
             expected = empty.reduce(counts.desired) { $0 + (cluster.workloads[$1]?.replicas ?? 0) }
         } else {
             expected = cluster.workloads[workload]?.replicas ?? pods.count
         }
-        // This workload has no PDB, so Evenkeel applies its own limit. That limit must not block a node forever. In the
-        // cases below, it lets all its pods on one node go down together.
+        // The workload has no PDB, so Evenkeel applies its own limit. This limit must not block a node forever. So the
+        // workload's pods on one node may sometimes all go down together.
         let home = pods.first.map { cluster.pods[$0].node }
         toleratesNodeOutage =
             isShared || workload.hasInterchangeablePods || pods.allSatisfy { cluster.pods[$0].node == home }

@@ -8,13 +8,14 @@ struct PDBOrDefaultBudgetTable {
     private(set) var limits: [PDBOrDefaultBudget] = []
     /// For each disruption limit, such as a PDB: the number of evictions that it allows at once.
     private(set) var allowed: [Int] = []
-    /// The indices of the PDBs that allow one whole node to be drained at a time. Kubernetes operators manage these
-    /// PDBs.
+    /// The indices of the PDBs that a Kubernetes operator manages. These PDBs let Evenkeel drain one whole node at a
+    /// time.
     private(set) var perNodeLimits: Set<Int> = []
     /// For each pod: the index of the disruption limit (such as a PDB) that its eviction counts against. -1 if there is
     /// none.
     private var firstLimit: [Int32]
-    /// For each pod with several PDBs: all its PDBs except the first. Set only if the user allows evicting such a pod.
+    /// The second and further PDBs of a pod, by pod. A pod is listed only if the user allows evicting it despite
+    /// overlapping PDBs.
     private var furtherLimitsOfPod: [Int: [Int]] = [:]
     /// For each pod that several PDBs select: these PDBs. The API server refuses to evict such a pod.
     private(set) var overlappingBudgets: [Int: [Int]] = [:]
@@ -26,8 +27,8 @@ struct PDBOrDefaultBudgetTable {
         var memo = SelectorMatchCache()
         let selecting = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
         var members: [[Int]] = Array(repeating: [], count: cluster.budgets.count)
-        // Also collect finished pods if their controller has no replica count, as with a Job. Such a pod can make
-        // Kubernetes fail to compute the PDB's status.
+        // A finished pod can break the computation of a PDB's status in Kubernetes. This happens if its controller has
+        // no replica count, like a Job. So collect these pods too.
         var finishedMembers = members
         for (pod, budgets) in selecting.enumerated() where !budgets.isEmpty {
             if !cluster.pods[pod].isFinished {
@@ -86,8 +87,8 @@ struct PDBOrDefaultBudgetTable {
         for (index, count) in evictions where !limits[index].isDefault && count > limits[index].allowedOnNode {
             let limit = limits[index]
             let isWaived = waivers.matchingWaiver(for: .oneNodeBudget, [limit.waiverSubject, node]) != nil
-            // Skip a PDB that forbids evicting its one pod. Such a PDB blocks drains in larger clusters too, so the
-            // normal PDB finding covers it.
+            // This PDB blocks even a single eviction, so it would also block a larger cluster. The normal PDB finding
+            // reports it.
             if count == 1, limit.managingOperator == nil, !isWaived || limit.allowedWithoutWaiver != nil { continue }
             limits[index].podsDownWithOnlyNode = count
             limits[index].toleratesNodeOutage = true
@@ -100,7 +101,8 @@ struct PDBOrDefaultBudgetTable {
         perNodeLimits.isEmpty || !perNodeLimits.contains(limit) ? rounds * allowed[limit] : 1
     }
 
-    /// How many pods this disruption limit, such as a PDB, allows to be down during one node's whole maintenance.
+    /// How many pods may be down together while one node is in maintenance. `limit` is the index of a PDB or a similar
+    /// limit.
     func allowedOnNode(_ limit: Int) -> Int { max(allowed[limit], limits[limit].allowedOnNode) }
 
     /// Calls `body` with each disruption limit (such as a PDB) that the pod's eviction counts against.

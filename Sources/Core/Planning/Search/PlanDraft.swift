@@ -27,7 +27,8 @@ struct PlanDraft {
     var waves: [DraftWave] = []
     /// The nodes that are in no wave, because their pods could not be placed on other nodes.
     var unplanned: [Int] = []
-    /// True if no worker is planned, because a control-plane node that must go first could not be planned.
+    /// True if the plan has no workers because a control-plane node could not be planned. That node must be maintained
+    /// before the workers.
     var areWorkersBlocked = false
     /// The search strategy that produced this candidate plan.
     var strategy: SearchStrategy?
@@ -39,16 +40,20 @@ struct PlanDraft {
 
     var extraRounds: Int { waves.reduce(0) { $0 + $1.extraRounds } }
 
-    /// The number of database primary nodes that are drained too early. They should come after all other workers.
+    /// Nodes with a database primary should be drained after all other workers. This is the number of such nodes that
+    /// are drained earlier.
     var earlyPrimaries: Int { waves.earlyPrimaries }
 
     /// The number of canary waves after the first one. Each adds its observation time to the run.
     private var extraCanaries: Int { max(0, waves.count(where: \.isCanary) - 1) }
 
-    /// The cost of the plan; lower is better.
-    ///
-    /// Compared in order: unplanned nodes, Pending pods, waves, database primaries drained too early, eviction batches,
-    /// evictions. An extra batch for pods that move twice counts as two waves.
+    /// The cost of the plan; lower is better. From most to least important:
+    /// 1. Unplanned nodes.
+    /// 2. Pending pods.
+    /// 3. Waves. Pods that move twice can need an extra eviction batch, which counts as two waves.
+    /// 4. Database primaries that are drained too early.
+    /// 5. Eviction batches.
+    /// 6. Evictions.
     var cost: (Int, Int, Int, Int, Int, Int) {
         (
             unplanned.count, waitingPodCount, waves.count + 2 * extraRounds + extraCanaries, earlyPrimaries, rounds,
@@ -58,7 +63,8 @@ struct PlanDraft {
 }
 
 extension [DraftWave] {
-    /// How many nodes with a database primary are drained before some other worker. Such nodes should go last.
+    /// Nodes with a database primary should be the last workers to be drained. This is the number of such nodes that
+    /// come too early.
     var earlyPrimaries: Int {
         let last = lastIndex { !$0.isControlPlane && $0.primaryNodeCount < $0.nodes.count } ?? 0
         return prefix(last).reduce(0) { $0 + $1.primaryNodeCount }

@@ -1,6 +1,6 @@
-/// Computes the minimum numbers of waves, eviction rounds and evictions that any plan for these nodes needs.
+/// Computes lower bounds for any plan for these nodes: the fewest waves, eviction batches and evictions.
 ///
-/// The bounds assume that only the pods in `podsWaitingForNode` may stay Pending until their own node is back.
+/// The bounds assume that only `podsWaitingForNode` may stay Pending until their own node is back.
 struct PlanLowerBoundsCalculator {
     let bounds: WaveAndEvictionLowerBounds
     /// A plan with the fewest possible waves needs at least this many evictions.
@@ -127,8 +127,8 @@ struct PlanLowerBoundsCalculator {
         return (sum + task.limits.maxOut - 1) / task.limits.maxOut
     }
 
-    /// The minimum number of waves, given that a wave's nodes must not exceed the cluster's free capacity. Ignores
-    /// overcommitted resources.
+    /// The minimum number of waves, judged by capacity: the pods evicted in one wave must fit on the other nodes.
+    /// Ignores overcommitted resources.
     private static func minWavesForCapacity(
         _ indexed: IndexedCluster,
         _ nodes: [Int],

@@ -38,8 +38,8 @@ struct ResourceAmountMatrix {
         for column in 0..<width { values[target * width + column] -= other.values[row * width + column] }
     }
 
-    /// Whether row `target` has enough of every resource that one row of `requests` asks for. For example, whether a
-    /// node has room for a pod.
+    /// True if `row` of `requests` fits into row `target` of this matrix, for every resource. For example, a pod fits
+    /// on a node.
     func covers(_ requests: ResourceAmountMatrix, _ row: Int, at target: Int) -> Bool {
         for column in 0..<width {
             let wanted = requests.values[row * width + column]

@@ -15,8 +15,8 @@ struct SchedulerNodeFilters: Sendable {
     let requirementSetOfPod: [Int32]
     /// For each set of node requirements: the schedulable nodes that satisfy it, in ascending order.
     let nodes: [[Int]]
-    /// Nodes on which the scheduler could put a pod whose image has another OS or CPU architecture. There is one
-    /// example node for each ID of node requirements.
+    /// The scheduler might put a pod on a node with the wrong OS or CPU architecture. This holds one such node for each
+    /// set of node requirements, by the set's ID.
     private let misschedulingNodes: [Int32: Int]
     private let distinct: [PodRequirementsKey]
     /// Whether a node satisfies a set of node requirements. Indexed by set and node.

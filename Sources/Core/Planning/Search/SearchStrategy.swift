@@ -3,8 +3,8 @@ struct SearchStrategy {
     enum FirstWaveStrategy {
         /// The first wave is built like any other.
         case asOrdered
-        /// The first wave takes the nodes with the fewest pods. Pods of the first wave can only move to nodes that are
-        /// drained later, so they must move twice.
+        /// The first wave takes the nodes with the fewest pods. Its pods must move twice, because no maintained node
+        /// exists yet to receive them.
         case emptiest
         /// All empty nodes are maintained first. Pods from later waves can then move to those nodes and stay there.
         case allEmpty
@@ -13,9 +13,10 @@ struct SearchStrategy {
     var firstWave: FirstWaveStrategy
     /// If true, waves are filled first with nodes whose pods need to move only once.
     var prefersSingleMoves: Bool
-    /// If true, a node whose pods would move twice is left for a later wave, if the later waves have room.
+    /// If true, the search postpones a node when its pods would have to move twice. The later waves must have room for
+    /// that node.
     var defersDoubleMoves: Bool
-    /// If true, the search may put pods on a node although its own drain then takes longer. This can save a wave.
+    /// If true, a node may receive pods even if they make its later drain slower. This can save a wave.
     var allowsExtraRounds = false
     /// The amount of randomness in the order of nodes.
     var noise: Double

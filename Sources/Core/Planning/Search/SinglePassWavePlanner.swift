@@ -16,7 +16,7 @@ package struct SinglePassWavePlanner: Sendable {
     package var detail = PlanExplanationDepth.everything
     /// The findings of the playbook's checks on the nodes. See `Planner.machineFindings`.
     var machineFindings: [Finding] = []
-    /// Lets the plan include nodes that its author has cordoned. Other cordons block a node. See
+    /// The cordons that the plan's author has set. Unlike other cordons, they do not keep a node out of the plan. See
     /// `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver] = []
     /// If set, the search keeps only the candidate plans that pass this check.

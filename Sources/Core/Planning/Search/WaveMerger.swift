@@ -21,10 +21,9 @@ struct WaveMerger {
             && parts.reduce(0) { $0 + $1.rounds } <= maxRounds && !parts.contains(where: \.isCanary)
     }
 
-    /// Returns the same plan in fewer waves, or nil if merging costs too much.
-    ///
-    /// Merging may add 5% more eviction batches. It may add 1% more evictions, or one eviction per saved wave if that
-    /// is more.
+    /// Returns the same plan in fewer waves. Nil if merging exceeds one of these limits:
+    /// - Eviction batches may grow by 5%.
+    /// - Evictions may grow by 1%, or by one for each saved wave. The higher number applies.
     func merged() -> (draft: PlanDraft, end: WaveSearchState)? {
         let found = [true, false].compactMap { merged(keepsOriginalMoves: $0) }
         return found.min { $0.draft.cost < $1.draft.cost }
@@ -55,10 +54,10 @@ struct WaveMerger {
         return (result, state)
     }
 
-    /// Builds the next wave from `parts`. Takes the first wave that fits in the cluster, and merges later waves into
-    /// it. Nil if no wave fits.
+    /// Builds the next wave from the remaining waves in `parts`. Starts with the first one that fits in the cluster,
+    /// and merges later ones into it. Nil if none fits.
     ///
-    /// - Parameter hasOriginalMoves: True if the waves so far match the original plan.
+    /// - Parameter hasOriginalMoves: True if all earlier waves are unchanged from the original plan.
     private func nextWave(
         _ parts: inout [DraftWave],
         _ state: inout WaveSearchState,
@@ -89,8 +88,8 @@ struct WaveMerger {
         return best.wave
     }
 
-    /// True if merging `part` with `others` makes more pods move twice. The comparison is with draining `part` after
-    /// `others`.
+    /// True if more pods move twice in the merged `wave` than in two separate waves. The separate waves are first
+    /// `others`, then `part`.
     private func causesMoreDoubleMoves(
         _ wave: DraftWave,
         _ end: WaveSearchState,

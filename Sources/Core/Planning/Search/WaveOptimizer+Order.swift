@@ -1,7 +1,7 @@
-/// Moves heavily loaded nodes to earlier waves, if that makes the plan no worse.
+/// Moves heavily loaded nodes to earlier waves, unless the plan gets worse.
 ///
-/// The real scheduler places pods differently from the plan, so the free capacity becomes more fragmented with each
-/// wave. In a nearly full cluster, the pods of a heavily loaded node might then fit nowhere in a late wave.
+/// The real scheduler does not follow the plan exactly. So each wave splits the free capacity into smaller pieces. Late
+/// in the run, a nearly full cluster might have no room for such a node's pods.
 extension WaveOptimizer {
     /// A wave is heavily loaded if its pods request at least this fraction of the cluster's free capacity. The pods of
     /// a smaller wave are assumed to fit at any point in the run.
@@ -46,8 +46,8 @@ extension WaveOptimizer {
         outcome.waves.enumerated().reduce(0) { $0 + Double($1.offset) * load(of: $1.element, free) }
     }
 
-    /// How heavily loaded the wave is: the requests of its evicted pods, divided by the cluster's free capacity.
-    /// Returns the highest value among all resources.
+    /// The share of the cluster's free capacity that the wave's evicted pods need. Example: 20% of the CPU and 50% of
+    /// the memory gives 0.5, the higher value.
     private func load(of wave: DraftWave, _ free: [Double]) -> Double {
         free.indices.reduce(0) { highest, column in
             let wanted = wave.moves.reduce(0) { $0 + Double(max(0, start.indexed.requests[$1.pod, column])) }

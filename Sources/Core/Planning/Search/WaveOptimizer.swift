@@ -168,8 +168,8 @@ struct WaveOptimizer {
         for wave in first..<assignment.waves.count {
             outcome.starts.append(state)
             let nodes = sortedSlowestFirst(carried + assignment.waves[wave], in: state)
-            // Ask `nextWave` whether this is the canary (the small first wave). The index cannot tell, because earlier
-            // waves might be empty.
+            // The canary (the small first wave) need not have index 0, because earlier waves might be empty. So ask
+            // `nextWave`.
             let (maxNodes, isCanary) = start.task.nextWave(after: outcome.waves)
             carried = fillWave(with: nodes, upTo: maxNodes, assignment.seeds[wave], &state)
             outcome.waves.append(state.completeWave(isControlPlane: false, isCanary: isCanary))

@@ -42,8 +42,8 @@ struct WaveSearch {
             draft.waves.append(wave)
             pending.removeAll { state.phase[$0] != .pending }
             sinceRanking += wave.nodes.count
-            // Do not sort the remaining nodes again after every wave. In a large cluster, draining a few nodes changes
-            // the order very little.
+            // Sort the remaining nodes again only after enough drains. A few drains hardly change the order in a large
+            // cluster.
             if sinceRanking * (pending.count > 1_000 ? 50 : 200) >= pending.count {
                 rank()
                 sinceRanking = 0
@@ -66,7 +66,7 @@ struct WaveSearch {
         if !task.controlPlaneFirst || !hasUnplannedServer { planOneByOne(task.etcdNodes) }
     }
 
-    /// Plans one wave for each node, in order. A node whose pods do not fit is retried after the others.
+    /// Gives each node its own wave, in order. If a node's pods fit nowhere, the node is tried again after the others.
     private mutating func planOneByOne(_ nodes: [Int]) {
         var remaining = nodes
         while true {
@@ -186,10 +186,10 @@ struct WaveSearch {
         }
     }
 
-    /// Fills the wave with nodes whose pods move only once.
+    /// Fills the wave with nodes whose pods need to move only once.
     ///
-    /// Urgent nodes are added even if their pods move twice. A node is urgent if its PDB needs evictions in every
-    /// remaining wave.
+    /// A node is urgent if one of its PDBs needs all remaining waves to finish its evictions. An urgent node is added
+    /// even if its pods then move twice.
     private mutating func fillWithSingleMoves(from candidates: [Int], upTo maxNodes: Int) {
         let wavesLeft = (pending.count + task.limits.maxOut - 1) / task.limits.maxOut
         var failures = 0

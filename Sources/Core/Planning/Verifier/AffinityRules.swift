@@ -49,11 +49,10 @@ extension PlanVerifier.WaveReplay {
         PlanViolation.TopologyDomain(key: term.topologyKey, value: domains.values[domain])
     }
 
-    /// Checks that some order of the moves satisfies the required affinity of all pods. As in the scheduler, another
-    /// pod satisfies an affinity only if it matches all terms.
+    /// Checks that the pods can move in an order that satisfies all required affinities. As in the scheduler, a single
+    /// pod must match all terms of an affinity.
     ///
-    /// - Parameter mayBeFirst: True if all pods leave at once. A pod that matches its own affinity may then start
-    ///   alone.
+    /// - Parameter mayBeFirst: True if all pods leave at once. A pod with affinity to itself may then start alone.
     func affinityViolations(
         _ moves: WaveEvictions,
         mayBeFirst: Bool
@@ -78,9 +77,9 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Finds the topology domains where an affinity term stays satisfied during the whole wave.
+    /// Finds the topology domains that always have a running pod for an affinity term during the wave.
     ///
-    /// Example: the matching pods move only within one zone, and their PDB keeps one of them running.
+    /// Example: three matching pods move within one zone, and their PDB allows one eviction at a time.
     private func keptDomains(
         by matchingPods: Set<Int>,
         _ matches: PodAffinityMatchCounts,
@@ -97,10 +96,10 @@ extension PlanVerifier.WaveReplay {
         return moving.flatMap { limit, termDomains in termDomains.filter { $0.value > allowedEvictions[limit] }.keys }
     }
 
-    /// Counts the pods that satisfy a required affinity, before the wave's pods move.
+    /// Counts the pods that match a required affinity, before the wave's pods move.
     ///
-    /// Pods that will leave are counted separately, because they still matter. The scheduler ignores an unmet affinity
-    /// only if no matching pod exists anywhere.
+    /// Leaving pods are recorded separately. The scheduler ignores an affinity if no pod in the cluster matches it. A
+    /// leaving pod prevents that.
     private func countExisting(
         _ matchingPods: Set<Int>,
         in matches: inout PodAffinityMatchCounts,

@@ -11,8 +11,8 @@ extension PlanVerifier.WaveReplay {
         let total = Self.sum(perNode)
         for (limit, evictions) in total.sorted(by: { $0.key < $1.key }) {
             let allowance = verifier.disruptionsAllowed.limits[limit]
-            // Some Kubernetes operators let their PDB allow only one drained node per wave. So extra batches of
-            // evictions do not help with such a PDB.
+            // Some Kubernetes operators relax their PDB for only one node per wave. More batches of evictions do not
+            // help then.
             let availableRounds = allowance.isPerNode ? 1 : wave.rounds
             if let fewest = minRounds(for: evictions, limit), fewest <= availableRounds { continue }
             violations.append(
@@ -56,8 +56,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// How many batches of evictions the slowest node needs. A PDB or other limit is ignored here if it allows zero
-    /// evictions. Another check reports that case.
+    /// How many batches of evictions the slowest node needs. Limits that allow no eviction are skipped, because another
+    /// check reports them.
     private func neededRounds(_ perNode: [[Int: Int]]) -> Int {
         perNode.joined().reduce(1) { needed, count in max(needed, minRounds(for: count.value, count.key) ?? 1) }
     }

@@ -50,8 +50,8 @@ extension PlanVerifier.WaveReplay {
         return present < majority ? .quorum(ready: present, needed: majority, members: count) : nil
     }
 
-    /// Checks that etcd keeps its quorum while this machine that is no Node is down. Members on cordoned nodes count,
-    /// because they still vote. The run queries all members again before it maintains the machine.
+    /// Checks that etcd keeps its quorum without `machine`, which has no Node object. Members on cordoned nodes still
+    /// vote, so they count. The run asks all members again before it maintains the machine.
     func majorityViolation(without machine: NonNodeControlPlaneMachine) -> PlanViolation.ControlPlaneViolation? {
         let (members, external) = (verifier.controlPlane.members, verifier.externalControlPlane)
         let count = members.count + external.members
@@ -96,8 +96,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Checks that the API server node with the leading controller manager or scheduler is drained last. `remaining`
-    /// names the nodes of later waves.
+    /// Checks that the leader is drained after the other API server nodes. The leader is the node with the active
+    /// controller manager or scheduler. `remaining` has the nodes of later waves.
     func leaderViolations(_ wave: Wave, remaining: Set<String>) -> [PlanViolation] {
         guard let leader = verifier.leader(of: wave) else { return [] }
         let waiting = remaining.subtracting(wave.nodes).sorted().first { name in

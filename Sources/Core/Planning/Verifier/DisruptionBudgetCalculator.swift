@@ -30,8 +30,8 @@ extension PlanVerifier {
         enum BudgetCoverageOfPod: Sendable {
             case free
             case counted(limit: Int)
-            /// Several PDBs select the pod, so the API server refuses the eviction. If the user has accepted this
-            /// finding, the eviction counts against all `limits`.
+            /// Several PDBs select the pod, so the API server refuses the eviction. The user can allow it anyway. It
+            /// then counts against each of the `limits`.
             case several([BudgetID], limits: [Int])
         }
 
@@ -40,8 +40,8 @@ extension PlanVerifier {
         /// For each pod: the disruption limits, such as PDBs, that its eviction counts against.
         private var limitsOfPod: [BudgetCoverageOfPod] = []
 
-        /// Computes how many evictions each limit allows. If `letsJobsEnd` is true, Job pods count against no limit,
-        /// because drains wait for them.
+        /// Computes how many evictions each PDB or other limit allows. With `letsJobsEnd`, drains wait for Job pods to
+        /// finish, so no limit applies to them.
         init(cluster: Cluster, defaultBudget: CountOrPercent?, letsJobsEnd: Bool = false) {
             let selection = DisruptionBudgetIndex(cluster.budgets)
             var memo = SelectorMatchCache()
@@ -97,8 +97,8 @@ extension PlanVerifier {
             limitsOfPod = Array(repeating: .free, count: pods)
         }
 
-        /// Counts the pods of each workload without a PDB, sorted by workload. Several workloads can share one limit.
-        /// They are then counted together, under the first workload.
+        /// Returns the pod counts of workloads without a PDB, sorted by workload. Workloads with a shared disruption
+        /// limit get one entry, named after the first of them.
         private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
@@ -238,8 +238,8 @@ extension PlanVerifier.DisruptionBudgetCalculator.BudgetStatus {
         }
     }
 
-    /// Allows one whole node to be drained at a time, if a Kubernetes operator relaxes the PDB for cordoned nodes. The
-    /// operator must have another pod to fail over to.
+    /// Some Kubernetes operators relax their PDB when a node is cordoned. For such a PDB, allows draining one whole
+    /// node at a time. The operator needs a second pod for the failover.
     fileprivate mutating func delegateToOperator(
         of budget: DisruptionBudget,
         in cluster: Cluster,
@@ -268,11 +268,11 @@ extension PlanVerifier.DisruptionBudgetCalculator.BudgetStatus {
         waiverSubject = "\(PodID(namespace: workload.namespace, name: workload.name))"
         let maxUnavailable = budget.roundedUp(of: expected)
         let isShared = groups == nil && cluster.serviceGroups[workload] != nil
-        // The workload has no PDB, so this limit is only Evenkeel's default. It must not block a drain forever. For
-        // example, if all pods run on one node, they may all be down together.
+        // Evenkeel's own limit for workloads without a PDB must not block a drain forever. For example, if all pods run
+        // on one node, they may go down together.
         toleratesNodeOutage = isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
-        // Unhealthy pods need not block every eviction. One is allowed if all replicas exist and at least half are
-        // healthy. At least two must be healthy, so that one keeps serving.
+        // Allow one eviction in spite of unhealthy pods, if all replicas exist and half are healthy. At least two must
+        // be healthy, so that one keeps serving.
         let hasEnough = healthy >= max(2, (expected + 1) / 2) && limitCounts.nonTerminating >= expected
         let keepsOne = !isShared && workload.hasInterchangeablePods && hasEnough
         allowedOnNode = max(keepsOne ? min(1, maxUnavailable) : 0, maxUnavailable - max(0, expected - healthy))

@@ -26,9 +26,10 @@ extension PlanVerifier {
         policy.canary == nil ? nil : waves.firstIndex { !$0.nodes.allSatisfy(controlPlane.contains) }
     }
 
-    /// Checks the size and the `isCanary` flag of a wave. The first worker wave must be a canary (a small test wave).
+    /// Checks the rules for canary waves (small test waves). The first wave with a worker must be one, and must not be
+    /// too big.
     ///
-    /// Further canary waves are optional, because plans from older Evenkeel releases have only one.
+    /// More canary waves are optional, because older Evenkeel releases planned only one.
     private func canaryViolations(
         _ wave: Wave,
         isFirst: Bool,
@@ -43,7 +44,7 @@ extension PlanVerifier {
         return count > canary.nodes ? [.canaryTooBig(count, limit: canary.nodes)] : []
     }
 
-    /// Checks that the leader gets each version last among the control-plane nodes. The leader is the node with the
+    /// Checks that the leader is upgraded after all other control-plane nodes, for each version. The leader runs the
     /// active controller manager or scheduler.
     private func leaderViolations(_ waves: [Wave], at index: Int) -> [PlanViolation] {
         guard let leader = leader(of: waves[index]) else { return [] }

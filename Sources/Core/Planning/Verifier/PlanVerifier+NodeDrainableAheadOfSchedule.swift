@@ -1,11 +1,11 @@
 package import ClusterModel
 
 extension PlanVerifier {
-    /// Returns the `candidates` that may be drained now, in addition to `unavailableNodes`. Checks all rules except
+    /// Returns the `candidates` that may be drained now, while `unavailableNodes` are down. Checks all rules except
     /// capacity.
     ///
-    /// If a candidate shares a PDB with a draining node, the PDB must allow the evictions of both at once. Otherwise
-    /// the candidate would be cordoned only to wait.
+    /// A candidate can share a PDB with a draining node. The PDB must then allow both drains at once. Otherwise the
+    /// candidate would be cordoned and could only wait.
     ///
     /// - Parameter version: Nil means the plan's target version.
     package func nodesSafeToDrain(

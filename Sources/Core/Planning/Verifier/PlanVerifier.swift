@@ -103,10 +103,10 @@ package struct PlanVerifier: Sendable {
         return other
     }
 
-    /// Simulates all waves, and returns their violations. Uses the verifier's policy and request, not those in the
-    /// plan.
+    /// Simulates all waves, and returns their violations. The policy and the request come from the verifier, not from
+    /// the plan.
     ///
-    /// - Parameter moment: Decides whether the user's acceptance of a finding has expired. Nil means the plan's
+    /// - Parameter moment: The time for checking whether the user's overrides have expired. Defaults to the plan's
     ///   creation time.
     package func violations(of plan: Plan, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment ?? plan.createdAt)
@@ -121,23 +121,26 @@ package struct PlanVerifier: Sendable {
         return machineViolations(of: plan, at: moment ?? plan.createdAt) + ofWaves
     }
 
-    /// Checks one wave on the current cluster. `settled` names the nodes that are already maintained.
+    /// Checks one wave on the current cluster.
     ///
-    /// - Parameter moment: Decides whether the user's acceptance of a finding has expired. If nil, no finding counts as
-    ///   accepted.
+    /// - Parameters:
+    ///   - settled: The nodes that are already maintained.
+    ///   - moment: The time for checking whether accepted findings have expired. With nil, no finding counts as
+    ///     accepted.
     package func violations(of wave: Wave, settled: Set<String>, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment, settled: settled)
         return replay.perform(wave)
     }
 
-    /// Checks on the live cluster that `nodes` may be drained together now, in at most `rounds` batches of evictions.
+    /// Checks on the live cluster that `nodes` may be drained together now.
     ///
     /// - Parameters:
-    ///   - placements: Target nodes for the current pods, because pod names have changed since planning. Nil skips the
-    ///     rules that need them.
+    ///   - rounds: The maximum number of eviction batches.
+    ///   - placements: The target nodes of the live pods. The plan's pod names are outdated. With nil, the rules about
+    ///     target nodes are skipped.
     ///   - version: Nil means the plan's target version.
     ///   - remaining: The nodes of later waves.
-    ///   - moment: Decides whether the user's acceptance of a finding has expired. If nil, no finding counts as
+    ///   - moment: The time for checking whether accepted findings have expired. With nil, no finding counts as
     ///     accepted.
     package func liveViolations(
         of nodes: [String],

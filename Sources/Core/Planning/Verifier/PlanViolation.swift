@@ -111,7 +111,8 @@ package enum PlanViolation: Hashable, Sendable {
         case batchPod
         /// The eviction would exceed this `backoffLimit` of the pod's Job.
         case exceedsBackoffLimit(limit: Int)
-        /// While the moved pod is still Pending, the wave evicts this other pod of the same PDB or workload.
+        /// The wave evicts a second pod of the same PDB or workload too early. The first pod is still Pending. The
+        /// value is the second pod.
         case waitsDuringEviction(PodID)
         /// The plan leaves the pod Pending until its own node is back, although the pod fits on the node `couldRunOn`.
         case waitsNeedlessly(couldRunOn: String)

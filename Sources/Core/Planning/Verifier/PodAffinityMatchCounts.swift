@@ -35,9 +35,10 @@ struct PodAffinityMatchCounts {
         }
     }
 
-    /// Records a matching pod that is leaving its node, and so satisfies no affinity.
+    /// Records a matching pod that is leaving its node. It can no longer satisfy an affinity.
     ///
-    /// The pod still matters: the scheduler ignores an unmet affinity only while no matching pod exists at all.
+    /// The scheduler ignores an affinity if no pod in the cluster matches it. This pod still exists, so it prevents
+    /// that.
     mutating func addLeaving(_ matchingPod: Int, on node: Int) {
         for number in interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms) {
             let domains = interPodAffinity.affinityTerms[number].domains
@@ -52,8 +53,8 @@ struct PodAffinityMatchCounts {
         var domain: Int
     }
 
-    /// Returns the topology domains that contain both `origin` and `node`, such as a common zone. `matchingPod` stays
-    /// in these domains when it moves.
+    /// Returns the topology domains that `matchingPod` does not leave when it moves. Example: its zone, if `origin` and
+    /// `node` are in the same zone.
     func keptDomains(keptBy matchingPod: Int, from origin: Int, to node: Int) -> [AffinityTermDomain] {
         interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms).flatMap {
             number in
@@ -91,9 +92,9 @@ struct PodAffinityMatchCounts {
 
     /// Picks the pod in `arrivals` that starts next.
     ///
-    /// A pod with affinity to itself may start anywhere, but only while no matching pod exists. Starting a matching pod
-    /// first could block it, so other pods are preferred. If every choice blocks a pod, the verifier might reject a
-    /// wave that works in another order.
+    /// A pod with affinity to itself may start anywhere while no matching pod exists. An earlier start of a matching
+    /// pod could block it. So this method prefers pods that block no other pod. If there are none, the verifier might
+    /// reject a wave that works in another order.
     func nextPodToStart(of arrivals: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Int? {
         if !mayBeFirst || termSetsWithMatch == affinityTerms { return arrivals.firstIndex(where: satisfiesAffinity) }
         let ready = arrivals.indices.filter { satisfiesAffinity(arrivals[$0]) }

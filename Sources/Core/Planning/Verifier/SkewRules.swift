@@ -30,8 +30,8 @@ extension PlanVerifier.WaveReplay {
         return .skew(node(index).name, .downgrade(from: version, to: target), wave: wave)
     }
 
-    /// Checks that the node and the target version have the same distribution suffix, such as `+k3s1`. Intermediate
-    /// versions might lack the suffix, so the node's original version is used.
+    /// Checks that the node and the target version have the same distribution suffix, such as `+k3s1`. Uses the node's
+    /// version from before the run, because intermediate versions might have no suffix.
     private func distributionViolation(of index: Int, target: Version, wave: Int) -> PlanViolation? {
         guard let version = node(index).kubeletVersion, version.conflictsWithDistribution(of: target) else {
             return nil
@@ -79,8 +79,7 @@ extension PlanVerifier.WaveReplay {
 
     /// Checks that no kubelet becomes newer than the API server's `--emulated-version`.
     private func emulationViolations(_ members: [Int], _ target: Version, wave: Int) -> [PlanViolation] {
-        // Skip the check in the last phase of a reversible upgrade. That phase removes `--emulated-version` before it
-        // upgrades any worker.
+        // Confirming a `--trial` upgrade needs no check. It removes `--emulated-version` before it upgrades any worker.
         if verifier.request.trialPhase?.kind == .confirm { return [] }
         guard let emulated = verifier.cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return [] }
         return members.map {
@@ -90,8 +89,8 @@ extension PlanVerifier.WaveReplay {
 
     private func workerSkew(of index: Int, to target: Version, wave: Int) -> PlanViolation? {
         guard let oldest = (apiServers + (verifier.request.upgradesControllers ? [target] : [])).min() else {
-            // The API server's version is unknown. Assume that it is at least as new as the newest kubelet was before
-            // the first wave.
+            // The API server's version is unknown. Assume that no kubelet was newer than the API server before the
+            // first wave.
             let newest = verifier.cluster.nodes.compactMap(\.kubeletVersion).max()
             if let newest, !target.hasLaterMinor(than: newest) { return nil }
             return .skew(node(index).name, .unknownServerVersion, wave: wave)
@@ -102,8 +101,8 @@ extension PlanVerifier.WaveReplay {
 
     private var controlPlane: [Int] { verifier.cluster.nodes.indices.filter(servesAPI) }
 
-    /// The versions of all API servers. The snapshot's server version counts only until a wave upgrades the control
-    /// plane. It never counts if the plan upgrades external API servers, because those go before the first wave.
+    /// The versions of all API servers at this point of the plan. `cluster.serverVersion` is left out once a control
+    /// plane upgrade has made it outdated. External API servers are upgraded even before the first wave.
     private var apiServers: [Version] {
         let stated =
             hasUpgradedControlPlane || verifier.request.upgradesControllers ? nil : verifier.cluster.serverVersion
@@ -112,7 +111,8 @@ extension PlanVerifier.WaveReplay {
 }
 
 extension PlanVerifier {
-    /// How many minors the node's kubelet may be behind an API server: three from Kubernetes 1.28 on, and one with k0s.
+    /// How many minor versions the kubelet may be behind the API server. Kubernetes 1.28 and later allow three. k0s
+    /// allows only one.
     static func allowedLag(of node: Node, behind server: Version) -> Int {
         // Recognize k0s by the suffix of the node's original version, because the versions in a plan might lack the
         // suffix.

@@ -4,8 +4,8 @@ import ClusterModel
 extension PlanVerifier.WaveReplay {
     /// Checks that no moved pod violates `maxSkew` in its new topology domain.
     ///
-    /// Pods that will stay Pending are normally not counted. The exception is a pod that is evicted last: it still runs
-    /// while the others are placed.
+    /// Pods that will stay Pending do not count, unless they are evicted last. A pod evicted last still runs while the
+    /// others are placed.
     mutating func spreadViolations(
         _ moves: WaveEvictions
     ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
@@ -56,7 +56,7 @@ extension PlanVerifier.WaveReplay {
         return eligible
     }
 
-    /// Returns the pods in `moves.waiting` that are evicted last. They are still running while the scheduler places the
+    /// Returns the pods that will stay Pending and are evicted last. They still run while the scheduler places the
     /// other evicted pods.
     private func podsEvictedLast(_ moves: WaveEvictions) -> Set<Int> {
         if moves.waiting.isEmpty { return [] }

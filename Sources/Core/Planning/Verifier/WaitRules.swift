@@ -1,9 +1,11 @@
 import ClusterModel
 
-/// Verifies the pods that stay Pending until their node is back.
+/// Verifies the pods that stay Pending until their node is back. The rules for such a pod:
+/// - It is recreated after its eviction.
+/// - It fits on no other node.
+/// - Its downtime violates no PDB.
 ///
-/// Each of these pods must be recreated after its eviction. It must fit on no other node. Its downtime must not violate
-/// a PDB. The user can override some of these rules.
+/// The user can override some of these rules.
 extension PlanVerifier.WaveReplay {
     func mayWaitForNode(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
@@ -48,8 +50,8 @@ extension PlanVerifier.WaveReplay {
         return returnViolation(of: pod, to: node).map { .target(self.pod(pod).id, to: node.name, $0, wave: wave) }
     }
 
-    /// Finds drained nodes that lack room for the pods that must return to them. A recreated pod might request more, or
-    /// pods from other nodes might take the room first.
+    /// Some pods stay Pending until their node is back. This reports the nodes that then lack room for them. A
+    /// recreated pod might request more, or other pods might take the room first.
     private func returnCapacityViolations(_ moves: WaveEvictions, wave: Int) -> [PlanViolation] {
         moves.waveNodes.sorted().compactMap { index in
             let own = podsOnNode[index].filter(moves.waiting.contains)
@@ -73,8 +75,8 @@ extension PlanVerifier.WaveReplay {
             && verifier.images.requirements(of: self.pod(pod)).areMet(by: node)
     }
 
-    /// Whether these Pending pods could swap their nodes: they have equal requests, and each can run on the others'
-    /// nodes. If so, every pod finds room, in whichever order the drained nodes come back.
+    /// True if these Pending pods have equal requests, and can run on each other's nodes. Then every pod finds room, no
+    /// matter which node comes back first.
     private func areInterchangeable(_ pods: [Int]) -> Bool {
         let request = requests(of: pods[0])
         let isOneSize = pods.allSatisfy { pod in
@@ -110,8 +112,8 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// While `pod` is Pending, it counts against its disruption limit, such as a PDB. Finds a pod on the same node that
-    /// then cannot be evicted.
+    /// Returns a pod on the same node that cannot be evicted while `pod` is Pending. This happens when `pod` uses up
+    /// their shared disruption limit, such as a PDB.
     private func podBlocked(by pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         for limit in limitIndices(pod) where !toleratesNodeOutage(limit) {
             let matchingPods = leaving.filter { nodeOfPod[$0] == nodeOfPod[pod] && limitIndices($0).contains(limit) }
@@ -123,10 +125,10 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// Finds a pod that must not be evicted while `pod` is Pending.
+    /// Returns a pod that must not be evicted while `pod` is Pending.
     ///
-    /// A pod on another node conflicts if it shares the workload or a disruption limit. A pod on the same node
-    /// conflicts only if its eviction exceeds that limit.
+    /// On other nodes, that is any pod with the same workload or disruption limit. On the same node, pods may be down
+    /// together as far as the limit allows.
     private func conflictingEviction(with pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         if let workload = verifier.cluster.pods[pod].workload,
             let away = leaving.first(where: {
@@ -156,10 +158,10 @@ extension PlanVerifier.WaveReplay {
             || verifier.disruptionsAllowed.limits[limit].toleratesNodeOutage
     }
 
-    /// Whether a pod that will stay Pending can be evicted last, so that it blocks no other eviction.
+    /// Whether this pod can be evicted last. It will stay Pending, so an earlier eviction could block the other pods.
     ///
-    /// Its PDB or default limit must allow one eviction at a time. The other pods must be interchangeable with it, and
-    /// move to other nodes.
+    /// Its disruption limit, such as a PDB, must allow one eviction at a time. The other pods must be interchangeable
+    /// with this pod, and must move to other nodes.
     func isLastEviction(_ pod: Int, after matchingPods: [Int], _ waiting: Set<Int>) -> Bool {
         let limits = limitIndices(pod)
         guard limits.count == 1, allowedEvictions[limits[0]] == 1 else { return false }
@@ -170,8 +172,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the volumes of two pods can be used on the same nodes. If so, either pod could take a node that has
-    /// room, so their eviction order does not matter.
+    /// True if the volumes of both pods work on the same nodes. Either pod can then take a free node, so their eviction
+    /// order does not matter.
     private func haveEquivalentVolumes(_ one: Int, _ other: Int) -> Bool {
         let (volumes, others) = (verifier.cluster.volumes(of: pod(one)), verifier.cluster.volumes(of: pod(other)))
         if volumes.isEmpty, others.isEmpty { return true }
@@ -226,10 +228,9 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// True if a pod waits for its own node, and the violation is about that pod's affinity.
+    /// True if the violation is about the pod affinity of a pod that waits for its own node.
     ///
-    /// `needlessWaits` ignores such violations. The scheduler does not consider a waiting pod when it places other
-    /// pods.
+    /// The scheduler ignores a waiting pod when it places others. So `needlessWaits` ignores this violation too.
     private func isUnmetReturnAffinity(_ claim: PlanViolation, in wave: Wave) -> Bool {
         guard case .target(let pod, _, .affinity, _) = claim else { return false }
         return wave.moves.contains { $0.pod == pod && $0.to == $0.from }
@@ -281,8 +282,8 @@ extension PlanVerifier {
         Dictionary(grouping: nodes.indices) { nodes[$0].labels[hostKey] ?? "" }
     }
 
-    /// If the pod's node selector or affinity requires one hostname: the nodes with that hostname label. Otherwise all
-    /// nodes.
+    /// The candidate nodes for the pod. Its node selector or affinity might require one hostname. Then only nodes with
+    /// that hostname are candidates. Otherwise all nodes are.
     fileprivate func nodes(namedBy pod: Pod) -> [Int] {
         if let host = pod.nodeSelector[Self.hostKey] { return nodesByHostname[host, default: []] }
         let terms = pod.nodeAffinity

@@ -20,7 +20,7 @@ struct UnexpiredPolicyWaivers: Sendable {
 
     /// Returns how many evictions `limit` allows at once.
     ///
-    /// A waiver (a user's override) raises the number to at least one. In a single-node cluster, a waiver for a PDB
+    /// If the user has overridden the limit, the result is at least one. In a single-node cluster, an overridden PDB
     /// allows all evictions.
     func allowed(by limit: PlanVerifier.DisruptionBudgetCalculator.BudgetStatus, in cluster: Cluster) -> Int {
         if !limit.isDefault, let node = cluster.onlyNode,
@@ -48,15 +48,16 @@ extension PlanVerifier.WaveReplay {
         return waivers.covers([.barePod], ["\(self.pod(pod).id)"] + nodeNames)
     }
 
-    /// True if the user allows this pod's eviction, although an annotation or another rule forbids it. The user may
-    /// also name a node. That covers the pods on that node before the first wave.
+    /// True if the user allows evicting this pod, although a rule such as an annotation forbids it. The permission can
+    /// also name the pod's original node.
     func acceptsForbiddenEviction(_ pod: Int) -> Bool {
         let home = verifier.currentPods[pod].node.map { [$0] } ?? []
         return waivers.covers([.evictionForbidden], self.pod(pod).waiverSubjects + home)
     }
 
-    /// Whether the user allows the pod to stay Pending until its node is back. Never true for the only pod of a Node
-    /// admission webhook, because the uncordon needs that pod.
+    /// True if the user allows the pod to stay Pending until its node is back.
+    ///
+    /// The only pod of a Node admission webhook may never wait. Without that pod, the uncordon would fail.
     func acceptsPending(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait
             && waivers.covers(UnexpiredPolicyWaivers.placementRules, self.pod(pod).waiverSubjects)

@@ -21,10 +21,10 @@ extension RunStateMachine {
         }
     }
 
-    /// True if the node certainly has no half-done playbook step.
+    /// True if it is certain that no playbook step is half done on the node.
     ///
-    /// After a crash, the journal might lack a started step. So this is true only during an abort, or after a halt
-    /// between steps. In both states, the run starts no steps.
+    /// The journal alone cannot prove this, because a crash can lose the start of a step. So the run must also be
+    /// aborting, or halted between steps. It starts no steps in these states.
     package func isBetweenSteps(_ node: String) -> Bool {
         let hasHalted = if case .halted = conclusion { stopsAfterCurrentStep } else { false }
         guard hasHalted || isAborting, let progress = nodes[node] else { return false }
@@ -87,8 +87,8 @@ extension RunStateMachine {
     }
 
     private func isMaintained(_ node: String, _ progress: NodeProgress) -> Bool {
-        // Counting finished steps is not enough, so check the phase too. With an empty playbook, even an undrained node
-        // has finished all steps.
+        // An empty playbook has no steps, so even an undrained node has finished them all. That is why the phase is
+        // checked too.
         let phase = progress.failure?.phase ?? progress.phase
         if [.pending, .admitted, .draining].contains(phase) { return false }
         return !progress.stepBegan && progress.stepsDone >= spec.steps[node, default: []].count

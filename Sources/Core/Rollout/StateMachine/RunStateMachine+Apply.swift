@@ -57,7 +57,7 @@ extension RunStateMachine {
 
     /// True if so many nodes have failed that the run must stop.
     ///
-    /// Failed drains are counted separately. One is tolerated, but several suggest a common cause.
+    /// Failed drains have their own limit. One failed drain is tolerated, but several suggest a common cause.
     private var hasFailedTooOften: Bool {
         let failures = nodes.values.filter { $0.phase == .failed && $0.skippedBy == nil }.compactMap(\.failure)
         if let leader = spec.leader, nodes[leader]?.phase == .failed { return true }
@@ -103,8 +103,8 @@ extension RunStateMachine {
             undo(step, on: node, report)
             endStep(on: node, hasChangedNode: true, at: instant)
         case .leftCordoned(let node, let reason):
-            // The node stays cordoned, usually because it was cordoned before the run. It still counts as done. The
-            // exceptions are an aborted run, and a node that failed halfway.
+            // The node counts as done although it stays cordoned. Usually it was already cordoned before the run. It is
+            // not done if it failed halfway, or if the run is aborting.
             let isHalfMaintained =
                 nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podStartCheck == .probeIsDue) } ?? false
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
@@ -179,8 +179,8 @@ extension RunStateMachine {
         replanCount += 1
     }
 
-    /// Resets the finished nodes of the current wave, so that they can be upgraded to the next version. The nodes in
-    /// `settled` have already begun that upgrade, and keep their progress.
+    /// Resets the progress of the current wave's finished nodes, so that their next upgrade can start. The nodes in
+    /// `settled` are not reset, because their next upgrade has already begun.
     private mutating func resetNodesForNextVersion(except settled: [String] = []) {
         for node in currentWave?.nodes ?? [] where nodes[node]?.phase == .recovered && !settled.contains(node) {
             nodes[node] = NodeProgress()
@@ -268,8 +268,8 @@ extension RunStateMachine {
         if stopReason == nil { (stopReason, stopsOnRequest) = ("interrupted", true) }
     }
 
-    /// Resumes a halted run. Failed nodes are retried from the phase in which they failed, and uncordoned nodes wait
-    /// for their wave again.
+    /// Resumes a halted run. A failed node continues at the phase that failed. An uncordoned node waits for its wave
+    /// again.
     private mutating func resume(at instant: Instant) {
         let settled = nodesBetweenSteps
         stopReason = nil
@@ -305,8 +305,8 @@ extension RunStateMachine {
                 continue
             }
             if failure.phase == .returning, progress.isCordoned, isUnmaintained(name, progress) {
-                // The run did not maintain this node, and then failed to uncordon it. The cordon might have changed
-                // since. So restart the node's progress, beginning with the cordon.
+                // The uncordon has failed, and the node has had no maintenance yet. Its cordon might have changed since
+                // then. So start this node again, from the cordon.
                 nodes[name] = NodeProgress()
                 nodes[name]?.enter(.admitted, at: instant)
                 continue

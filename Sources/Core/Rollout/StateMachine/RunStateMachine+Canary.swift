@@ -10,8 +10,8 @@ extension RunStateMachine {
         wave.nodes.filter { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// Inserts a canary wave (a small test wave) if too few nodes have tested the playbook, for example because some
-    /// were skipped. Nil if `wave` may start.
+    /// A canary wave tests the playbook on a few nodes. If too few were tested, for example after skips, this inserts
+    /// another canary wave. Nil if `wave` may start.
     func insertCanaryIfNeeded(before wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard let size = canarySizes[wave.version], !hasBegun(wave) else { return nil }
         let past = spec.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }

@@ -4,12 +4,13 @@ import Planning
 /// Tracks whether the run's nodes still have the cordon that the run has set. A user or another tool might uncordon or
 /// cordon a node at any time.
 extension RunStateMachine {
-    /// A node can lose this run's cordon while the run is stopped. Skips such a node if its maintenance is half done.
+    /// Skips half-maintained nodes that lost this run's cordon while the run was stopped. NotReady nodes are not
+    /// checked.
     ///
-    /// Called once, on the first snapshot after a resume. Ignores NotReady nodes.
+    /// Called once, on the first snapshot after a resume.
     mutating func checkCordonOwners() {
-        // The journal proves that the run cordoned these nodes, so the watch need not confirm it. If a node is
-        // schedulable now, it was uncordoned later. The previous Evenkeel process might have done that.
+        // The journal shows that the run cordoned these nodes, so do not wait for the watch. A schedulable node was
+        // uncordoned afterwards, possibly by the previous Evenkeel process.
         confirmedCordons.formUnion(uncheckedCordons)
         defer { uncheckedCordons = [] }
         for node in uncheckedCordons {
@@ -41,8 +42,8 @@ extension RunStateMachine {
         node.unschedulable && (node.cordonOwner.map { $0 == spec.run ?? $0 } ?? false)
     }
 
-    /// True if the user allows maintaining this node despite another tool's cordon or `evenkeel.io/hold` annotation.
-    /// The user does so by accepting the finding `foreign-cordon` or `foreign-work`.
+    /// True if the user has accepted the finding `foreign-cordon` or `foreign-work` for this node. The run then ignores
+    /// another tool's cordon and the `evenkeel.io/hold` annotation.
     package func mayIgnoreExternalBlock(_ node: String) -> Bool {
         spec.waivers.contains {
             [.externalCordon, .externalMaintenance].contains($0.rule) && $0.subject == node && now < $0.expires
@@ -61,9 +62,10 @@ extension RunStateMachine {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
-    /// Records the run's cordons once the watch shows them.
+    /// Records which of the run's cordons the watch has shown so far.
     ///
-    /// The watch can lag, so a cordoned node might still look schedulable. That must not be mistaken for an uncordon.
+    /// The watch can lag, so a new cordon might not be visible yet. Without this record, the lag would look like an
+    /// uncordon.
     mutating func trackConfirmedCordons() {
         for node in nodes.keys { watchCordon(node) }
     }
@@ -91,10 +93,10 @@ extension RunStateMachine {
         ]
     }
 
-    /// Uncordons nodes after an interrupted drain. Exception: nodes of the current wave stay cordoned during the wave's
-    /// safety check.
+    /// Uncordons the nodes whose drain was interrupted. While the current wave's safety check runs, its nodes stay
+    /// cordoned.
     ///
-    /// - Parameter start: the actions that are about to start the wave.
+    /// - Parameter start: the pending actions that start the wave.
     func uncordonInterruptedDrains(while start: [RunEffect]) -> [RunEffect] {
         let present = Set(currentWave?.nodes ?? [])
         let isBeingProven = (start + inFlight.globalEffects).contains(where: \.leadsToProof)

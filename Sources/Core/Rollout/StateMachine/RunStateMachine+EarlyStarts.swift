@@ -118,10 +118,9 @@ extension RunStateMachine {
         spec.waves.dropFirst(waveIndex).prefix { !$0.isCanary && $0.version == wave.version }
     }
 
-    /// Picks nodes of later waves that might start now. Slow nodes come first, so that they do not delay the run's end.
+    /// Picks nodes of later waves that might start now. Slow nodes come first, so that the run ends sooner.
     ///
-    /// - Returns: `nodes` lists the picked nodes. `holds` maps each blocked node to its disruption limit, such as a
-    ///   PDB.
+    /// - Returns: the picked `nodes`. `holds` tells what blocks each blocked node, such as a PDB.
     private func earlyStartCandidates(
         _ waves: ArraySlice<Wave>,
         _ cluster: WatchedClusterCache
@@ -208,9 +207,8 @@ extension RunStateMachine {
         earlyStartDelay = Self.minEarlyStartDelay
     }
 
-    /// Brings the next check for early starts forward. An early start means that a node starts before its wave.
-    ///
-    /// Called when a pod becomes healthy, because its PDB might then allow more evictions.
+    /// A pod has become healthy, so its PDB might allow more evictions. Check sooner whether a node can start ahead of
+    /// its wave.
     mutating func shortenEarlyStartDelay() {
         nextEarlyStartCheckAt = min(nextEarlyStartCheckAt, now + Self.minEarlyStartDelay)
     }

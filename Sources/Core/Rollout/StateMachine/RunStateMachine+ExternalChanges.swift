@@ -52,8 +52,8 @@ extension RunStateMachine {
     /// True if another user or tool blocks the node with a cordon or an `evenkeel.io/hold` annotation. False if the
     /// user has told Evenkeel to ignore that.
     func isBlockedExternally(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
-        // A node that is removed permanently is never blocked. It is drained even if another tool has cordoned it, or
-        // has set the annotation `evenkeel.io/hold`.
+        // A run that removes nodes permanently drains them in any case. It ignores the cordons of other tools, and the
+        // annotation `evenkeel.io/hold`.
         guard spec.returnsNodes, let liveNode = cluster.node(node) else { return false }
         let isCordonedByOthers = liveNode.unschedulable && !ownsCordon(liveNode) && !hasAcceptedCordon(liveNode)
         return (isCordonedByOthers || activeHold(liveNode, cluster) != nil) && !mayIgnoreExternalBlock(node)
@@ -67,10 +67,10 @@ extension RunStateMachine {
         }
     }
 
-    /// Decides what happens to a failed node. An unchanged node is uncordoned.
+    /// Uncordons a failed node if the playbook has not changed it.
     ///
-    /// A changed node is rolled back first. That needs `undoesFailures`, and an undo script for each step. Otherwise
-    /// the node stays cordoned for inspection.
+    /// A changed node stays cordoned for inspection, unless Evenkeel can roll it back. A rollback needs
+    /// `undoesFailures`, and an undo script for each step.
     func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
         if progress.hasFailedInService { return isolate(node, progress, cluster) }
@@ -92,8 +92,8 @@ extension RunStateMachine {
 }
 
 extension WatchedClusterCache {
-    /// True if the node needs no upgrade to reach `version`. Always false if `version` has no patch number, such as
-    /// `1.36`, because a newer patch release might exist.
+    /// True if the node already has `version`. A version without a patch number, such as `1.36`, never matches. A newer
+    /// patch release might exist.
     func isExactly(at version: Version, _ node: Node) -> Bool {
         version.patch != nil && snapshot.satisfies(version, on: node)
     }

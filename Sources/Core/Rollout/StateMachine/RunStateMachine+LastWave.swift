@@ -2,7 +2,7 @@ import Planning
 
 /// Lets the user execute only a part of a plan: the run halts after a chosen wave, although more waves remain.
 extension RunStateMachine {
-    /// Halts the run before `wave`, if the user chose an earlier wave as the last one to execute. Nil if `wave` should
+    /// The user can choose the last wave to execute. Halts the run if `wave` comes after that one. Nil if `wave` should
     /// be executed.
     func haltAfterLastWave(before wave: Wave) -> [RunEffect]? {
         guard let last = spec.lastWave, wave.number > last, !hasBegun(wave) else { return nil }

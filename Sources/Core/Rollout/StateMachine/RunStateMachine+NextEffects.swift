@@ -91,14 +91,14 @@ extension RunStateMachine {
         return now < due ? [.wake(at: due)] : [.validateWave(wave: wave.number), .wake(at: now + .seconds(2))]
     }
 
-    /// Handles a wave that did not become safe to start in time. Moves it behind the other waves for the same version,
-    /// or halts the run if that is not allowed.
+    /// Postpones a wave whose safety check did not pass in time. The wave goes after the other waves of the same
+    /// version. If it cannot be postponed, the run halts.
     private func postponeOrHalt(_ wave: Wave) -> RunEvent {
         let reason = "wave \(wave.number) could not be proven safe in \(DurationFormatter.text(spec.timeouts.recover))"
         let why = validationFailure.map { ": \($0)" } ?? ""
         let later = spec.waves.dropFirst(waveIndex + 1)
-        // Find the waves that may run before the postponed wave: only those that upgrade to the same version. For
-        // example, all waves for 1.35 must finish before any wave for 1.36 starts.
+        // Only waves with the same target version may overtake the postponed wave. For example, all waves for 1.35 must
+        // finish before 1.36 starts.
         let others = later.prefix { $0.version == wave.version }
         let isFree = !wave.isCanary && !hasBegun(wave) && !upgradesControlPlane(wave)
         guard isFree, !others.isEmpty, !spec.haltsOnDrift, replanCount < Self.maxPostponements else {
@@ -136,8 +136,8 @@ extension RunStateMachine {
         shortfall(in: cluster, nodesAreOut: !spec.returnsNodes) ?? missingAgentOfOnlyNode(in: cluster)
     }
 
-    /// Returns a DaemonSet whose pod is still missing in a one-node cluster. There the uncordon does not wait for
-    /// DaemonSet pods, so the wave must wait instead.
+    /// Returns a DaemonSet that still lacks its pod in a one-node cluster. Normally the uncordon waits for DaemonSet
+    /// pods. With only one node it does not, so the wave waits instead.
     private func missingAgentOfOnlyNode(in cluster: WatchedClusterCache) -> MissingReplicas? {
         guard let node = cluster.snapshot.onlyNode.flatMap(cluster.node),
             [.returned, .recovered].contains(nodes[node.name]?.phase)
@@ -240,8 +240,8 @@ extension RunStateMachine {
         return evictions(of: evictable.filter { !$0.terminating }, on: node, progress, &context)
     }
 
-    /// True if the maintenance may start while these `pods`, which tolerate the cordon, are still on the node. Their
-    /// disruption budgets and the policy for Jobs must allow the downtime.
+    /// True if these `pods` may go down with the node during its maintenance. They are still on the node because they
+    /// tolerate the cordon. Their disruption budgets and the policy for Jobs decide.
     private func mayGoDownWithNode(
         _ pods: [Pod],
         _ progress: NodeProgress,
@@ -325,18 +325,18 @@ extension RunStateMachine {
             )
         }
         guard progress.leaving.isEmpty, inFlight.effects(on: node).isEmpty else { return [] }
-        // Continue only if PDBs block every pod, including the pods that were skipped above. Use a copy of the tracker,
-        // so that this check reserves no disruptions.
+        // Continue only if PDBs block every pod, even the pods that were skipped above. The check reserves evictions in
+        // the tracker, so run it on a copy.
         var others = tracker
         let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.reserveEviction(of: $0) }
         guard (answers.map(\.1) + rest).allSatisfy(\.isBlocked) else { return [] }
         return answers.compactMap { effectForBlockedPod(for: $0, $1, on: node, progress) }
     }
 
-    /// True if the last healthy pod of each workload must not be evicted yet.
+    /// True if the eviction of each workload's last healthy pod must wait.
     ///
-    /// A maintained node might be broken until a pod has started on it. So other pods are evicted first, and their
-    /// replacements test the node. If none goes there, the last pods are evicted too.
+    /// Maintenance might have broken a node. Only a pod that starts there proves that the node works. So the run evicts
+    /// other pods first, and their replacements test the node. If no replacement goes to that node, the wait ends.
     private func mustKeepLastReplicas(
         among pods: [Pod],
         _ progress: NodeProgress,
@@ -353,8 +353,9 @@ extension RunStateMachine {
             || hasOthers && now < max(progress.phaseStartedAt, podStartTracker.lastEviction) + Self.schedulingTimeout
     }
 
-    /// Decides what to do with a pod when PDBs block the rest of the drain. The eviction is requested anyway, because a
-    /// Kubernetes operator might react to it. If the user allows bypassing the PDB, the pod is deleted later.
+    /// Returns the action for a pod when PDBs block the rest of the drain. The run can still request the eviction,
+    /// because a Kubernetes operator might react to it. Later the run deletes the pod, if the user allows bypassing the
+    /// PDB.
     private func effectForBlockedPod(
         for pod: Pod,
         _ permission: AllowedEvictionTracker.EvictionDecision,
@@ -374,8 +375,8 @@ extension RunStateMachine {
         }
     }
 
-    /// How long a Kubernetes operator has to move a pod or relax its PDB, after the first refused eviction. After this
-    /// time, Evenkeel deletes the pod if the user has allowed bypassing the PDB.
+    /// After the first refused eviction, a Kubernetes operator gets this long to move the pod or relax its PDB. Then
+    /// Evenkeel deletes the pod, if the user allows bypassing the PDB.
     static let operatorGracePeriod: Duration = .seconds(60)
 
     /// Returns the deadline for the drain's wait for Job pods to finish. Nil if the user's policy sets no deadline.
@@ -443,8 +444,8 @@ extension RunStateMachine {
         }
     }
 
-    /// The components, such as DaemonSet pods, that must be ready again after the node's maintenance. Even without any,
-    /// startup taints such as `node.cilium.io/agent-not-ready` must be gone.
+    /// What must be ready again after the node's maintenance, such as DaemonSet pods. Startup taints such as
+    /// `node.cilium.io/agent-not-ready` must always be gone too.
     func requiredReadiness(of node: String) -> NodeReadiness { nodes[node]?.readiness ?? NodeReadiness() }
 
     /// The kubelet version that the nodes of the current wave must have after their maintenance.

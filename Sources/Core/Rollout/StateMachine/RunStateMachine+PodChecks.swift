@@ -26,8 +26,8 @@ extension RunStateMachine {
         return progress.phase == .verifying || progress.phase == .failed && progress.isUntouched
     }
 
-    /// Records that a regular pod has started on a node after its maintenance. This is the fallback if Evenkeel could
-    /// not create its test pod.
+    /// Records the first regular pod that starts on a maintained node. If Evenkeel could not create its test pod, this
+    /// shows that the node works.
     func firstPodStartEffects(_ cluster: WatchedClusterCache) -> [RunEffect] {
         podStartTracker.nodesAwaitingFirstPod.sorted().compactMap { node in
             guard let progress = nodes[node], let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
@@ -38,21 +38,21 @@ extension RunStateMachine {
 
     private func proves(_ pod: Pod, _ progress: NodeProgress) -> Bool {
         if pod.isInHostNetwork { return false }
-        // The pod became Ready after the reboot command, so the node can start pods. This compares the node's clock
-        // with Evenkeel's. The clock skew must be shorter than the reboot.
+        // A pod that became Ready after the reboot command proves that the node can start pods. The two times come from
+        // different clocks: the node's and Evenkeel's. So the clock skew must be less than the duration of the reboot.
         if let orderedAt = progress.lastReboot?.requestedAt, pod.isHealthy, let readySince = pod.readySince,
             readySince + spec.windows.clockOffset > orderedAt
         {
             return true
         }
-        // The drain removed all evictable pods that do not tolerate the cordon. So if the node has such a pod now, the
-        // pod came after the maintenance.
+        // The drain left no evictable pods on the node, except pods that tolerate the cordon. So any other evictable
+        // pod must have arrived after the maintenance.
         let isNew = !progress.isCordoned && pod.isEvictable && !pod.toleratesCordon
         return isNew && (pod.phase == .running || pod.isPendingWithAddress)
     }
 
-    /// Records since when the first pod on each maintained node has been Pending without a network. If that lasts too
-    /// long, the node counts as broken.
+    /// Starts a timeout when the first pod on a maintained node is Pending without a network. If the timeout expires,
+    /// the node counts as broken.
     mutating func watchFirstPods(_ cluster: WatchedClusterCache) {
         for node in podStartTracker.nodesAwaitingFirstPod {
             guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
@@ -63,8 +63,8 @@ extension RunStateMachine {
                     since: since
                 )
             } else if podStartTracker.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
-                // The Pending pod is gone, but the node might still be broken. Docker Swarm and ECS remove tasks that
-                // cannot start. So stop the timeout only when all workloads have their pods.
+                // Cancel the timeout only when all workloads have their pods. A vanished Pending pod does not prove
+                // that the node works. Docker Swarm and ECS remove tasks that cannot start.
                 podStartTracker.firstPods[node] = nil
             }
         }
@@ -126,10 +126,10 @@ extension RunStateMachine {
         return now < podStartTracker.lastEviction + Self.schedulingTimeout && hasUnscheduledReplacements(cluster)
     }
 
-    /// For each recently uncordoned node: the time until which evictions pause.
+    /// Evictions pause briefly after an uncordon. Returns when each of these pauses ends.
     ///
-    /// The next replacement pods should go to that node, to show that it works. But Kubernetes needs some time to
-    /// remove its `unschedulable` taint.
+    /// Kubernetes needs some time to remove the node's `unschedulable` taint. After that, the next replacement pods can
+    /// show that the node works.
     func evictionPauseDeadlines(_ cluster: WatchedClusterCache) -> [Instant] {
         podStartTracker.nodesAwaitingFirstPod.compactMap { name in
             guard let progress = nodes[name], [.returned, .recovered].contains(progress.phase),
@@ -146,11 +146,9 @@ extension RunStateMachine {
         podStartTracker.nodesAwaitingFirstPod.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// True if a workload still waits for a replacement pod to be scheduled. That pod could be the first to test a
-    /// maintained node.
+    /// True if a replacement pod is not scheduled yet. That pod could be the first test of a maintained node.
     ///
-    /// Pods that were expected to stay Pending count too. The maintained node might have been cordoned when that was
-    /// predicted.
+    /// This includes pods that were predicted to stay Pending. A node might have been uncordoned since that prediction.
     private func hasUnscheduledReplacements(_ cluster: WatchedClusterCache) -> Bool {
         let unscheduled = Dictionary(grouping: cluster.pods(on: "").compactMap(\.workload), by: \.self)
         let waitingPods = Dictionary(grouping: podStartTracker.waitingPods.values.joined(), by: \.workload)
@@ -161,8 +159,8 @@ extension RunStateMachine {
         }
     }
 
-    /// True if evicting this pod could test a maintained node, by starting the first pod there. A pod on the host
-    /// network is no such test.
+    /// True if this pod's replacement could be the first pod on a maintained node. Its start would show that the node
+    /// works. A `hostNetwork` pod does not show that.
     private func mayTestMaintainedNode(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
         if pod.isInHostNetwork || pod.drainBehavior == .leavesWithNode { return false }
         let requirements = SchedulingRequirements(
@@ -175,8 +173,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Saves the specs of pods whose replacements may stay Pending until this node is uncordoned. The specs later show
-    /// which nodes could run them.
+    /// Saves the pods of this node whose replacements may stay Pending until the uncordon. Their specs are needed
+    /// later, to find the nodes that could run the replacements.
     mutating func rememberWaitingPods(on node: String) {
         podStartTracker.waitingPods[node] = cluster?.pods(on: node).filter { pod in
             pod.isEvictable && pod.workload.map { waitingForNode[$0] != nil } ?? false
@@ -194,9 +192,8 @@ extension RunStateMachine {
     }
 }
 
-/// Prevents the eviction of a workload's last healthy pod.
-///
-/// A node might be broken after its maintenance. So this guard applies until each uncordoned node has started a pod.
+/// Keeps a workload's last healthy pod from being evicted, because maintenance might have broken the uncordoned nodes.
+/// The protection ends once each of them has started a pod.
 struct LastReplicaGuard {
     private var healthy: [WorkloadID: Int]
 

@@ -55,8 +55,8 @@ extension RunStateMachine {
         guard let cluster else { return }
         let pods = cluster.pods(on: node).filter(\.isEvictable)
         guard returnedPods[node] != nil else {
-            // A pod that tolerates the cordon might have returned here before the run was resumed. Recognize such pods
-            // by the evictions in the journal.
+            // Before a resume, an evicted pod's replacement might have landed on this node again. It can do so if it
+            // tolerates the cordon. The journal's evictions identify such pods.
             let staying = pods.filter { hasComeBack($0, to: node) }
             returnedPods[node] = PodsRescheduledOntoCordonedNode(
                 seen: Set(pods.map(\.uid)),

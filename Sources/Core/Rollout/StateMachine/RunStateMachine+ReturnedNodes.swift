@@ -58,15 +58,15 @@ extension RunStateMachine {
         }
     }
 
-    /// Starts no further node while a maintained node looks broken. Returns the actions for that time, or nil if no
-    /// node looks broken.
+    /// While a maintained node looks broken, no new node may start its maintenance. Returns what the run does in the
+    /// meantime. Nil if no node looks broken.
     mutating func awaitReturnedNodes(_ cluster: WatchedClusterCache) -> [RunEffect]? {
         let started = firstPodStartEffects(cluster)
         if !started.isEmpty { return started }
         watchFirstPods(cluster)
         guard reasonToPauseNodeStarts != nil else { return nil }
-        // Do not fail a node while the run waits for a maintenance window. The run holds no lock then, so users may
-        // make nodes NotReady on purpose.
+        // While the run waits for a maintenance window, it holds no lock. Users may then make nodes NotReady on
+        // purpose. So return before such nodes are marked as failed.
         if let currentWave, !isAdmitted, !hasBegun(currentWave), let waiting = awaitWindow(for: currentWave, cluster) {
             return waiting
         }

@@ -2,11 +2,11 @@ import Planning
 
 /// Puts a `PreferNoSchedule` taint on nodes that await maintenance, so that fewer pods are evicted twice.
 extension RunStateMachine {
-    /// Adds any needed update of Evenkeel's `PreferNoSchedule` taints to `effects`. Actions that depend on the taints
-    /// wait for the update.
+    /// Returns `effects`, with an update of the `PreferNoSchedule` taints if needed. Actions that depend on the update
+    /// are postponed.
     ///
-    /// The taints are set before a wave is validated. They are removed before the run ends or waits for a maintenance
-    /// window.
+    /// Evenkeel sets the taints before it validates a wave. It removes them when the run ends or waits for a
+    /// maintenance window.
     func withTaintUpdates(before effects: [RunEffect]) -> [RunEffect] {
         let taintEffects: [RunEffect]?
         if effects.contains(where: \.needsTaintsRemoved) || (awaitedWindowStart != nil && stopReason == nil) {
@@ -38,8 +38,8 @@ extension RunStateMachine {
 }
 
 extension RunEffect {
-    /// True if the `PreferNoSchedule` taints must be removed before this action. A run must leave no taints behind, and
-    /// they would distort rebalancing.
+    /// True if Evenkeel must remove its `PreferNoSchedule` taints before this action. The taints must not outlive the
+    /// run, or distort rebalancing.
     fileprivate var needsTaintsRemoved: Bool {
         switch self {
         case .record(.halted), .record(.finished), .record(.aborted), .conclude, .rebalance: true

@@ -1,8 +1,8 @@
 import ClusterModel
 package import Planning
 
-/// Runs the tasks between waves: run-once playbook steps, and the maintenance of machines that are no Nodes. Tasks run
-/// one at a time, and never while a node is in maintenance.
+/// A task is work between waves: a run-once playbook step, or maintenance of a machine without a Node object. Tasks run
+/// one at a time, while no node is in maintenance.
 extension RunStateMachine {
     /// The task that is running now.
     package var runningTask: BetweenWavesTask? {
@@ -37,8 +37,7 @@ extension RunStateMachine {
         return dueTask(before: spec.waves.dropFirst(waveIndex))
     }
 
-    /// Returns the actions for work that is due between waves, such as a `once` step. Nil if the next wave may start,
-    /// or the run may end.
+    /// Returns the actions for work between waves, such as a `once` step. Nil if no such work is due.
     mutating func taskEffects() -> [RunEffect]? {
         if runningTask != nil { return [] }
         guard let task = nextTask else { return nil }
@@ -47,8 +46,8 @@ extension RunStateMachine {
         if let user = progress.skippedBy {
             return [.record(.taskSkipped(task: task, reason: NodeSkipReason.requested(by: user).text))]
         }
-        // A task that has started continues at once, because it might be half done. A failed machine might be out of
-        // service.
+        // Continue interrupted work at once, because it might be half done. Also retry a failed machine at once,
+        // because it might be out of service.
         if progress.startedAt != nil, task.machine != nil || !progress.hasFailed { return [.runTask(task: task)] }
         if let node = unfinishedNodes(before: task).first {
             return [.record(.halted(reason: "\(task.title) cannot start, because \(node) is not done"))]
@@ -69,7 +68,8 @@ extension RunStateMachine {
         return required.union(cordonedNodes).filter(needsRetry).sorted()
     }
 
-    /// Lets a resumed run first retry the nodes that keep its next task from starting. Each gets a wave of its own.
+    /// Unfinished nodes can block the next task (work between waves). A resumed run retries these nodes first, each in
+    /// its own wave.
     mutating func insertRetryWavesBeforeTask() {
         guard currentWave != nil, let task = nextTask, progress(of: task).skippedBy == nil else { return }
         let retries = unfinishedNodes(before: task).compactMap { node in
@@ -87,8 +87,8 @@ extension RunStateMachine {
         if case .taskFailed(_, let reason) = event { stopReason = stopReason ?? "\(task.title): \(reason)" }
     }
 
-    /// Skips the task called `name`. A one-time step is skipped only the next time. A machine is skipped for all
-    /// remaining versions, because it must not jump over a version.
+    /// Skips the work between waves that is called `name`. A `once` step is skipped one time only. A machine misses all
+    /// its remaining upgrades, because it must not jump over a version.
     mutating func requestSkip(ofTask name: String, by user: String) {
         let tasks = remainingTasks.filter { $0.name == name && !$0.upgradesAPIServer }
         for task in tasks where task.machine != nil || task == tasks.first {

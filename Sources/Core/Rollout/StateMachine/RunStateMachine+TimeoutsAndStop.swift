@@ -28,8 +28,8 @@ extension RunStateMachine {
             // A node that is healthy by now does not fail, even if its timeout has expired.
             let blocker = uncordonBlocker(of: node, cluster)
             if case .staleReady = blocker { return nil }
-            // The probe pod (Evenkeel's test pod on the node) might have just been created. So give it up to
-            // `slowProbeThreshold` to start, although the node's timeout has expired.
+            // The node's timeout has expired, but Evenkeel's test pod might be very new. Give that pod up to
+            // `slowProbeThreshold` to start.
             if case .probePodNotStarted = blocker, now < probeDeadline(of: node, progress) { return nil }
             return blocker?.text(after: spec.timeouts.nodeReady)
         default: return nil
@@ -84,10 +84,12 @@ extension RunStateMachine {
         return "not drained in \(DurationFormatter.text(spec.timeouts.drain))"
     }
 
-    /// Halts the run if a workload has not recovered in time after the wave. The timeout starts at the latest phase
-    /// change of any node in the wave. Recovered nodes count too, because their workloads might lose pods again.
+    /// Halts the run if a workload does not recover in time after the wave.
     ///
-    /// - Parameter remainingWave: the current wave, possibly without its recovered nodes.
+    /// The timeout restarts whenever a node of the wave enters a new phase. This includes recovered nodes, because
+    /// their workloads might lose pods again.
+    ///
+    /// - Parameter remainingWave: the current wave. Its recovered nodes might be left out.
     private func recoveryTimeout(of remainingWave: Wave) -> RunEffect? {
         guard remainingWave.nodes.allSatisfy({ isFinished($0) }), let currentWave else { return nil }
         guard let last = currentWave.nodes.compactMap({ nodes[$0]?.phaseStartedAt }).max() else { return nil }
@@ -146,8 +148,8 @@ extension RunStateMachine {
         return busy ? [wakeUp(for: currentWave)] : [halt]
     }
 
-    /// True if a user-defined check keeps the node cordoned. Either a check has failed, or the run must halt before the
-    /// checks finish.
+    /// True if the node must stay cordoned because of the user's health checks. This happens when a check has failed.
+    /// It also happens when the run must halt before the checks finish.
     func isHeldByGate(_ node: String) -> Bool {
         failedGate != nil || stopsAfterCurrentStep && awaitGates(beforeReturnOf: node) != nil
     }

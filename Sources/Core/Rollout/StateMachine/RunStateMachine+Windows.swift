@@ -37,11 +37,10 @@ extension RunStateMachine {
         return isFinishing || !hasOnlyCancellableEffects ? [] : [.record(.halted(reason: reason, code: .awaitsWindow))]
     }
 
-    /// Halts an automatically started run if its maintenance window closes during the soak time. Nil if the run may
-    /// continue.
+    /// After a canary (test) wave, the run observes the nodes until `end`. Halts an unattended run if its maintenance
+    /// window closes before then. Nil if the run may continue.
     ///
-    /// The soak time is the observation period after a canary wave, and lasts until `end`. A resumed run checks the
-    /// canary nodes again.
+    /// A resumed run checks the canary nodes again.
     func haltInSoak(until end: Instant, _ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard spec.isUnattended, now < end, canaryProblem(in: cluster) == nil else { return nil }
         let endsInWindow = spec.windows.isAlwaysOpen || spec.windows.closingTime(after: now).map { end < $0 } == true
@@ -51,8 +50,8 @@ extension RunStateMachine {
 
     private var hasOnlyCancellableEffects: Bool { !inFlight.contains { !$0.isCancellable } }
 
-    /// True if the run only waits for a maintenance window that opens more than `time` after `instant`. False while the
-    /// run has cordons or taints on nodes.
+    /// True if the run has nothing to do for longer than `time` after `instant`. It must be waiting for a maintenance
+    /// window, with no nodes cordoned or tainted.
     package func isIdle(at instant: Instant, for time: Duration) -> Bool {
         guard let awaitedWindowStart, instant + time < awaitedWindowStart, stopReason == nil, conclusion == nil else {
             return false
@@ -65,8 +64,8 @@ extension RunStateMachine {
         let pods = wave.nodes.flatMap { cluster.pods(on: $0) }
         let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
         var time = (maintenanceTimes.max() ?? spec.expected.maintenance) + spec.expected.round * max(1, wave.rounds)
-        // Add time for the slowest pod to terminate. The estimate above already includes 30 seconds for this. No drain
-        // waits longer than the drain timeout.
+        // Add the longest grace period, but at most the drain timeout. Subtract 30 seconds, because the estimate above
+        // already includes them.
         let grace = min(.seconds(pods.lazy.map(\.gracePeriod).max() ?? 0), spec.timeouts.drain)
         time += max(.zero, grace - .seconds(30))
         if case .wait(let limit) = spec.jobs, pods.contains(where: \.isBatch) { time += limit }

@@ -25,8 +25,8 @@ package struct RunStateMachine: Sendable {
     package internal(set) var isAdmitted = false
     /// The nodes whose preparation steps are done. Restored from the journal.
     package internal(set) var preparedNodes: Set<String> = []
-    /// The nodes that await maintenance with Evenkeel's `PreferNoSchedule` taint. Some might lack the taint until
-    /// `areTaintsConfirmed` is true. Restored from the journal.
+    /// The nodes with Evenkeel's `PreferNoSchedule` taint, which marks them as awaiting maintenance. While
+    /// `areTaintsConfirmed` is false, some taints might still be missing. Restored from the journal.
     package internal(set) var taintedNodes: Set<String> = []
     var areTaintsConfirmed = true
     /// The reason why the run is stopping. While it is set, no further node starts its maintenance. Restored from the
@@ -76,8 +76,8 @@ package struct RunStateMachine: Sendable {
     /// journal.
     var nextEarlyStartCheckAt = Instant(milliseconds: 0)
     var earlyStartDelay = RunStateMachine.minEarlyStartDelay
-    /// The search for nodes that can start before their planned wave is paused until this time. A change of the cluster
-    /// or the run ends the pause. Not restored from the journal.
+    /// Until this time, the run does not look for nodes to start ahead of their wave. A change in the cluster or the
+    /// run ends the pause sooner. Not restored from the journal.
     var earlyStartSearchPausedUntil = Instant(milliseconds: 0)
     /// For each node: the disruption limit, such as a PDB, that kept it from starting before its planned wave. Not
     /// restored from the journal.
@@ -112,8 +112,7 @@ package struct RunStateMachine: Sendable {
     /// The nodes that the run cordoned before it was resumed or aborted. They are checked in the next snapshot, because
     /// a user might have changed their cordons.
     var uncheckedCordons: Set<String> = []
-    /// The nodes that are about to be skipped, each with the reason, such as a user's request. Only users' requests are
-    /// restored from the journal.
+    /// The nodes to skip next, with the reasons. After a resume, only the skips requested by a user are restored.
     var pendingSkips: [String: NodeSkipReason] = [:]
     /// The pods that the run has evicted, by node. Restored from the journal.
     var evictedPods: [String: [EvictedPod]] = [:]

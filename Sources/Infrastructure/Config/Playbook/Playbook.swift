@@ -141,8 +141,8 @@ extension Playbook {
 
     private var stageSteps: [PlaybookStep] { stages.flatMap { $0.preflight + $0.prepare + $0.steps } }
 
-    /// All roles of cluster nodes. A role of machines that are no Nodes is included only if the playbook has steps for
-    /// it.
+    /// The roles in this playbook. Node roles are always included. Roles of machines without a Node object are included
+    /// only if they have steps.
     package var roles: [PlaybookNodeRole] {
         PlaybookNodeRole.allCases.filter { PlaybookNodeRole.ofNodes.contains($0) || !steps(for: $0).isEmpty }
     }
@@ -150,8 +150,8 @@ extension Playbook {
     /// The checks and steps that run on the operator's computer.
     package var operatorSteps: [PlaybookStep] { distinctSteps.filter { $0.location == .operator } }
 
-    /// The `needed` script runs here, and the programs in `requires` must be installed here. Normally this is the node.
-    /// It is the local computer if all checks and steps run locally.
+    /// Where the `needed` script runs, and where the programs in `requires` must be installed. Normally the node. If
+    /// all checks and steps run locally, the local computer.
     package var mainLocation: PlaybookStep.ExecutionHost {
         operatorSteps.isEmpty || stageSteps.contains { $0.location == .node } ? .node : .operator
     }

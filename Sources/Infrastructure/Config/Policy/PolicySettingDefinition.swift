@@ -45,10 +45,10 @@ package struct PolicySettingDefinition: Sendable {
     /// Returns the orchestrators, such as Kubernetes, that support this option's value in the policy. Nil if all do.
     package let supportedOrchestrators: @Sendable (PolicySettings) -> SupportedOrchestrators?
 
-    /// Creates an option that stores the value of the YAML key `key` in `property`.
+    /// Creates an option that reads the YAML key `key` into `property`.
     ///
-    /// - Parameter only: Limits the option to the orchestrators in `systems`; nil allows all. `unless` is the option's
-    ///   "off" value. Every orchestrator accepts that value.
+    /// - Parameter only: Set this if only some orchestrators (`systems`) support the option. The other orchestrators
+    ///   accept only the value `unless`, which means "off".
     init<Value: Equatable & Sendable>(
         _ key: String,
         _ property: any WritableKeyPath<PolicySettings, Value> & Sendable,

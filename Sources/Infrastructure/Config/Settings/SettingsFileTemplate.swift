@@ -18,8 +18,8 @@ package struct SettingsFileTemplate: Sendable {
     /// The SSH settings that differ from the general ones, by the name of the node or machine.
     package var nodes: [String: NodeSSHSettings] = [:]
     package var machines: [NonNodeControlPlaneMachine] = []
-    /// Hosts that might be machines that are no Nodes, or just second addresses of cluster nodes. The settings file
-    /// lists them commented out.
+    /// Hosts that the settings file lists only as comments. Each might be a machine without a Node object, or just a
+    /// node's second address.
     package var unconfirmedMachines: [NonNodeControlPlaneMachine] = []
 
     /// Creates the initial settings for a cluster.

@@ -32,8 +32,8 @@ struct YAMLMapping {
 }
 
 extension YAMLValueWithLocation {
-    /// More unknown keys than this suggest that the user passed the wrong file. Only one error is then reported.
-    /// Misspellings of known keys do not count.
+    /// With more unknown keys, the user has probably passed the wrong file. Evenkeel then reports one error for all of
+    /// them. Misspelled keys do not count as unknown.
     private static let maxUnknownKeys = 3
 
     /// Reads a mapping that allows only these keys. Other keys are reported and dropped.

@@ -69,10 +69,10 @@ final class RemoteCommandOperation: SSHChannelOperation {
         }
         switch channel.execute(line) {
         case .wouldBlock:
-            // If there is no input, send EOF before the reply to `exec` arrives. The server can then handle both at
-            // once.
+            // A command without input gets EOF now, without waiting for the reply to `exec`. The server can then handle
+            // both at once.
             //
-            // The EOF cannot arrive before `exec`. If a key exchange delays `exec`, it delays the EOF too.
+            // EOF cannot overtake `exec`: a key exchange delays both.
             if input.readableBytes == 0 { endInput(of: channel) }
             return .wouldBlock
         case .done:
@@ -142,10 +142,10 @@ final class RemoteCommandOperation: SSHChannelOperation {
 
     func freeChannel() -> Bool { stage.freeChannel() }
 
-    /// Hands the closed channel to the SSH session. The session needs a channel to answer keepalive requests.
+    /// Hands the closed channel to the SSH session, which needs one to answer keepalive requests.
     ///
-    /// Returns nil after 256 KiB of received data. libssh2 might then send a flow-control message on the closed
-    /// channel.
+    /// Returns nil if the channel has received 256 KiB or more. Reusing it is then unsafe: libssh2 might send a
+    /// flow-control message on it.
     func takeClosedChannel() -> (any SSHSessionChannel)? {
         guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
             case .done = channel.waitUntilClosed(), case .done = channel.close()

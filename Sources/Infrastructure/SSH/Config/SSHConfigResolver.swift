@@ -1,8 +1,8 @@
 /// Resolves the SSH options for one server. The first value of each option wins, except that all key and certificate
 /// files are collected.
 struct SSHConfigResolver {
-    /// A key or certificate file from the SSH configuration. The same path counts twice if both the user's and the
-    /// system configuration list it.
+    /// A key or certificate file from the SSH configuration. The user's configuration and the system's can list the
+    /// same path. That gives two separate entries.
     struct ReferencedFile: Hashable {
         let path: String
         let isUserConfig: Bool

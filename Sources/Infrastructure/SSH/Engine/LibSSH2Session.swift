@@ -19,7 +19,8 @@ final class LibSSH2Session: SSHChannelProvider {
     ///
     /// - Parameters:
     ///   - knownKeys: the server's key types in `known_hosts`. The session prefers these types.
-    ///   - hasNoFallback: false if the `ssh` program can take over when libssh2 lacks a key type.
+    ///   - hasNoFallback: true if Evenkeel must use libssh2. Otherwise the `ssh` program takes over when libssh2 lacks
+    ///     a key type.
     init(_ knownKeys: KnownHostKeyTypes, hasNoFallback: Bool = true) throws(SSHError) {
         guard LibSSH2.initResult == 0 else {
             throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initResult)")

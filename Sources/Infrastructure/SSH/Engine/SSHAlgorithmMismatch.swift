@@ -75,8 +75,8 @@ extension LibSSH2 {
         cipher.contains("-gcm@") || cipher.hasPrefix("chacha20-poly1305")
     }
 
-    /// Returns the server's algorithms of this kind. Host key types are limited to those in `known_hosts`, if it lists
-    /// any of them.
+    /// Returns the server's algorithms of this kind. For host keys, returns only the types in `known_hosts`. If the
+    /// server offers none of those, returns all its types.
     private static func acceptableAlgorithms(
         of server: SSHServerAlgorithms,
         _ kind: SSHAlgorithmKind,

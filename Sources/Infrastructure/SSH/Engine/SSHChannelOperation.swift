@@ -21,10 +21,10 @@ protocol SSHChannelOperation: AnyObject {
     /// Frees the SSH channel of a finished command or stream. Returns true when the channel is completely freed.
     func freeChannel() -> Bool
     func fail(_ error: any Error)
-    /// Hands the closed channel to the session, instead of freeing it. Nil if it is not fully closed, or not safe to
-    /// keep.
+    /// Gives the closed channel to the session to keep. Nil if the channel is not fully closed, or not safe to keep.
     ///
-    /// The session keeps one channel, because libssh2 answers keepalive requests only while it reads from a channel.
+    /// libssh2 answers keepalive requests only while it reads from a channel. So the session keeps one channel for
+    /// reading.
     func takeClosedChannel() -> (any SSHSessionChannel)?
 }
 

@@ -34,10 +34,10 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         }
     }
 
-    /// Stores the client of each connection attempt; a host with several addresses causes several attempts.
+    /// The client of each connection attempt. A host with several addresses needs several attempts.
     ///
-    /// The SwiftNIO pipeline cannot be used for this lookup, because it is emptied if the server closes the connection
-    /// at once.
+    /// The SwiftNIO pipeline is no safe place to look up the client. SwiftNIO empties it if the server disconnects at
+    /// once.
     private typealias ClientBox = NIOLoopBoundBox<[ObjectIdentifier: User]?>
 
     private func open(on loop: any EventLoop, clients: ClientBox) -> EventLoopFuture<any Channel> {

@@ -1,12 +1,12 @@
 import CLibSSH2
 import NIOCore
 
-/// The two buffers that an SSH session reads and writes instead of a socket.
+/// An SSH session reads and writes these two buffers instead of a socket.
 ///
-/// A write always succeeds, so that no packet is left half sent. Check `outboundIsFull` before writing much data.
+/// A write always succeeds, so no packet is half sent. Check `outboundIsFull` before a large write.
 ///
-/// An empty buffer reads as "would block" even after a disconnect, so that libssh2's own buffered data stays readable.
-/// `SSHSessionDriver` handles the disconnect.
+/// Reading an empty buffer gives "would block", even after a disconnect. So libssh2 can still deliver the data it has
+/// buffered. `SSHSessionDriver` handles the disconnect.
 final class SSHSessionBuffers {
     private static let outboundLimit = 262_144
 

@@ -126,8 +126,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     // MARK: Calling libssh2
 
-    /// Advances all operations as far as possible. A nested call from a callback returns at once, and makes the outer
-    /// call repeat.
+    /// Advances all operations as far as possible. A callback may call this method again. That inner call only tells
+    /// the outer call to loop once more.
     func drive() {
         guard endError == nil, let session else { return }
         guard !isDriving else {

@@ -62,8 +62,8 @@ package struct KnownHosts: Sendable {
 
     /// Checks a server's host key.
     ///
-    /// As in OpenSSH, an entry without a port is trusted for all ports. But on a port other than 22, that entry never
-    /// causes a mismatch. Another SSH server might run there.
+    /// As in OpenSSH, a key listed without a port is trusted on all ports. A different key on port 2222, for example,
+    /// is not a mismatch with that entry. That port might belong to another SSH server.
     package func verify(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
         let listed = entries(for: Self.name(host: host, port: port))
         let bareHostEntries = port == 22 ? [] : entries(for: host)

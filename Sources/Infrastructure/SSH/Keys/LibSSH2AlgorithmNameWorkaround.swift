@@ -13,8 +13,8 @@ final class LibSSH2AlgorithmNameWorkaround {
     /// The algorithm name in front of the signature.
     private let signatureAlgorithm: [UInt8]
     private let keyBlob: [UInt8]
-    /// The buffer that libssh2 gets as the public key. At first it holds only the corrected algorithm name, because
-    /// libssh2 copies the name from here. `willAllocate` later writes the real key.
+    /// libssh2 gets this buffer as the public key, and copies the algorithm name from it. So the buffer first contains
+    /// only the corrected name. `willAllocate` writes the real key later.
     private let keyBuffer: UnsafeMutableBufferPointer<UInt8>
     private var hasName = false
     private var packet: UnsafeMutableRawBufferPointer?
@@ -54,10 +54,10 @@ final class LibSSH2AlgorithmNameWorkaround {
         return numbers.lexicographicallyPrecedes([7, isCertificate ? 8 : 2]) ? "ssh-rsa" : "rsa-sha2-512"
     }
 
-    /// The public key to pass to libssh2's login function. Only the first call gets the real length. Later calls get
-    /// length 0.
+    /// The public key for libssh2's login function. It has its real length in the first call, and length 0 afterwards.
     ///
-    /// This makes libssh2 reallocate the login packet, so `didReallocate` learns the packet's address.
+    /// The wrong length forces libssh2 to reallocate the login packet. `didReallocate` then learns the packet's
+    /// address.
     var keyForLibSSH2: UnsafeBufferPointer<UInt8> {
         UnsafeBufferPointer(start: keyBuffer.baseAddress, count: hasName ? 0 : keyBlob.count)
     }
@@ -70,8 +70,8 @@ final class LibSSH2AlgorithmNameWorkaround {
 
     // MARK: Memory
 
-    /// Called before each libssh2 allocation. At first, `keyBuffer` holds only the algorithm name. Once libssh2 has
-    /// copied that name, this method writes the real key there.
+    /// Called before each libssh2 allocation. libssh2 first copies the algorithm name from `keyBuffer`. After that,
+    /// this method replaces the name with the real key.
     func willAllocate(_ count: Int) {
         guard !hasName, count > keyBlob.count else { return }
         hasName = true
@@ -83,8 +83,8 @@ final class LibSSH2AlgorithmNameWorkaround {
         packet = UnsafeMutableRawBufferPointer(start: address, count: count)
     }
 
-    /// Called before libssh2 frees memory. When it frees the signature, this method writes the corrected algorithm name
-    /// and the signature into the login packet.
+    /// Called before libssh2 frees any memory. If that memory holds the signature, this method repairs the login
+    /// packet. It writes the correct algorithm name and the signature there.
     func willFree(_ address: UnsafeMutableRawPointer?) {
         guard let signature, let packet, signature.address == address else { return }
         let end = SSHWireReader.encodeString(

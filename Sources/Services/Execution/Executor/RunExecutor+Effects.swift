@@ -104,8 +104,8 @@ extension RunExecutor {
     private func admission(of number: Int, in cluster: WatchedClusterCache, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
         let waiting = podsWaitingForNode(on: stateMachine.currentWave?.nodes ?? [], in: cluster, waiting)
-        // A resumed run might already have evicted pods, so a new count of healthy pods would be too low. If nodes are
-        // cordoned, keep the earlier counts.
+        // If nodes are already cordoned, this is a resumed run that might have evicted pods. Counting the healthy pods
+        // now would give too few, so keep the earlier counts.
         let before = stateMachine.cordonedNodes.isEmpty ? [:] : stateMachine.healthyPodsAtWaveStart
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
@@ -318,10 +318,10 @@ extension RunExecutor {
         }
     }
 
-    /// Handles a node that rejected a script because it has seen a larger fencing token.
+    /// Called when a node rejects a script, because the node has seen a larger fencing token.
     ///
-    /// The token is the time when the Lease was acquired. So either another process took the Lease, or a clock was set
-    /// back. If this run still holds the Lease, it continues with a new token.
+    /// A token is the time when the Lease was acquired. A larger one means that another process took the Lease, or a
+    /// clock was set back. If this run still holds the Lease, it continues with a new token.
     func handleLargerToken(on node: String) async throws -> [RunEvent] {
         leaseConfirmedAt = Instant(milliseconds: 0)
         do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).requestPermission() } catch let

@@ -57,9 +57,10 @@ extension RunExecutor {
         return job
     }
 
-    /// Asks a machine whether it needs maintenance. Before its first work, also prepares it for the remaining versions.
+    /// Checks whether the machine needs maintenance. On the first visit, also prepares the machine for all remaining
+    /// versions.
     ///
-    /// - Returns: the event that ends the task before its first step. Nil if the task may start.
+    /// - Returns: the event for a skipped or failed `task`. Nil if `task` may start.
     private func prepare(_ task: BetweenWavesTask, _ job: NodePlaybookSteps) async throws -> RunEvent? {
         let tasksOfMachine = stateMachine.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
         let isFirstWork = tasksOfMachine.allSatisfy { stateMachine.progress(of: $0).startedAt == nil }

@@ -35,8 +35,8 @@ extension RunExecutor {
         let before = waits
         waits = CurrentWaitReasons()
         waits.run = stateMachine.waveWaitDescription().map { wait in
-            // Use the earliest known start time of the wait. If a change in the cluster caused the wait, `wait.since`
-            // can be later than the real start.
+            // Keep the earliest known start of the wait. `wait.since` can be too late if a cluster change caused the
+            // wait.
             WaitDescription(wait.reason, since: min(before.run?.since ?? now, wait.since), until: wait.until)
         }
         for node in stateMachine.nodeCounts().unrecovered {
@@ -64,8 +64,8 @@ extension RunExecutor {
     /// Stops repeating a "waiting for …" message once an event shows that the wait is over.
     func endWait(after event: RunEvent) {
         if case .gatePassed(let gate, _) = event { waitThrottle.gatePassed(gate) }
-        // Progress of a task (work between waves) shows that the run waits for nothing, not even a maintenance window.
-        // So reset all "waiting for …" messages.
+        // Work between waves has made progress. So the run is no longer waiting, not even for a maintenance window.
+        // Reset all "waiting for …" messages.
         if event.task != nil { waitThrottle.waveBegan() }
         guard let node = event.node, setup.showsWaitReasons, !event.isReadinessChange else { return }
         waits.nodes[node] = event.isEvictionEvent ? stateMachine.waitDescription(of: node) : nil

@@ -9,8 +9,8 @@ extension Plan {
     /// - Throws: ``UserError`` if a step needs a control-plane node, and the cluster has none.
     package mutating func addTasks(of playbook: Playbook, in cluster: Cluster) throws {
         if waves.isEmpty, request.machines.isEmpty { return }
-        // A rollback cannot undo `once` steps or work on machines that are no Nodes. So a reversible upgrade runs them
-        // only in its final phase.
+        // A reversible upgrade adds this work only in its final phase. A rollback could not undo `once` steps, or work
+        // on machines outside the cluster.
         if let phase = request.trialPhase, phase.kind != .confirm { return }
         let controlPlane = cluster.controlPlane
         let hops: [Version?] = versions.isEmpty ? [nil] : versions

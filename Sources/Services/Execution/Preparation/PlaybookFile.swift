@@ -30,10 +30,10 @@ package struct PlaybookFile: Sendable {
         }
     }
 
-    /// Loads a playbook that is named in the settings file.
+    /// Loads a playbook that the settings file names.
     ///
-    /// `path` always starts with the settings folder, even for a built-in playbook. So its last component is also
-    /// looked up among the built-in playbooks.
+    /// Even a built-in playbook's name arrives as a path, `SETTINGS_FOLDER/NAME`. So `NAME` is also looked up among the
+    /// built-in playbooks.
     package init(inSettings path: String) throws {
         let name = URL(fileURLWithPath: path).lastPathComponent
         guard let builtIn = Self.builtInText(path, named: name) else {

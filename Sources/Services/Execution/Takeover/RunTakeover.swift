@@ -32,8 +32,8 @@ package enum RunTakeover {
         try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 
-    /// True if this computer's last run has ended on another computer, after a takeover. Also copies the run's events
-    /// from the cluster into the local journal.
+    /// True if another computer took over the last local run and ended it. In that case, also copies the run's events
+    /// from the cluster to the local journal.
     package static func hasEndedElsewhere(
         _ last: LatestLocalRunRecord?,
         from store: any RunStateStore,

@@ -14,8 +14,8 @@ package struct StepLeftOnPreviousWorkstation: Hashable, Sendable {
     /// The time from which the script cannot be running any more.
     package let endsBy: Instant
 
-    /// Looks at the run's unfinished steps on the computer that ran Evenkeel. Returns the step with the latest possible
-    /// end, or nil.
+    /// Local playbook steps might still be running on the previous computer. Returns the one that could end last, or
+    /// nil.
     ///
     /// - Parameter lock: the cluster's Lease, if it has a holder.
     package static func last(in state: RunStateStoredInCluster, of plan: Plan, lock: ClusterRunLock?) throws -> Self? {
@@ -26,8 +26,8 @@ package struct StepLeftOnPreviousWorkstation: Hashable, Sendable {
         let work = UnfinishedPlaybookSteps(in: state, of: plan, playbook)
         return (work.stepsOfNodes + work.stepsOfTasks + work.preparations).filter { $0.step.location == .operator }
             .map { node, step in
-                // Without its Lease, Evenkeel cannot tell when the old process died. So allow time for all scripts of
-                // the step, and for all retries.
+                // The Lease's last renewal shows when the old process died. Without it, allow time for every script of
+                // the step and for every retry.
                 let scripts = renewed == nil ? step.scripts.count * (step.retries + 1) : 1
                 let start = max(renewed ?? state.savedAt, state.savedAt)
                 return Self(name: step.name, node: node, endsBy: start + step.timeout * scripts)
@@ -71,8 +71,8 @@ private struct UnfinishedPlaybookSteps {
         }
     }
 
-    /// The steps that might still be running for tasks (work between waves): one for each unfinished task. Skips tasks
-    /// that have not started, or have failed since the last start or resume.
+    /// The current step of each unfinished `BetweenWavesTask`. These steps might still be running. A task is left out
+    /// if it has not started, or has failed since the run last started or resumed.
     var stepsOfTasks: [Step] {
         let lastSession = events.suffix(from: events.lastIndex { $0.session != nil } ?? 0)
         return plan.tasks.compactMap { task -> Step? in
@@ -86,8 +86,8 @@ private struct UnfinishedPlaybookSteps {
         }
     }
 
-    /// The playbook's `prepare` steps that might still be running. The run state in the cluster does not record them.
-    /// So all of them count as running until the first cordon.
+    /// The playbook's `prepare` steps that might still be running. Their progress is not saved in the cluster. So until
+    /// the run cordons a node, assume that all of them are running.
     var preparations: [Step] {
         let hasCordoned = events.contains { if case .cordoned = $0 { true } else { false } }
         if hasCordoned || stateMachine.conclusion != nil { return [] }

@@ -84,8 +84,8 @@ extension UnattendedRunSummary {
             if entry.event.session == nil, let fresh = next { (last, next) = (fresh, nil) }
             last.add(entry)
         }
-        // The last process might have done work after its resume, although no event shows it. The cluster does not
-        // store all events. So do not ignore that process, unless the run has stopped.
+        // The last process recorded only its resume. It might still have done work, because the cluster does not store
+        // all events. So count that process, unless the run has stopped.
         if let next, stateMachine.conclusion == nil, stateMachine.stopReason == nil { last = next }
         let hasBrokenOff = stateMachine.conclusion == nil || last.halt?.code == .clusterUnreachable
         for (name, node) in stateMachine.nodes.sorted(by: { $0.key < $1.key }) {
@@ -154,8 +154,8 @@ extension UnattendedRunSummary {
         if let (name, node) = stateMachine.nodes.filter(\.value.hasFailedAfterDrain).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }
-        // Check for a failed task (work between waves) separately. If it fails after a stop request, `stopReason` does
-        // not show the failure.
+        // Work between waves can fail after a stop request. `stopReason` does not show that failure, so check it
+        // separately.
         if let taskFailure = process.taskFailure { return taskFailure }
         if let gate = stateMachine.failedGate { return gate }
         if let cause = stateMachine.stopReason, !stateMachine.stopsOnRequest { return cause }

@@ -11,8 +11,8 @@ struct HealthWatcherState {
     /// The latest time seen so far. No observation gets an earlier timestamp, so the log stays consistent if the clock
     /// is set back.
     private var latestSeenTime = Instant(milliseconds: .min)
-    /// The future time intervals that already have records in the health log, earliest first. Such records were written
-    /// while the clock was wrongly set ahead.
+    /// The health log can have records in the future, if the clock was once too far ahead. These are their time
+    /// intervals, earliest first.
     private var coveredIntervals: [TimeRange]
     private var lastFlush: Instant?
     private var lastPruned: Instant?
@@ -60,8 +60,8 @@ struct HealthWatcherState {
     /// recorded as not observed.
     mutating func detectTimeJump(to now: Instant, flushInterval: Duration) -> Duration? {
         guard let lastFlush, now.since(lastFlush) > flushInterval * 3, periodID != nil else { return nil }
-        // Drop the changes since the last flush, because that time counts as not observed. Nothing is lost: `recordAll`
-        // records the current state again.
+        // The time since the last flush counts as not observed, so drop its changes. `recordAll` below records the
+        // current state again.
         for change in pending where change.at > lastFlush { written[change.subject] = nil }
         pending.removeAll { $0.at > lastFlush }
         periodID = nil

@@ -1,9 +1,10 @@
 package import ClusterModel
 
 extension Cluster {
-    /// The API server nodes that might run an etcd member which the Kubernetes API does not show.
+    /// The API server nodes that might run a hidden etcd member.
     ///
-    /// etcd can run as a system service on a separate network, whose addresses appear in no Node object.
+    /// etcd can run as a system service on a separate network. Its addresses then appear in no Node object, so the
+    /// Kubernetes API does not show the member.
     package var possibleEtcdMembers: Set<String> {
         guard datastore == Cluster.etcd, !datastoreHosts.isEmpty else { return [] }
         let controlPlane = controlPlane

@@ -33,9 +33,9 @@ package enum EtcdGatewayClient {
         )
     }
 
-    /// Returns the first URL of `member` that the node `target` can reach, or nil.
+    /// Returns the first URL of `member` that is reachable from the node `target`, or nil.
     ///
-    /// Peer URLs are tried too. In k0s, the client URL is only on loopback (k0s, pkg/component/controller/etcd.go).
+    /// Also tries peer URLs, because k0s serves clients only on loopback (k0s, pkg/component/controller/etcd.go).
     ///
     /// - Throws: `UserError` if the check could not run.
     package static func answeringAddress(

@@ -29,8 +29,8 @@ package final class EtcdQuorumCheck: QuorumChecker {
     /// Creates a health check for the etcd members on the given nodes.
     ///
     /// - Parameters:
-    ///   - possibleMembers: these `members` might not run etcd. They count only if etcd is found there.
-    ///   - machines: these `members` are not Kubernetes nodes.
+    ///   - possibleMembers: the hosts that might run etcd. They count only if etcd is found there.
+    ///   - machines: the hosts that are not Kubernetes nodes.
     ///   - isWaived: returns true if the user has accepted the quorum risk for this node.
     package init(
         _ members: [NodeSSHTarget],
@@ -79,8 +79,8 @@ package final class EtcdQuorumCheck: QuorumChecker {
         case .none:
             if cache.withLock({ $0.seenMembers.contains(machine) }) { return "etcd does not answer on \(machine)" }
             if isWaived(machine) { return nil }
-            // This machine's etcd member might not have started yet. So look for a member that is in the member list,
-            // but does not answer.
+            // etcd on this machine might not have started yet. So check whether the other members list a member that
+            // does not answer.
             return try await firstSilent(of: Self.membersWithoutAnswer(in: others), askedFrom: others)
         case .report(let report):
             // The user has accepted the problems of the other etcd members. They might never recover, so do not wait
@@ -102,17 +102,17 @@ package final class EtcdQuorumCheck: QuorumChecker {
         targets.filter { !names.contains($0.key) && (cluster.node($0.key) != nil || machines.contains($0.key)) }
     }
 
-    /// Reports a failed etcd query to a machine that is no Node. Such a machine has no Node status, so only this query
-    /// shows that it is down.
+    /// Reports a failed etcd query on a machine without a Node object. The failed query is the only sign that such a
+    /// machine is down.
     private func machineFailure(in answers: [String: EtcdQueryResult]) -> String? {
         Self.failures(answers).first { machines.contains($0.node) }
             .map { "the machine \($0.node) could not be asked about its etcd: \($0.why)" }
     }
 
-    /// Looks for a dead etcd member among the members without an SSH answer. For example, a member's machine might be
-    /// missing from the settings.
+    /// Some etcd members give no answer over SSH, for example if the settings lack their machine. Checks whether one of
+    /// them is dead.
     ///
-    /// Ignores the members on `leaving`, because their own maintenance might have stopped them.
+    /// Members on the `leaving` nodes are ignored. Their own maintenance might have stopped them.
     private func silentMember(
         besides leaving: [String: NodeSSHTarget],
         _ others: [String: EtcdQueryResult],
@@ -136,8 +136,8 @@ package final class EtcdQuorumCheck: QuorumChecker {
         return try await firstSilent(of: unknown(in: all), askedFrom: all)
     }
 
-    /// Tries to reach each of the etcd `members`, from the node of a member that has answered. Returns a message about
-    /// the first unreachable one.
+    /// Returns a message about the first unreachable etcd member. The connections are tried from one node whose own
+    /// member has answered.
     private func firstSilent(
         of members: [EtcdStatusReport.Member],
         askedFrom answers: [String: EtcdQueryResult]
@@ -223,8 +223,8 @@ extension EtcdQuorumCheck {
         return !hasReport && !failures(answers).isEmpty
     }
 
-    /// Returns why the leaving nodes must stay up, or nil if the other etcd members are healthy. The leaving nodes' own
-    /// results matter only if no other member could be queried.
+    /// Returns why etcd still needs the `leaving` nodes. Nil if the other members are healthy. The answers of `leaving`
+    /// are used only if no other member could be queried.
     static func reasonToStayUp(
         leaving own: [String: EtcdQueryResult],
         staying answers: [String: EtcdQueryResult]

@@ -85,8 +85,8 @@ package struct SSHAccessResolver: Sendable {
         }
     }
 
-    /// Resolves the SSH host, port and user of a machine that is no Node. The local settings override the plan's
-    /// address, because the plan might come from another computer.
+    /// Resolves the SSH host, port and user of a machine without a Node object. The plan might come from another
+    /// computer, so the local settings override its address.
     package mutating func target(of machine: NonNodeControlPlaneMachine) -> NodeSSHTarget {
         let local = settings.machines.first { $0.name == machine.name } ?? machine
         return target(local.name, labels: local.labels, address: local.address)

@@ -63,8 +63,8 @@ struct SSHCredentialLoader {
         return files.filter { FileManager.default.fileExists(atPath: $0) }.map { .certificateFile(path: $0) }
     }
 
-    /// Handles the case that no key file exists. If the user named a file, returns it anyway, and the login reports the
-    /// error. Otherwise throws, because every login would fail.
+    /// Called when none of the key files exists. If the user named a file, returns that file, so that the login reports
+    /// the error. Otherwise throws, because every login would fail.
     private static func credentialForMissingKey(_ paths: [String], isNamed: Bool) throws -> SSHCredential {
         if isNamed, let first = paths.first { return .privateKeyFile(path: first, passphrase: nil) }
         let folder = paths.first.map { URL(filePath: $0).deletingLastPathComponent().path } ?? "~/.ssh"

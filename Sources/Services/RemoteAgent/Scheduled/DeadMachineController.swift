@@ -122,8 +122,8 @@ package struct DeadMachineController: Sendable {
         return Dictionary(voting.map { ("\($0)", 1) }, uniquingKeysWith: +)
     }
 
-    /// True if this dead node had quorum members, and they are not back yet. They count as back once the node is no
-    /// longer NotReady and their workload is complete.
+    /// True if a quorum still lacks members that ran on this dead node. This ends when the node is no longer NotReady,
+    /// and the workload has all its pods.
     private static func stillAffectsQuorum(_ released: PersistedState.EvacuatedNode, in cluster: Cluster) -> Bool {
         if released.votingMembers.isEmpty { return false }
         if cluster.node(released.node)?.ready == false { return true }

@@ -18,7 +18,7 @@ extension MaintenanceScheduler {
 
     /// Plans the scheduled maintenance, and runs the plan if it has any nodes.
     ///
-    /// - Parameter waiting: a stopped run to replace. If the new plan is empty, that run is not aborted.
+    /// - Parameter waiting: a stopped run. It is aborted and replaced only if the new plan has nodes.
     mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: UnattendedRunSummary?) async throws {
         guard let window = record.open?[entry.name] else { return }
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }

@@ -74,8 +74,8 @@ extension MaintenanceScheduler {
         return await tryOrLog { try await actions.isCurrent(run, for: entry) }
     }
 
-    /// Resumes the run only to finish the nodes that are out of service, even outside a maintenance window. Exception:
-    /// a run that stopped at the end of its window waits for the next one.
+    /// Resumes the run to finish the nodes that are out of service, and starts no new wave. This needs no open
+    /// maintenance window. But if the end of a window stopped the run, it waits for the next window.
     private mutating func finishNodesOutOfService(
         of run: UnattendedRunSummary,
         _ stop: UnattendedRunSummary.StopCause,

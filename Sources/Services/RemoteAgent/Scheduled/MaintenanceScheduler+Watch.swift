@@ -85,8 +85,8 @@ extension MaintenanceScheduler {
         if max(actions.clockShift - shift, shift - actions.clockShift) > Self.maxClockShift {
             return "the clock was set"
         }
-        // Stop the run when the next maintenance window opens. The `skip` setting might forbid maintenance on that
-        // date, but the run cannot check this setting.
+        // Do not let the run continue into the next maintenance window by itself. The `skip` setting might forbid that
+        // date, and the run cannot check this setting.
         if let nextOpening, time.now >= nextOpening { return "the next window has opened" }
         let entries: [ScheduledMaintenance]
         do { entries = try await entriesRetryingOnce() } catch { return Task.isCancelled ? nil : "\(error)" }
@@ -97,7 +97,7 @@ extension MaintenanceScheduler {
 
     /// Reads the scheduled maintenances. Retries once, because an editor might be saving the file.
     ///
-    /// A second failure stops the run. The user might have tried to pause the run, and made a typo.
+    /// A second failure stops the run, to be safe. The broken edit might have been meant to pause the run.
     private func entriesRetryingOnce() async throws -> [ScheduledMaintenance] {
         do { return try await actions.entries() } catch  where !(error is WorkOrderRejectedError) {
             DebugLog.dropped(error)

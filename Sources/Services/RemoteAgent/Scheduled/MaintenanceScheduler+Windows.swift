@@ -38,8 +38,8 @@ extension MaintenanceScheduler {
         for entry in entries {
             let closing = entry.schedule.closingTime(after: now)
             applyWindowChanges(of: entry, closing: closing, at: now)
-            // End the window if its closing time has passed or changed. A 24/7 window gets a new closing time every
-            // day. So it has one result per day.
+            // End the maintenance window if its closing time has passed or changed. For a 24/7 window, that time
+            // changes daily. Such a window therefore gets one result per day.
             if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
                 closeWindow(of: entry.name)
             }
@@ -136,8 +136,8 @@ extension MaintenanceScheduler {
         endWindow(of: name, .done, done)
     }
 
-    /// Ends the open maintenance window, and records its result. A skipped or failed window with finished nodes is
-    /// recorded as `partlyDone`.
+    /// Ends the open maintenance window, and records its result. `skipped` and `failed` become `partlyDone` if some
+    /// nodes were finished.
     ///
     /// - Parameters:
     ///   - notifies: true to also send `text` as a `blocked` notification.

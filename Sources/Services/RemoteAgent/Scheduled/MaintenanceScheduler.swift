@@ -19,8 +19,8 @@ package struct MaintenanceScheduler: Sendable {
     let time: any WallClock
     var record = UnattendedMaintenanceState()
     private var isLoaded = false
-    /// The scheduled maintenances from the last successful read of the settings. Kept if a later read fails, so that
-    /// each window still gets a result.
+    /// The scheduled maintenances from the settings. If reading the settings fails, the old list stays. The scheduler
+    /// can then still record a result for each maintenance window.
     private(set) var entries: [ScheduledMaintenance] = []
     /// True if the last attempt to read the scheduled maintenances failed. No new run starts while this is true.
     private(set) var areEntriesStale = false
@@ -226,8 +226,8 @@ package struct MaintenanceScheduler: Sendable {
             for entry in entries where isDue(entry) { notifyBlocked(text, of: entry.name, once: "record") }
         } catch {
             DebugLog.dropped(error)
-            // The task was cancelled, so the state is not saved. This is harmless: the next process rebuilds the state
-            // from the last run and the maintenance windows.
+            // The save failed after a cancellation, which is harmless. The next process rebuilds the state from the
+            // last run and the maintenance windows.
         }
     }
 }
@@ -236,8 +236,8 @@ extension UnattendedMaintenanceState.RetryBackoff? {
     /// The retry delay doubles after each failure, up to this limit.
     private static var maxRetryDelay: Duration { .seconds(600) }
 
-    /// True if the retry delay has passed. Also true if the retry is more than `maxRetryDelay` away, which means that
-    /// the clock was set back.
+    /// True if the retry delay has passed, or the clock was set back. A retry further away than `maxRetryDelay` shows
+    /// that the clock was set back.
     func allowsRetry(at now: Instant) -> Bool {
         map { $0.notBefore <= now || $0.notBefore > now + Self.maxRetryDelay } ?? true
     }

@@ -83,8 +83,8 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     /// - Parameter isReplacement: tells whether a word is one of the made-up names.
     package func rejectAnonymousLabels(_ isReplacement: (String) throws -> Bool) throws {
         for entry in try entries(named: "its settings") {
-            // Find words that look like the made-up names of an anonymized snapshot: letters, then at least three
-            // digits. A made-up name never equals a real word of the cluster.
+            // An anonymized snapshot uses made-up names: letters, then at least three digits. Look for such names in
+            // the selector. They never equal a real word of the cluster.
             let words = Self.words(in: entry.selector ?? "").filter { $0.wholeMatch(of: /[a-z]+[0-9]{3,}/) != nil }
             guard let word = try words.first(where: isReplacement) else { continue }
             throw UserError(

@@ -81,8 +81,8 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         return summary
     }
 
-    /// Finds the scheduled maintenance that started a run. Older Evenkeel releases did not record it. Compares the
-    /// saved plan files. A new Evenkeel pod has no such files, and compares the playbooks instead.
+    /// Older Evenkeel releases did not record which scheduled maintenance started a run. This method finds it by
+    /// comparing plan files. A new Evenkeel pod has no plan files, so it compares playbooks.
     private func entry(ofOlderRun run: LastRunResumeData) async throws -> ScheduledMaintenance? {
         try await entries().first { entry in
             guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
@@ -132,8 +132,9 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         try await runCommand(arguments)
     }
 
-    /// Aborts a stopped run with no node out of service. Does nothing if only the cluster stores the run, because that
-    /// run blocks nothing.
+    /// Aborts a stopped run. The run must have no node out of service.
+    ///
+    /// A run that is stored only in the cluster blocks nothing, so it is left alone.
     package func discard(_ summary: UnattendedRunSummary) async throws {
         guard try await context.lastRun()?.isLocal == true else { return }
         try await runCommand(["abort", "--quiet", "--maintenance=\(summary.startSettings?.maintenance ?? "")"])

@@ -107,8 +107,8 @@ extension AvailabilityHistory {
         var (tally, time) = (AvailabilityTotals(), Duration.zero)
         for id in workloads {
             tally = tally + self.tally(of: id, in: window)
-            // Add the time in which the workload existed. The allowed downtime is computed from this sum. A workload
-            // without a replica count never counts as down, so it adds nothing.
+            // The allowed downtime is a share of the time that the workloads existed. A workload without a replica
+            // count never counts as down, so it adds no time.
             time += existenceInterval(of: id, in: window)?.duration ?? .zero
         }
         return (tally, time)

@@ -53,7 +53,8 @@ package struct AvailabilityHistory: Sendable {
     /// The intervals in which runs had any node out of service. Each interval is slightly extended, because it is
     /// compared with times from other clocks.
     private let outOfServiceIntervals: [TimeRange]
-    /// The intervals in which a node with an API server or an etcd member was out of service, or a task ran.
+    /// The times when the control plane might have been in maintenance. An API server node or etcd node was out of
+    /// service, or work between waves was running.
     let controlPlaneMaintenance: [TimeRange]
     /// The out-of-service periods of each node, by node name.
     private let outOfServiceByNode: [String: [NodeCordonPeriod]]
@@ -145,20 +146,20 @@ package struct AvailabilityHistory: Sendable {
         )
     }
 
-    /// Returns the intervals in which an outage of the workload counts as planned. Each begins with the eviction of one
-    /// of its pods, or with a task.
+    /// Returns the intervals when an outage of the workload counts as planned. An interval begins when one of its pods
+    /// is evicted, or work between waves starts.
     ///
-    /// DaemonSet pods are never evicted. For a DaemonSet, any time with a node out of service counts.
+    /// DaemonSet pods are never evicted. So a DaemonSet's outage is planned whenever a node is out of service.
     func plannedOutageIntervals(of workload: WorkloadID) -> [TimeRange] {
         let ofNodes = workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
         let ofTasks = disruptions.taskIntervals(workload)
         return ofTasks.isEmpty ? ofNodes : (ofNodes + ofTasks).union
     }
 
-    /// Returns the earliest time to load records from, for a report that begins at `start`.
+    /// Returns the time from which a report needs records. Normally this is `start`.
     ///
-    /// A run might have been disrupting workloads at `start`. Loading then begins at that run's start, to see whether
-    /// the run caused an outage.
+    /// If a run was disrupting workloads at `start`, returns the start of that run. The older records show whether the
+    /// run caused an outage.
     package static func earliestRelevantInstant(
         of runs: [RunLoadedFromJournal],
         reachingTo start: Instant,
@@ -168,8 +169,8 @@ package struct AvailabilityHistory: Sendable {
         return reach.first { $0.containsInstant(start) }?.start ?? start
     }
 
-    /// Returns the workloads that might have been down at the start or end of `window`. Measuring these outages needs
-    /// records from outside `window`.
+    /// Finds workloads with an outage that might begin before `window` or end after it. More records are needed to
+    /// measure such an outage.
     package func crossingOutages(of window: TimeRange) -> (start: Set<WorkloadID>, end: Set<WorkloadID>) {
         var (start, end): (Set<WorkloadID>, Set<WorkloadID>) = ([], [])
         for (id, timeline) in workloads {
@@ -219,8 +220,8 @@ package struct AvailabilityHistory: Sendable {
         workloads[id]?.possibleLifetime(in: window, observed: observedIntervals)
     }
 
-    /// True if the workload has health records from before the end of `window`. A workload with zero replicas during
-    /// all of `window` gives false.
+    /// True if the workload has a health record from before the end of `window`. Always false if it was scaled to zero
+    /// throughout `window`.
     func hasRecords(_ id: WorkloadID, in window: TimeRange) -> Bool {
         if let own = workloads[id], !own.isWanted(in: window) { return false }
         let timelines =
@@ -236,8 +237,8 @@ package struct AvailabilityHistory: Sendable {
         Set(nodes.keys).union(outOfServiceByNode.keys).union(runs.flatMap { $0.nodeTimelines.map(\.name) }).sorted()
     }
 
-    /// Returns the nodes that became NotReady within a minute of `moment`, or nil. The margin is needed because a
-    /// failed node's pods can look healthy for another minute.
+    /// Returns the nodes that became NotReady up to a minute before or after `moment`, or nil. The pods of a failed
+    /// node can look healthy for another minute.
     func nodesTurnedNotReady(around moment: Instant) -> [String]? {
         let lost = notReadyTransitions.drop { $0.at < moment + .seconds(-60) }.prefix { $0.at <= moment + .seconds(60) }
         return lost.isEmpty ? nil : Set(lost.map(\.node)).sorted()
@@ -281,8 +282,8 @@ struct RunAvailabilityData: Sendable {
         observedIntervals = observedIntervals.union
     }
 
-    /// The periods of control-plane maintenance. A node counts if it ran an API server or etcd as a static pod. Tasks
-    /// (work between waves) always count: they change a control-plane machine or the whole cluster.
+    /// The periods of control-plane maintenance. They include the maintenance of nodes with a static API server or etcd
+    /// pod. They also include all work between waves, because it changes a control-plane machine or the whole cluster.
     fileprivate var controlPlaneMaintenance: [TimeRange] {
         let nodes = events.compactMap { entry -> String? in
             guard case .readinessRecorded(let node, let fitness) = entry.event else { return nil }

@@ -66,8 +66,8 @@ extension AvailabilityReport {
         package var target: Double
         /// The length of the rolling period over which the objective applies, in seconds.
         package var windowSeconds: Double
-        /// The start of the time range over which the SLO is evaluated. It is earlier than the report's period if the
-        /// SLO's rolling period is longer.
+        /// The start of the SLO's evaluation period. It can be before the report's start, as with a 30-day SLO in a
+        /// weekly report.
         package var from: String
         package var to: String
         package var plannedCounts: Bool

@@ -8,8 +8,8 @@ extension AvailabilityReport {
     package struct Run: Hashable, Sendable, Codable {
         package var id: String
         package var purpose: String
-        /// The display name of a rollback or of a reversible control-plane upgrade. `purpose` cannot tell them apart:
-        /// it is "service" for both.
+        /// The display name, if the run is a rollback or a reversible control-plane upgrade. `purpose` is "service" for
+        /// both, so it does not help.
         package var label: String?
         package var startedBy: String
         package var startedAt: String
@@ -185,7 +185,8 @@ extension RunAvailabilityData {
         return waves
     }
 
-    /// The total time from the end of each wave to the start of the next, while the run was active and ran no task.
+    /// The total length of the gaps between waves. Time does not count if the run was stopped, or was executing a
+    /// `BetweenWavesTask`.
     private var timeBetweenWaves: Duration {
         var since: Instant?
         var sum = Duration.zero

@@ -12,8 +12,8 @@ extension AvailabilityReport {
         /// The workload's readiness over time. Set only if the workload was down, or had fewer healthy pods than a PDB
         /// requires.
         package var readiness: [ReadinessSample]?
-        /// True if `readiness` had too many entries, so short ones were merged. A merged entry shows the worst state.
-        /// Nil if nothing was merged.
+        /// True if short entries of `readiness` were merged to shorten the list, otherwise nil. A merged entry shows
+        /// the worst state of its parts.
         package var readinessJoined: Bool?
     }
 
@@ -29,8 +29,7 @@ extension AvailabilityReport {
         package var over: Bool
         /// The run that caused the outage by evicting a pod of the workload. Nil if no run caused it.
         package var cause: OutageCause?
-        /// The work between waves that was in progress when the outage began. Nil if there was none, or if `cause` is
-        /// set.
+        /// The work between two waves that was running when the outage began, if any. Set only if `cause` is nil.
         package var duringTask: TaskDuringOutage?
         /// The nodes that became NotReady when the outage began. Nil if there were none, or if Evenkeel caused the
         /// outage.

@@ -54,8 +54,8 @@ struct NodeCordonPeriod {
         )
     }
 
-    /// Creates the period from a cordon in a run. The run might have recorded no uncordon. The end then comes from
-    /// `cordonStates`, the data of `evenkeel watch`.
+    /// Creates the period from a cordon that a run has recorded. If the run recorded no uncordon, `cordonStates`
+    /// supplies the end. That data comes from `evenkeel watch`.
     private init(
         _ recordedCordon: NodeTimeline.OutOfServicePeriod,
         in run: RunAvailabilityData,
@@ -67,8 +67,8 @@ struct NodeCordonPeriod {
         if recordedCordon.isOver || interval.end <= end { return }
         knownCordonedUntil = end
         guard let cordonStates else { return }
-        // Start the search for the uncordon here. Earlier data might show the node before its cordon, and so look like
-        // an uncordon.
+        // Look for the uncordon only from this time on. Earlier data might come from before the cordon, and be mistaken
+        // for the uncordon.
         let first = max(end, interval.start + VoluntaryDisruptions.clockTolerance)
         let steps = cordonStates.dataPoints[max(0, cordonStates.indexOfDataPoint(after: first) - 1)...]
         if let open = steps.first(where: { $0.observed && !$0.isDown }) {

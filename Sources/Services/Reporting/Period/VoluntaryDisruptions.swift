@@ -2,8 +2,8 @@ package import Availability
 import ClusterModel
 import Rollout
 
-/// For each workload: when runs disrupted it, by evictions or by work between waves. Only an outage that begins at such
-/// a time counts as planned.
+/// The periods when a run disrupted each workload, through evictions or work between waves. An outage counts as planned
+/// only if it begins in such a period.
 package struct VoluntaryDisruptions {
     private var times: [WorkloadID: [TimeRange]] = [:]
     private var causes: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
@@ -19,8 +19,8 @@ package struct VoluntaryDisruptions {
 
     /// Computes the intervals from the runs' evictions and the recorded health of each workload.
     init(_ runs: [RunAvailabilityData], _ workloads: [WorkloadID: HealthTimeline]) {
-        // Ignore workloads that always had zero replicas. Pods are matched by name, so an empty Deployment could claim
-        // the pods of an Argo Rollout with the same name.
+        // Ignore workloads that never had replicas. Pods are assigned to workloads by name. An empty Deployment `web`
+        // would otherwise get the pods of an Argo Rollout `web`.
         let workloadsWithReplicas = workloads.filter { $0.value.dataPoints.contains { $0.wanted > 0 } }
         let owners = PodOwnerResolver(workloadsWithReplicas.keys.sorted())
         for evictedPod in runs.flatMap({ $0.recordedEvictions + $0.evictionsWithLateResponses }) {
@@ -38,9 +38,8 @@ package struct VoluntaryDisruptions {
         }
     }
 
-    /// Records a task as a possible cause of outages. A task is work between waves, such as a network plugin upgrade.
-    /// It can affect any workload, until that workload has a healthy pod again. Workloads that were already down are
-    /// skipped.
+    /// Work between waves, such as a network plugin upgrade, can take any workload down. This records `task` as a
+    /// possible cause, until the workload has a healthy pod again. Workloads that were already down are skipped.
     private mutating func add(
         _ task: AvailabilityReport.TaskDuringOutage,
         during period: TimeRange,
@@ -56,8 +55,8 @@ package struct VoluntaryDisruptions {
 
     func taskIntervals(_ workload: WorkloadID) -> [TimeRange] { tasks[workload, default: []].map(\.time) }
 
-    /// Returns the work between waves, such as a run-once step, that might have disrupted the workload at `moment`. The
-    /// latest one wins.
+    /// Work between waves, such as a run-once step, can disrupt a workload. Returns the latest such work that might
+    /// have done so at `moment`.
     func task(affecting workload: WorkloadID, at moment: Instant) -> AvailabilityReport.TaskDuringOutage? {
         tasks[workload, default: []].last { $0.time.containsInstant(moment) }?.task
     }
@@ -77,17 +76,17 @@ package struct VoluntaryDisruptions {
             .cause
     }
 
-    /// Returns the time from an eviction until the workload is as healthy as before. Nil if the workload was already
-    /// down.
+    /// Returns the period from an eviction until the workload has as many healthy pods as before. Nil if the workload
+    /// was already down.
     ///
-    /// The interval ends at most `recoveryTimeout` after the run has finished the node.
+    /// At the latest, the period ends `recoveryTimeout` after the node's maintenance.
     private static func disruptionInterval(of evictedPod: RecordedEviction, _ seen: HealthTimeline) -> TimeRange? {
         let start = evictedPod.at + (.zero - clockTolerance)
         let before = seen.maxHealthy(from: start, through: evictedPod.at)
         if before == 0 { return nil }
         let limit = evictedPod.workedUntil + recoveryTimeout
-        // Find when the number of healthy pods dropped. The replacement might be Ready first, which delays the drop. So
-        // search until the evicted pod is gone.
+        // Find when the number of healthy pods dropped. The drop comes later than the eviction if the replacement is
+        // Ready first. So search until the evicted pod is gone.
         let dropTime = seen.firstDrop(
             below: before,
             since: start,

@@ -25,8 +25,8 @@ extension Cluster {
         return other
     }
 
-    /// The cluster as it will be after all terminating pods have ended. A pod that still needs a replacement is kept as
-    /// Ready, to represent that replacement.
+    /// A copy of the cluster without terminating pods. If a workload would then lack a replica, its terminating pod
+    /// becomes Ready instead. That pod stands for the future replacement.
     var withoutTerminatingPods: Cluster {
         var staying: [WorkloadID: Int] = [:]
         for pod in pods where !pod.terminating && !pod.isFinished {

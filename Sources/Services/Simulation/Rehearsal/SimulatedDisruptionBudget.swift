@@ -49,8 +49,8 @@ struct SimulatedDisruptionBudget: Sendable {
         maxUnavailable = podCount - rule.desiredHealthy(of: podCount)
     }
 
-    /// The PDB with its status, as the API would show it. With `drainsOneNodeAtATime`, it allows evicting all pods of
-    /// the draining node.
+    /// The PDB and its status, as the API would return them. If `drainsOneNodeAtATime` is set, the PDB lets all its
+    /// pods leave the draining node.
     var apiObject: DisruptionBudget {
         var shown = budget
         if let drainingNode { shown.rule = .maxUnavailable(.count(drainingNode.pods)) }

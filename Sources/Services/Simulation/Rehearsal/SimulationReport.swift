@@ -103,8 +103,8 @@ package struct SimulationReport: Sendable, Encodable {
         workloads = Self.workloads(runs)
         (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
         self.nodeFailures = nodeFailures.map(NodeFailureSummary.init)
-        // A suggested change might have fewer simulated runs, say 50 instead of 200. Compare it twice with the current
-        // plan: with all 200 runs, and with the first 50. It must win both times.
+        // A suggested change might have been simulated only 50 times, and the current plan 200 times. The change must
+        // then beat both the plan's first 50 runs and all 200.
         let present = [runs, Array(runs.prefix(remedies.first?.runs.count ?? 0))].map {
             SuggestedChange("", $0, window)
         }

@@ -30,8 +30,8 @@ package struct InterPodFilters {
     /// Prepares the filters for one pod.
     ///
     /// - Parameters:
-    ///   - neighbours: the other scheduled pods. Only those linked to the pod by a rule, such as anti-affinity, are
-    ///     required.
+    ///   - neighbours: the other scheduled pods. Pods may be omitted if no rule, such as anti-affinity, links them to
+    ///     this pod.
     ///   - nodes: all nodes, including cordoned ones.
     package init(
         of pod: Pod,

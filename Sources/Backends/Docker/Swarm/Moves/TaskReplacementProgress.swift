@@ -1,7 +1,7 @@
-/// The progress of the new tasks that replace a service's tasks on one host.
+/// Tracks the new tasks that replace a service's tasks on one host.
 ///
-/// A service update at this time could stop an old task that still serves traffic. Swarm then keeps only one task per
-/// replica, healthy or not (SwarmKit, `manager/orchestrator/update/updater.go`).
+/// Do not update the service during the replacement. An update keeps only one task per replica, and ignores health
+/// (SwarmKit, `manager/orchestrator/update/updater.go`). So it could stop the old task that still serves traffic.
 struct TaskReplacementProgress {
     private let oldTasks: [SwarmTask]
     private let newTasks: [SwarmTask]
@@ -19,8 +19,8 @@ struct TaskReplacementProgress {
     /// True if a new task exists but is not yet running and healthy.
     var isPending: Bool { newTasks.contains { $0.state < .running } }
 
-    /// True while a new task is starting: a service update could then stop the old task. A failed new task is no risk,
-    /// because Swarm keeps the old one.
+    /// True while a new task is starting. Updating the service at that time could stop the old task. After the new task
+    /// has failed, an update is safe, because Swarm keeps the old task.
     var isUnsafeToUpdate: Bool { newTasks.contains(where: Self.isStarting) }
 
     /// True if, on any host, a replacement task is starting while the old task still serves traffic. Updating the

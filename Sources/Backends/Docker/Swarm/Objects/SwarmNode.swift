@@ -40,14 +40,14 @@ struct SwarmNode: Hashable, Sendable {
 extension SwarmNode {
     /// The label that names the run which has cordoned the host.
     static let ownerLabel = "evenkeel.cordoned-by"
-    /// The label with the earliest time to move tasks to the host after its maintenance. The overlay network must first
-    /// discover the host again.
+    /// This label holds a time. No task is moved to the host before that time. After maintenance, the overlay network
+    /// needs a while to discover the host again.
     static let opensAtLabel = "evenkeel.opens-at"
 
     /// True if the maintenance is over, and the host will soon accept tasks again.
     var isAboutToReopen: Bool { availability != .active && labels[Self.opensAtLabel] != nil }
-    /// True if the host is active again, but the overlay network might not know it yet. Running tasks must wait before
-    /// they move there. Pending tasks may start there at once.
+    /// True shortly after the host became active again. The overlay network might not know the host yet. So running
+    /// Swarm tasks must not move there yet, but pending tasks may start there.
     var isJustReopened: Bool { availability == .active && labels[Self.opensAtLabel] != nil }
 }
 

@@ -56,8 +56,8 @@ struct SwarmServiceMapper {
     /// because volumes with the same name on two hosts hold different data.
     func volumes(on node: String) -> [Volume] {
         guard moveStrategy == .stay else { return [] }
-        // Select the mounts that tie the task to this host. For a Swarm job, ignore bind mounts, because the job's task
-        // restarts on any suitable host.
+        // Find the mounts that tie the task to this host. Bind mounts do not tie a Swarm job: its task restarts on any
+        // suitable host.
         let mounts = service.mounts.filter { service.isReplicated ? $0.mayLeaveDataBehind : $0.isLocalData }
         return mounts.map { mount in
             Volume(
@@ -80,7 +80,8 @@ struct SwarmServiceMapper {
 
     /// Returns the node affinity of a Swarm task. Normally this is the service's affinity.
     ///
-    /// The move strategy `stay` pins the task to its host. That is not needed if a volume already pins the task.
+    /// With the move strategy `stay`, the task is pinned to its host instead. Exception: a volume already ties the task
+    /// to that host.
     private func affinity(on node: String?) -> [NodeSelectorTerm] {
         guard let node, moveStrategy == .stay else { return affinity }
         if service.mode == .job { return service.runsOnEachHost ? [Self.pinned(node)] : affinity }

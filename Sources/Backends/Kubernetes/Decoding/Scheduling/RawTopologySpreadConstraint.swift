@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// A topology spread constraint as written in the pod spec. The values of the pod's own labels are not yet filled in
-/// for `matchLabelKeys`.
+/// A topology spread constraint as written in the pod spec. Its `matchLabelKeys` are not yet resolved to the pod's
+/// label values.
 struct RawTopologySpreadConstraint: Hashable {
     private var constraint = TopologySpread(maxSkew: 1, topologyKey: "", selector: nil)
     private var labelKeys: [String] = []

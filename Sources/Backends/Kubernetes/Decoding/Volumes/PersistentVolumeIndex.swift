@@ -82,8 +82,9 @@ struct PersistentVolumeIndex: Sendable {
         return volume
     }
 
-    /// A claim also counts as unbound if its volume is gone, or if it was deleted before binding. An unbound claim
-    /// keeps new pods Pending.
+    /// Returns whether the claim is bound. An unbound claim keeps new pods Pending.
+    ///
+    /// A bound claim counts as unbound if its volume is gone. So does a claim that was deleted before binding.
     private func binding(of claim: PersistentVolumeClaim) -> Volume.Binding {
         if claim.isBound {
             let isGone = !volumes.isEmpty && volumes[claim.volume] == nil

@@ -80,8 +80,8 @@ extension PersistentVolumeIndex {
         return [name: claim.requestedBytes]
     }
 
-    /// The name under which Evenkeel counts a StorageClass's capacity, like CPU or memory. Nil if the scheduler does
-    /// not check that capacity.
+    /// Evenkeel counts a StorageClass's capacity as a resource, like CPU or memory. Returns the name of that resource.
+    /// Nil if the scheduler does not check the capacity.
     private func capacityResourceName(of storageClass: StorageClass) -> String? {
         guard !storageCapacities.isEmpty, storageClass.waitsForPod, let driver = storageClass.driver,
             capacityReportingDrivers.contains(driver)
@@ -154,10 +154,10 @@ private struct EphemeralVolumeUsage {
         sum = byNode.values.reduce(into: 0) { $0.addCapped(by: $1) }
     }
 
-    /// Computes the storage capacity of each node in one storage pool. The pool has `free` unused bytes. Ephemeral
-    /// volumes also count as free, because an eviction deletes them.
+    /// Computes each node's capacity in a storage pool with `free` unused bytes. Evictions delete ephemeral volumes, so
+    /// their space is added.
     ///
-    /// If moved pods could overfill the pool, each node gets an equal share of `free`.
+    /// Normally each node may use all of `free`. If moved pods could overfill the pool, the nodes share `free` equally.
     func capacities(of nodes: [String], sharing free: Int64) -> [(key: String, value: Int64)] {
         let own = nodes.reduce(into: Int64(0)) { $0.addCapped(by: byNode[$1] ?? 0) }
         let isAmple = sum - own <= free

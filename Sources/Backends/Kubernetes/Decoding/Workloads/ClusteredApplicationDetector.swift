@@ -70,17 +70,17 @@ struct ClusteredApplicationDetector {
         return members
     }
 
-    /// True if the pods behind one Service look like one application. Deployments often share a Service but have
-    /// different purposes. So their pods must also have equal requests.
+    /// True if the pods behind one Service look like one application. Unrelated Deployments often share a Service. So
+    /// Deployment pods count as one application only if their resource requests are equal.
     private func formOneApplication(_ behind: [Int]) -> Bool {
         let first = cluster.pods[behind[0]]
         return behind.allSatisfy { cluster.pods[$0].workload?.kind != "Deployment" }
             || behind.allSatisfy { cluster.pods[$0].requests == first.requests }
     }
 
-    /// Evenkeel has its own disruption limit for workloads without a PDB. Returns the pods that count for this limit.
+    /// Returns the pods that count against Evenkeel's disruption limit for workloads without a PDB.
     ///
-    /// Pods that share a single-node volume move together, so they count as one.
+    /// Several pods can share a single-node volume. They move together, so they count as one pod.
     private func countedPods(among pods: Set<Int>) -> Set<Int> {
         var held: Set<ClaimID> = []
         var counted: Set<Int> = []

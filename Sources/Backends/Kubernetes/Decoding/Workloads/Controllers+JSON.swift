@@ -8,8 +8,10 @@ struct WorkloadController: Hashable {
     var template: PodTemplate?
     /// The revisions of a StatefulSet.
     var revisions = StatefulSetRevisions()
-    /// True if Evenkeel may move the pod with a rollout restart. The rollout must start the new pod first. False if an
-    /// annotation chooses how to move the pod, or a GitOps tool manages the workload.
+    /// True if Evenkeel may move the pod with a rollout restart. This requires:
+    /// - The rollout starts the new pod first.
+    /// - No annotation chooses how to move the pod.
+    /// - No GitOps tool manages the workload.
     private var mayMoveByRolloutRestart = false
     /// Set if an evicted pod would get no replacement, or the replacement would return to the same node.
     private var ownEvictionRisk: EvictionRisk?

@@ -76,8 +76,8 @@ struct JobFailureRules: Hashable {
         matchingRules(template).contains { $0?.action != .ignore }
     }
 
-    /// An evicted container exits with 143 or 137. Returns the first matching `podFailurePolicy` rule for each code.
-    /// Nil means an ordinary pod failure.
+    /// Returns the first matching `podFailurePolicy` rule for each exit code of an eviction (143 and 137). A nil entry
+    /// means that the eviction counts as an ordinary pod failure.
     private func matchingRules(_ template: PodTemplate?) -> [PodFailurePolicyRule?] {
         PodFailurePolicyRule.evictionExitCodes.map { code in podFailurePolicy.first { $0.matches(code, template) } }
     }

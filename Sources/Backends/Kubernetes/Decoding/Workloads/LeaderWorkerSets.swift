@@ -8,9 +8,10 @@ enum LeaderWorkerSets {
     /// The label on all pods of a LeaderWorkerSet. Its value is the set's name.
     static let label = "leaderworkerset.sigs.k8s.io/name"
 
-    /// Treats the StatefulSets of a LeaderWorkerSet with several leaders as one application, with one disruption limit.
+    /// Groups the StatefulSets of each LeaderWorkerSet, so that they share one disruption limit. Skips sets with only
+    /// one leader.
     ///
-    /// The names of the worker StatefulSets are computed, because they do not exist while their pods restart.
+    /// A worker StatefulSet does not exist while its pods restart. So its name is computed, not looked up.
     static func groupWorkloads(in cluster: inout Cluster) {
         for leaders in leaders(in: cluster) {
             guard let groups = cluster.workloads[leaders]?.replicas, groups > 1 else { continue }

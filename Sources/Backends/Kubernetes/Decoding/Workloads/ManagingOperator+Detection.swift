@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// Recognizes PDBs that a Kubernetes operator relaxes after it has prepared or moved the pods. Until then, they block
-/// all evictions.
+/// Recognizes the PDBs that a Kubernetes operator uses to delay a drain. Such a PDB blocks all evictions until the
+/// operator has prepared or moved the pods.
 ///
-/// Operators also create ordinary PDBs, for example for connection poolers. Those are never relaxed, so they must not
-/// match. The selectors come from each operator's source code.
+/// The selectors come from each operator's source code. They must not match its ordinary PDBs, such as those for
+/// connection poolers. The operator never relaxes those.
 extension DisruptionBudget.ManagingOperator {
     init?(of selector: LabelSelector?) {
         guard let selector else { return nil }

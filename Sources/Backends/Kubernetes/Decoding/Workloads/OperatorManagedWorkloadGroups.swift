@@ -31,8 +31,8 @@ enum OperatorManagedWorkloadGroups {
         for workload in all { cluster.serviceGroups[workload] = all }
     }
 
-    /// Returns the role by which a workload is grouped. All StatefulSets have the same role; a single-replica
-    /// Deployment uses its app label.
+    /// Workloads are grouped by role. All StatefulSets share one role. The role of a single-replica Deployment is its
+    /// app label.
     private static func role(of pod: Pod, in workload: Workload) -> String? {
         if workload.id.kind == "StatefulSet" { return "" }
         return workload.replicas == 1 ? pod.labels["app"] ?? pod.labels["app.kubernetes.io/name"] : nil

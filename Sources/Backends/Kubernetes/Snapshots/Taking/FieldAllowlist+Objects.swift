@@ -9,8 +9,8 @@ extension FieldAllowlist {
         return isScaledToZero ? idleController : controller
     }
 
-    /// For kinds that Evenkeel does not parse, keep only the name and namespace. That is enough to report an old API
-    /// version.
+    /// The fields to keep for kinds that Evenkeel does not parse. The name and namespace are enough to report an object
+    /// with an old API version.
     static let nameOnly: [String: FieldAllowlist] = ["metadata": .object(["name": .name, "namespace": .name])]
 
     private static let head: [String: FieldAllowlist] = [
@@ -82,8 +82,8 @@ extension FieldAllowlist {
     private static let byKind: [String: [String: FieldAllowlist]] = [
         "Pod": ["metadata": podHead, "spec": podSpec, "status": podStatus],
         "Node": ["metadata": nodeMetadata, "spec": nodeSpec, "status": nodeStatus],
-        // The snapshot omits the pod templates of DaemonSets and Deployments. DaemonSet pods never move. A Deployment's
-        // pods are created from the templates of its ReplicaSets.
+        // The snapshot needs no pod templates of DaemonSets and Deployments. DaemonSet pods never move, and a
+        // Deployment's ReplicaSets have their own templates.
         "DaemonSet": idleController, "Deployment": deployment,
         "PodDisruptionBudget": budget,
         "PersistentVolumeClaim": claim, "PersistentVolume": volume,

@@ -36,7 +36,7 @@ indirect enum FieldAllowlist: Sendable {
     case attributes(FieldAllowlist)
     /// An object with only these members.
     case object([String: FieldAllowlist])
-    /// Keeps the listed members of an object, and drops those in `knowing`. Any other member might affect scheduling,
-    /// so its name is kept without its value.
+    /// Keeps the listed fields of an object, and drops the fields in `knowing`. For an unknown field, keeps only the
+    /// name, because the field might affect scheduling.
     case strict([String: FieldAllowlist], knowing: SkippableJSONFields)
 }

@@ -17,8 +17,8 @@ final class NameAnonymizer {
     /// or `Lt`.
     func keepNumbers(of key: String) { numberedKeys.insert(key) }
 
-    /// Excludes an extended resource name, such as `nvidia.com/gpu`, from anonymization in taint keys. Admission adds a
-    /// toleration with this name, and the taint must still match it.
+    /// Keeps taint keys unchanged if they name this extended resource, such as `nvidia.com/gpu`. An admission plugin
+    /// gives pods a toleration with that key. An anonymized taint would not match it.
     func keepKey(ofResource name: String) { if name.contains("/") { resources.insert(name) } }
 
     /// Keeps the ordinal in a StatefulSet pod's name. It decides the eviction order and the replacement's revision.

@@ -64,8 +64,9 @@ enum AnonymousNameGenerator {
         return aliases
     }
 
-    /// Each `word` is never anonymized. Other names get an alias with the prefix `next`, which keeps the sort order.
-    /// For example, `etcd` < `example` < `false` becomes `etcd` < `eu…` < `false`.
+    /// The prefixes that keep names in their sort order after anonymization. Each `word` stays unchanged. A name that
+    /// sorts after `word` gets an alias with the prefix `next`. For example, `etcd` < `example` < `false` becomes
+    /// `etcd` < `eu…` < `false`.
     private static let aliasPrefixes: [(word: String, next: String)] = [
         ("", "aa"), ("apiserver", "b"), ("csi", "ct"), ("default", "df"), ("etcd", "eu"), ("false", "g"),
         ("kube", "kubec"), ("kubernetes", "l"), ("leader", "m"), ("master", "n"), ("openshift", "p"), ("primary", "q"),

@@ -90,8 +90,8 @@ struct PlaybookRequirementCheck {
 
     /// True if the playbook supports the cluster's Kubernetes distribution.
     ///
-    /// An unrecognized distribution counts as kubeadm, because only kubeadm cannot be recognized from the Node objects.
-    /// The preflight checks catch a wrong guess.
+    /// Node objects reveal every distribution except kubeadm. So an unknown distribution counts as kubeadm. If that
+    /// guess is wrong, the preflight checks report it.
     private func allowsDistribution(_ distributions: [PlaybookRequirements.KubernetesDistributionName]) -> Bool {
         distributions.isEmpty || distributions.contains(distribution ?? .kubeadm)
     }

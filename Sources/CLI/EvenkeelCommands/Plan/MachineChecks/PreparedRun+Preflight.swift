@@ -7,9 +7,9 @@ import Support
 extension PreparedRun {
     /// Runs the playbook's preflight checks on the remaining nodes, and prints the findings.
     ///
-    /// - Parameter unreached: the nodes on which SSH or sudo failed.
+    /// - Parameter unreached: the nodes where SSH or sudo failed.
     /// - Returns: the nodes to skip, each with the reason.
-    /// - Throws: ``CommandError`` if a new run could maintain no node, or only part of an upgrade.
+    /// - Throws: ``CommandError`` if a new run would skip all nodes, or would leave an upgrade incomplete.
     func preflight(
         through shell: SSHNodeShell,
         in cluster: Cluster,

@@ -60,8 +60,8 @@ struct SSHPreflightChecks: Sendable {
         return MachinePreflightFindings(results, of: work.playbook, in: cluster)
     }
 
-    /// Returns the nodes to check, grouped into one wave per upgrade version. All selected nodes are considered, even
-    /// if they are not in `draft`.
+    /// Returns the nodes to check, as one wave for each version of the upgrade. The nodes come from the user's
+    /// selection, so `draft` might lack some of them.
     private static func waves(of draft: Plan, in cluster: Cluster) -> [Wave] {
         let planned = draft.nodes
         let rank = Dictionary(uniqueKeysWithValues: zip(planned, 0...))
@@ -69,8 +69,8 @@ struct SSHPreflightChecks: Sendable {
             UpgradePath(of: draft.request, in: cluster)?.versionSteps.map { (Optional($0.version), $0.nodes) }
             ?? [(nil, cluster.nodes.filter(draft.request.includes).map(\.name))]
         return hops.enumerated().map { index, hop in
-            // Check a NotReady node only if the plan returns it to service. Skip the other NotReady nodes: they are
-            // blocked already, or are dead and will be replaced.
+            // Skip NotReady nodes, unless the plan returns them to service. The skipped nodes are already blocked, or
+            // are dead and will be replaced.
             let nodes = hop.1.filter {
                 cluster.node($0)?.ready == true || rank[$0] != nil && draft.request.returnsNodes
             }

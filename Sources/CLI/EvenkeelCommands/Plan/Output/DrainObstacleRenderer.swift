@@ -40,8 +40,8 @@ struct DrainObstacleRenderer {
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
 
-    /// For each node: the indices of the `groups` that block it. A worker might wait for a blocked control-plane node.
-    /// It then inherits that node's groups.
+    /// Maps each node to the indices of the `groups` that block it. If a node waits for a control-plane node, that
+    /// node's groups block it too.
     private static func blockingGroupsByNode(in groups: [FindingsWithSameCause]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (index, group) in groups.enumerated() {
@@ -180,10 +180,10 @@ struct DrainObstacleRenderer {
         return rest.isEmpty ? lines : lines + ["    others (--verbose says why):"] + list(rest, "        ")
     }
 
-    /// Renders an example of `--waive`, the option that accepts a blocking finding.
+    /// Shows how to accept a blocking finding with `--waive`.
     ///
-    /// The example covers every finding on a blocked control-plane node. Otherwise the user would upgrade only part of
-    /// the control plane.
+    /// If control-plane nodes are blocked, the example lists all their findings. With a partial list, the user would
+    /// upgrade only part of the control plane.
     private func waiverHint(_ style: TextLayoutOptions) -> [String] {
         let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
         guard let first = waivable.first else { return [] }

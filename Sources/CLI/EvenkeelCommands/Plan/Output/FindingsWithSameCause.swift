@@ -122,8 +122,8 @@ extension Finding {
     /// The name of the object that the finding is about. The user needs this name to inspect or scale the object, or to
     /// accept the finding with `--waive`.
     var name: String {
-        // For a finding about a change in a Kubernetes release, use the node's name. Its `subject` might not be a
-        // cluster object.
+        // This finding is about a change in a Kubernetes release. Its `subject` might not be a cluster object, so use
+        // the node's name.
         if fact != nil, let node { return node }
         return subject ?? workload.map { "\($0.namespace)/\($0.name)" } ?? budget.map { "\($0)" } ?? pod.map { "\($0)" }
             ?? node

@@ -57,7 +57,7 @@ struct PlanExecutionOutline {
         Set(sections.flatMap { $0.waves.map(\.version) + $0.work.map(\.version) }).count > 1
     }
 
-    /// An add-on and a task can be due at the same point of the run. The add-on is then listed first, because the task
+    /// True if the add-on is listed before `task`. If both are due at the same point, the add-on comes first: `task`
     /// might upgrade it.
     private static func isListed(_ addOn: BetweenWavesTask, before task: BetweenWavesTask) -> Bool {
         if let own = addOn.version, let other = task.version, own != other { return own < other }
@@ -71,8 +71,8 @@ struct PlanExecutionOutline {
             : "once: \(task.name) (on the first control-plane node)"
     }
 
-    /// Returns the add-on upgrades that the plan needs. `place` says where to show each one, as if it were a `once`
-    /// step.
+    /// Returns the add-on upgrades that the plan needs. `place` is the position in the outline, for example after the
+    /// control plane.
     private static func addOnUpgrades(in plan: Plan) -> [(place: BetweenWavesTask, text: LocalizableMessage)] {
         var seen: Set<AddOnUpgrade> = []
         return plan.findings.flatMap(\.addOnUpgrades).filter { seen.insert($0).inserted }.compactMap { upgrade in

@@ -115,8 +115,8 @@ struct PlanTextRenderer {
         return ["Expected effect on your objectives"] + table.split(separator: "\n").map(String.init)
     }
 
-    /// Hints for a reversible upgrade (`--trial`): the commands to finish it or to roll it back. With
-    /// `--finish-upgrade`, a warning that no rollback will be possible.
+    /// Hints for a reversible upgrade. A `--trial` plan shows the commands to finish the upgrade or roll it back. A
+    /// `--finish-upgrade` plan warns that no rollback will be possible.
     private var trialHints: [String] {
         guard let step = plan.request.trialPhase, !plan.waves.isEmpty else { return [] }
         switch step.kind {

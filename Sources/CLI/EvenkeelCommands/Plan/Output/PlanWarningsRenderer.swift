@@ -172,8 +172,8 @@ struct PlanWarningsRenderer {
 }
 
 extension Finding {
-    /// An extra grouping key. Some findings are grouped only if their messages are equal, so their key is the message.
-    /// Empty for all others.
+    /// An extra key for grouping findings, normally empty. For some findings the key is the message, so that different
+    /// messages are not grouped.
     fileprivate var ungroupedMessage: LocalizableMessage {
         let hasOwnAdvice = Rule.machineRules.contains(rule) || !addOnUpgrades.isEmpty
         return [.inconsistentObject, .notChecked].contains(rule) || hasOwnAdvice ? problem : ""

@@ -11,8 +11,8 @@ struct WaveTableRenderer {
     /// A table with more rows than this is shortened to its first and last rows.
     private static let maxRows = 16
     private static let shownRows = (first: 7, last: 4)
-    /// Other work between waves splits the table into sections. A long section shows only this many waves. The other
-    /// work is always shown.
+    /// How many rows are shown at the start and end of a long section. Run-once steps and other work between waves
+    /// separate the sections. That work is never hidden.
     private static let shownRowsOfSection = (first: 3, last: 1)
     /// A placeholder in the rows for work between waves. The real text replaces it after the columns are aligned.
     private static let workMark = "*"

@@ -5,7 +5,8 @@ import Reporting
 import Rollout
 import Support
 
-/// Shows the progress of a run on standard error: as log lines, with a live table on a terminal, or not at all.
+/// Shows the progress of a run on standard error. It prints log lines, adds a live table on a terminal, or stays
+/// silent.
 actor RunProgressDisplay {
     enum DisplayEvent: Sendable {
         case update(RunProgressUpdate)

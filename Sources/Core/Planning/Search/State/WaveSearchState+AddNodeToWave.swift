@@ -55,7 +55,7 @@ extension WaveSearchState {
         return false
     }
 
-    /// Whether the policy and the disruption limits, such as PDBs, allow a new wave to start with all of these nodes.
+    /// Whether these nodes may start a new wave together. Checks the policy and the disruption limits, such as PDBs.
     func mayJoin(together nodes: [Int]) -> Bool {
         guard wave.nodes.isEmpty, nodes.count <= task.limits.maxOut else { return false }
         if task.limits.oneZoneAtATime, Set(nodes.map { indexed.zone[$0] }).count > 1 { return false }
@@ -114,8 +114,8 @@ extension WaveSearchState {
         wave.needsWholeWaveCheck = true
     }
 
-    /// Also removes the node's pods from the counts for inter-pod rules. Target nodes that are already chosen do not
-    /// change.
+    /// Marks the node as out of service. Its pods no longer count for inter-pod rules, such as affinity. Pods keep
+    /// their chosen target nodes.
     mutating func markOutOfService(_ node: Int) {
         phase[node] = .out
         updateCapacityIndex(node)

@@ -27,8 +27,8 @@ extension WaveSearchState {
         return kept.keys.map { ($0.counter, $0.countIndex) }
     }
 
-    /// True if the pod has affinity to similar pods on its node, and a PDB forbids evicting them together. Some of them
-    /// are then still on the node when this pod leaves.
+    /// True if this pod must leave while pods that it needs to be near are still on its node. This happens if similar
+    /// pods have affinity to each other, and a PDB forbids evicting them together.
     func leavesBeforeMatchingPods(_ pod: Int) -> Bool {
         if ignoredRules.contains(.rounds) || !relations.ruleSet(of: pod).matchesOwnAffinity { return false }
         let kinds = indexed.relations.ruleSetOfPod

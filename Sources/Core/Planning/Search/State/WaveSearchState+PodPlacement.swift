@@ -3,7 +3,7 @@ extension WaveSearchState {
     struct PlacementOptions {
         /// If true, a pod may move only to nodes that the plan does not drain later.
         var forbidsSecondMove = false
-        /// If true, a pod may move to a node even if that slows down the node's later drain.
+        /// If true, a pod may move to a node whose own drain then needs more batches of evictions.
         var allowsExtraRounds = false
         /// The amount of randomness in the order of pods and the choice of nodes. 0 means none.
         var noise = 0.0
@@ -29,7 +29,8 @@ extension WaveSearchState {
         while true {
             var deferred: [Int] = []
             for pod in remaining where !placePod(pod, options, &log) {
-                // The pod fits nowhere. Retry it later only if it has pod affinity, or may wait for its own node.
+                // The pod fits nowhere yet. A pod with pod affinity gets another try. So does a pod that may wait for
+                // its own node.
                 if relations.ruleSet(of: pod).affinityCounters.isEmpty, !mayWaitForNode(pod) { return pod }
                 deferred.append(pod)
             }
@@ -67,8 +68,8 @@ extension WaveSearchState {
         return freeCapacity(for: pod, options, log: &log)
     }
 
-    /// Places a pod in the same topology domain as its old node. Its affinity is still met there, because the matching
-    /// pods are evicted later.
+    /// The pod has an affinity to pods that are evicted after it. They still run in their old topology domain, so the
+    /// pod can move there.
     private mutating func placeNearMatchingPods(
         _ pod: Int,
         _ options: PlacementOptions,
@@ -93,10 +94,8 @@ extension WaveSearchState {
         while log.count > mark, let entry = log.popLast() { undo(entry) }
     }
 
-    /// Undoes the pod placements in `log`, so that each pod gets its previous target node again.
-    ///
-    /// - Parameter after: Called after the pods are removed from their new target nodes, and before their previous
-    ///   target nodes are restored.
+    /// Undoes the pod placements in `log`. First removes the pods from their new target nodes. Then calls `after`.
+    /// Finally restores their previous target nodes.
     mutating func rollBack(_ log: [UndoEntry], after: (inout WaveSearchState) -> Void) {
         for entry in log.reversed() where target[entry.pod] >= 0 { unassign(entry.pod) }
         after(&self)
@@ -110,15 +109,15 @@ extension WaveSearchState {
         if entry.previousTarget >= 0 { assign(entry.previousTarget, pod: entry.pod) }
     }
 
-    /// The best target node for the pod: the fullest fitting node that needs no further drain. If there is none, the
-    /// node that is drained last.
+    /// Returns the best node with room for the pod. The first choice is the fullest node that needs no further drain.
+    /// The second choice is the node that is drained last.
     func bestTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         guard relations.hasNoRules(pod) else { return bestTargetWithRules(for: pod, options) }
         return bestTarget(for: pod, options, nil)
     }
 
-    /// The best target for a pod with inter-pod rules. Prefers a node that satisfies the pod's topology spread now.
-    /// Otherwise accepts a node where the spread might be satisfied once all pods of the wave are placed.
+    /// Finds the best node for a pod with inter-pod rules. First it tries nodes that satisfy the topology spread now.
+    /// Then it tries others, because later moves in the wave might fix the spread.
     private func bestTargetWithRules(for pod: Int, _ options: PlacementOptions) -> Int? {
         let mayBeFirst = wave.rounds == 1
         let strict = InterPodRuleCheck(
@@ -143,9 +142,9 @@ extension WaveSearchState {
         return drainedLast(candidates(for: pod, in: pendingCapacity, .pending, check), for: pod, options)
     }
 
-    /// Returns the node that was last chosen for an identical pod. Nil if `pod` does not fit there.
+    /// Returns the target node of the last identical pod, if `pod` fits there too.
     ///
-    /// The search prefers the fullest node, so that node is still the best choice.
+    /// No new search is needed: the fullest node wins, and that node has only become fuller.
     private func cachedTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         if lastTarget.isEmpty || options.noise > 0 || !ignoredRules.isEmpty { return nil }
         let node = Int(lastTarget[Int(indexed.equivalenceClass[pod])])
@@ -191,8 +190,8 @@ extension WaveSearchState {
         return found
     }
 
-    /// The candidate nodes for a pod. If the pod is pinned to its node, returns all schedulable nodes. This tests
-    /// whether the pinning blocks the drain.
+    /// Returns the nodes to try for the pod. A pod that is pinned to its node gets all schedulable nodes. This shows
+    /// whether the pin is what blocks the drain.
     private func relaxedTargets(for pod: Int) -> [Int] {
         let allowed = indexed.nodeFilters.nodes(for: pod)
         let isPinned = allowed.allSatisfy { $0 == nodeOfPod[pod] }
@@ -281,8 +280,8 @@ extension WaveSearchState {
 
     func isAllowed(_ pod: Int, on node: Int) -> Bool {
         if relations.hasNoRules(pod) { return true }
-        // If the pod may stay Pending until its own node is back, check its topology spread now. Do not postpone the
-        // check to the end of the wave.
+        // Topology spread is normally checked at the end of the wave. Check it now if the pod may stay Pending until
+        // its node is back.
         let check = InterPodRuleCheck(
             pod,
             relations,

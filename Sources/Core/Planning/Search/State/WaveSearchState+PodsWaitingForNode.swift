@@ -9,8 +9,8 @@ extension WaveSearchState {
         return podsWaitingForNode.contains(pod) ? true : indexed.evictionResult[pod] == .mayWaitForNode
     }
 
-    /// Whether the pod could start on its own node again after the maintenance. Considers the pods that the wave moves
-    /// into the same topology domain. Pod affinity is checked later.
+    /// Whether the pod could start on its own node again after the maintenance. Other pods might move into its topology
+    /// domain meanwhile, so they count too. Pod affinity is checked later.
     func mayReturn(_ pod: Int) -> Bool {
         // The node might no longer accept the pod, for example because of a taint or label that was added after the pod
         // started.
@@ -28,18 +28,19 @@ extension WaveSearchState {
     private func hasCapacityToReturn(_ pod: Int) -> Bool {
         let node = nodeOfPod[pod]
         let waiting = podsOnNode[node].filter { target[$0] == node } + [pod]
-        // Pods that were Pending before the drain might fill the node first, so that an evicted pod cannot return. Skip
-        // this check where the user has accepted that risk.
+        // Older Pending pods might fill the node before an evicted pod returns. Count them, unless the user has allowed
+        // the evicted pod to stay Pending.
         let unwaived = waiting.filter { indexed.evictionResult[$0] == .moves }
         let pending = Set(unwaived.flatMap { indexed.pendingPods(aheadOf: $0, on: node) })
         return indexed.fitsWhenEmpty(node, waiting + pending)
     }
 
-    /// True if the PDBs and other disruption limits let pods stay Pending until their node is back.
+    /// True if the disruption limits, such as PDBs, let pods stay Pending until their node is back.
     ///
-    /// While a pod waits, other nodes must keep all pods of its workload and its limit. Evictions on its own node must
-    /// stay within the limit. There are two exceptions: the waiting pod is evicted last, or `toleratesNodeOutage` is
-    /// set.
+    /// While a pod waits, no other node may lose a pod of the same workload or limit.
+    ///
+    /// The evictions on the pod's own node must stay within the limit. They may exceed it if the waiting pod is evicted
+    /// last, or with `toleratesNodeOutage`.
     func budgetsAllowWaiting(among pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] && podsWaitingForNode.contains($0) }
         if waiting.isEmpty { return true }
@@ -74,8 +75,8 @@ extension WaveSearchState {
         }
     }
 
-    /// Assumes that all `pods` on the node of `pod` are down together. Returns a disruption limit of `pod` that this
-    /// would exceed, or nil.
+    /// Checks whether `pod` may be down together with the other `pods` on its node. Returns the exceeded disruption
+    /// limit, such as a PDB, or nil.
     func exceededLimit(by pod: Int, among pods: [Int]) -> Int? {
         limits(of: pod).first { limit in
             !ledger.perNodeLimits.contains(limit) && !ledger.limits[limit].toleratesNodeOutage
@@ -84,10 +85,11 @@ extension WaveSearchState {
         }
     }
 
-    /// Whether a pod that will stay Pending can be evicted last, so that it blocks no other eviction.
+    /// A Pending pod uses up its PDB, and would block later evictions. True if `pod` can avoid that by being evicted
+    /// last.
     ///
-    /// Its PDB or default limit must allow exactly one eviction at a time. The other pods must be interchangeable with
-    /// it, and move to other nodes.
+    /// The PDB, or Evenkeel's own limit, must allow exactly one eviction at a time. Its other pods must move to other
+    /// nodes, and be interchangeable with `pod`.
     func isLastEviction(_ pod: Int, among pods: [Int]) -> Bool {
         guard let limit = limits(of: pod).first, ledger.allowed[limit] == 1, !ledger.perNodeLimits.contains(limit)
         else {
@@ -174,16 +176,16 @@ extension WaveSearchState {
         return false
     }
 
-    /// The pods of `node` that fit nowhere else, and would have to stay Pending until the node is back. Empty if the
-    /// node could not be drained even then.
+    /// The pods of `node` that fit nowhere else, and so must stay Pending until the node is back. Empty if any of them
+    /// is not allowed to wait.
     mutating func podsThatMustWait(for node: Int) -> Set<Int> {
         let unschedulable = unschedulablePods(of: node)
         guard unschedulable.allSatisfy({ indexed.mayWaitForNode($0, for: node) }) else { return [] }
         return podsLackingOnlyCapacity(among: unschedulable, of: node).isEmpty ? Set(unschedulable) : []
     }
 
-    /// Returns the single-replica pods that could move if the other nodes had free capacity. The planner does not leave
-    /// them Pending, because the user can add capacity.
+    /// Returns the single-replica pods whose only problem is a lack of free capacity. The planner does not leave them
+    /// Pending, because the user can add capacity.
     mutating func podsLackingOnlyCapacity(among unschedulable: [Int], of node: Int) -> Set<Int> {
         // Leave out pods with a negative priority. They are placeholders that exist to be preempted, so their downtime
         // does not matter.

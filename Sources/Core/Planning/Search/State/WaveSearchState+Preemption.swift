@@ -16,10 +16,9 @@ extension WaveSearchState {
     /// The maximum number of nodes that are compared to predict where the scheduler preempts pods.
     private static let maxPreemptionCandidates = 16
 
-    /// Predicts on which node the scheduler would preempt pods to place `pod`, and which pods. Nil if preemption would
-    /// not help.
+    /// Predicts where the scheduler would preempt other pods to make room for `pod`. Nil if preemption would not help.
     ///
-    /// - Parameter pod: A pod of the current wave that is planned to stay Pending until its own node is back.
+    /// - Parameter pod: A pod of the current wave. The plan leaves it Pending until its node is back.
     mutating func preemption(for pod: Int) -> Preemption? {
         let waiting = countLimitUsage(wave.pods.filter { target[$0] == nodeOfPod[$0] })
         let pendingPodsByLimit = Dictionary(uniqueKeysWithValues: waiting.map { ($0.limit, $0.evictions) })

@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// Checks that evicted pods that wait for their own node still find room on it. Pending pods from other drained nodes
-/// might take that room first.
+/// Some evicted pods stay Pending until their own node is back. Pending pods from other drained nodes might fill that
+/// node first. This extension checks that enough room is left.
 extension WaveSearchState {
-    /// Whether every pod that stays Pending during the wave finds room in the end. This must be true for every order in
-    /// which the drained nodes might return.
+    /// True if all Pending pods of the wave find room when the drained nodes come back. The nodes might come back in
+    /// any order.
     func keepsCapacityForReturns(of pods: [Int]) -> Bool {
         // Read these values into local constants. A closure that captures `self` would copy the whole search state for
         // each pod.
@@ -28,10 +28,10 @@ extension IndexedCluster {
             && nodes.allSatisfy { self.pods(among: pods, takenBackBy: $0).count == pods.count }
     }
 
-    /// Returns those of the `pods` that the node would accept after its maintenance.
+    /// Returns the `pods` that could run on the node after its maintenance.
     ///
-    /// For speed, reuses the precomputed results of the scheduler's filters where possible. Those results stay valid if
-    /// the node is schedulable now and has no temporary taints.
+    /// A schedulable node without temporary taints will accept the same pods as now. For such a node, the cached filter
+    /// results save time.
     fileprivate func pods(among pods: [Int], takenBackBy node: Int) -> [Int] {
         let isAsNow = isSchedulable[node] && !cluster.nodes[node].taints.contains(where: \.reflectsNodeState)
         if isAsNow { return pods.filter { nodeFilters.admits($0, on: node) } }

@@ -4,7 +4,7 @@
 struct UndrainableNodeCache {
     /// For each node: a pod of that node that fits nowhere else, or -1.
     fileprivate var blockingPod: [Int]
-    /// For each node: how many entries of `returnedNodes` were already checked. The next check starts after them.
+    /// For each node: the length of `returnedNodes` at its last check. The next check looks only at newer entries.
     fileprivate var returnedCountAtLastCheck: [Int]
     /// The nodes that are back from maintenance, in order. They come back empty, so only these nodes can have gained
     /// free capacity.

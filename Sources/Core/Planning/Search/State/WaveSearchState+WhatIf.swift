@@ -23,8 +23,8 @@ extension WaveSearchState {
         updateCapacityIndex(node)
     }
 
-    /// Returns the pods of `node` that fit on no other node. A pod is included even if it could stay Pending until
-    /// `node` is back. Pods without a controller are ignored.
+    /// Returns the pods of `node` that fit on no other node. This includes pods that could wait for `node` to return.
+    /// Pods without a controller are ignored.
     mutating func unschedulablePods(of node: Int, ignoring rules: SchedulingRuleOptionSet = []) -> [Int] {
         violatedRules(for: node, ignoring: rules).keys.sorted()
     }

@@ -1,6 +1,6 @@
 extension WaveSearchState {
-    /// Checks the rules that depend on all placements of the wave. These are topology spread, pod affinity, and the
-    /// rules for pods that stay Pending until their own node is back.
+    /// Some rules can be checked only for the wave as a whole. This method checks them: topology spread, pod affinity,
+    /// and the rules for waiting pods. A waiting pod stays Pending until its own node is back.
     func passesWholeWaveChecks(with joining: [Int]) -> Bool {
         if !podsWaitingForNode.isEmpty, !budgetsAllowWaiting(among: wave.pods + joining) { return false }
         if indexed.hasAcceptedPendingPods, !allowsOtherEvictions(wave.pods + joining) { return false }
@@ -38,8 +38,8 @@ extension WaveSearchState {
         }
     }
 
-    /// Returns the pod counts for inter-pod rules, just before the last evictions. The pods to be evicted last still
-    /// count on their old nodes.
+    /// Returns the pod counts for inter-pod rules near the end of the wave. Some pods are evicted last, and are still
+    /// counted on their old nodes.
     private func countsBeforeLastEvictions(of pods: [Int]) -> MatchingPodsPerTopologyDomain {
         var counts = relations
         if podsWaitingForNode.isEmpty { return counts }
@@ -71,8 +71,8 @@ extension WaveSearchState {
         return trial.canStartInSomeOrder(open.map { ($0, target[$0]) }, mayBeFirst: wave.rounds == 1)
     }
 
-    /// Some pods stay Pending until their own node is back. True if their affinity and topology spread let them start
-    /// there, after all drained nodes return.
+    /// Some pods stay Pending until their own node is back. This assumes that all drained nodes are back, and checks
+    /// those pods' affinity and topology spread.
     private func satisfiesRules(onReturnOf pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] }
         if !waiting.contains(where: relations.needsWholeWaveCheck) { return true }
@@ -89,8 +89,8 @@ extension WaveSearchState {
             && (ignoredRules.contains(.affinity) || !blocksReturn(of: waiting, countsAfterReturn))
     }
 
-    /// True if a Pending pod could start elsewhere, and so break another Pending pod's affinity. The second pod could
-    /// then not return to its own node.
+    /// True if a Pending pod might be unable to return to its own node. Its affinity might need another Pending pod,
+    /// and that pod might start elsewhere.
     private func blocksReturn(of waiting: [Int], _ countsAfterReturn: MatchingPodsPerTopologyDomain) -> Bool {
         let seeking = waiting.filter { !relations.ruleSet(of: $0).affinityCounters.isEmpty }
         if seeking.isEmpty { return false }
@@ -110,10 +110,10 @@ extension WaveSearchState {
 }
 
 extension MatchingPodsPerTopologyDomain {
-    /// True if some start order satisfies the affinity of all these pods.
+    /// True if these pods can start in an order that satisfies all their affinities.
     ///
-    /// - Parameter mayBeFirst: If true, a pod that matches its own affinity may start alone. The scheduler allows this
-    ///   while no other pod matches.
+    /// - Parameter mayBeFirst: True lets a pod with affinity to itself start alone. The scheduler allows this while no
+    ///   matching pod exists.
     func canStartInSomeOrder(_ pods: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Bool {
         var (counts, open) = (self, pods)
         while !open.isEmpty {
@@ -133,10 +133,10 @@ extension MatchingPodsPerTopologyDomain {
         return true
     }
 
-    /// Assumes that these pods are all down, and must restart on their own nodes. Returns the scheduling rules that
-    /// would prevent this.
+    /// Returns the scheduling rules that would keep these pods from restarting on their own nodes. Assumes that all of
+    /// them are down together.
     ///
-    /// Before the call, the pod counts must already include these pods.
+    /// The caller must first add these pods to the pod counts.
     func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> SchedulingRuleOptionSet {
         var rules: SchedulingRuleOptionSet = []
         if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }

@@ -13,7 +13,7 @@ struct WaveSearchState {
         case gone
     }
 
-    /// A disruption limit, such as a PDB, and the number of its pods that a node's drain evicts.
+    /// How many evictions a node's drain needs under one disruption limit, such as a PDB.
     struct PDBOrDefaultBudgetUsage {
         var limit: Int
         var evictions: Int
@@ -46,8 +46,8 @@ struct WaveSearchState {
     /// The scheduling rules, such as anti-affinity, that the search ignores to find out whether they block a drain.
     var ignoredRules: SchedulingRuleOptionSet = []
     var stuck: UndrainableNodeCache
-    /// Caches the last chosen target node for each class of equal pods, or -1. Nodes that still await a drain are not
-    /// cached.
+    /// For each group of identical pods: the last chosen target node, or -1. A node is cached only if it needs no
+    /// further drain.
     var lastTarget: [Int32]
     /// How often the search has tried to add nodes to a wave. Used to limit the search time.
     var tries = 0
@@ -87,7 +87,7 @@ struct WaveSearchState {
         begin(task)
     }
 
-    /// Starts planning the drain of the nodes in `task`, from the current placement of the pods.
+    /// Prepares the search to drain the nodes in `task`. The search starts from where the pods are now.
     mutating func begin(_ task: WaveSearchInput) {
         self.task = task
         for node in phase.indices where phase[node] != .gone { phase[node] = .settled }

@@ -5,9 +5,9 @@ package struct PlaybookShellLibrary: Codable, Hashable, Sendable {
     package var file: String
     package var text: String
 
-    /// The name prefix of the environment variables that pass included shell functions to a script.
+    /// Scripts receive included shell functions in environment variables with this prefix.
     ///
-    /// A variable changes neither the script's size nor its line numbers, and does not appear in the process list.
+    /// This keeps the script's size and line numbers unchanged. It also keeps the functions out of the process list.
     static let variablePrefix = "_evenkeel_functions_"
 
     /// The environment variable that defines the shell functions with which preflight scripts report their findings.

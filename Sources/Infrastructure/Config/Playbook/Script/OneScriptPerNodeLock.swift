@@ -48,10 +48,10 @@ package struct OneScriptPerNodeLock: Hashable, Sendable {
             "else",
         ] + acquireByLinkLines + ["fi"]
 
-    /// Shell lines that take the lock on a node without `flock`. They use numbered hard links.
+    /// The shell code for taking the lock if the node has no `flock`. The lock is a series of numbered hard links.
     ///
-    /// The link with the highest number names the lock holder. After the holder ends, the next script creates the next
-    /// number. If several scripts try, `ln` succeeds for only one. Recent links are kept, so that a slow script cannot
+    /// The highest link identifies the lock holder. When the holder has ended, the next script creates the next link.
+    /// If several scripts try at once, `ln` succeeds for only one. Recent links are kept, so that a slow script cannot
     /// reuse an old number.
     private static let acquireByLinkLines = [
         #"_evenkeel_start() { sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }"#,
@@ -90,8 +90,8 @@ package struct OneScriptPerNodeLock: Hashable, Sendable {
     static let runRecordingPID =
         #"sh -c '{ echo $$ >"$0"; } 2>/dev/null; exec "$@"' "${_evenkeel_lock:+$_evenkeel_lock.process}" "$@""#
 
-    /// Shell lines that print the process ID of the script that holds the lock, and exit with 0. They must directly
-    /// follow an attempt to take the lock. If that attempt succeeded, they release the lock instead.
+    /// Returns shell lines to run directly after an attempt to take the lock. If the lock is busy, they print the
+    /// holder's process ID and exit with 0. Otherwise they release the lock.
     static func reportHolderLines(terminate: Bool) -> [String] {
         let kill =
             #"kill -s TERM -- "-$_evenkeel_process" 2>/dev/null || kill -s TERM "$_evenkeel_process" 2>/dev/null"#

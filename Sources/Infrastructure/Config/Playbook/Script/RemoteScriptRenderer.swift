@@ -75,8 +75,8 @@ package enum RemoteScriptRenderer {
     /// when it refuses a command.
     package static let answerNoExitCode = 81
 
-    /// Shell code that turns exit code 1 ("no") into ``answerNoExitCode``. The script itself might exit with
-    /// ``answerNoExitCode``. That becomes 2, a failure.
+    /// Shell code that maps a script's exit code. 1 means "no", and becomes ``answerNoExitCode``. If the script itself
+    /// exits with that code, it becomes 2 (a failure).
     private static let mapAnswerExitCode =
         #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNoExitCode) ;; \#(answerNoExitCode)) exit 2 ;; esac; exit $code' sh "$@""#
 
@@ -102,9 +102,10 @@ package enum RemoteScriptRenderer {
         ]
     }
 
-    /// Shell lines that run the command in `$@` under the node's script lock, and exit with its exit code.
+    /// Shell lines that run the command in `$@` under the node's script lock. They exit with the command's exit code.
     ///
-    /// The command inherits neither the lock nor the exit code pipe, because a background process would keep them open.
+    /// The file descriptors of the lock and the exit code pipe are closed for the command. Otherwise its background
+    /// processes would keep them open.
     private static func launchLines(_ lock: OneScriptPerNodeLock?, _ fencingToken: ScriptFencingToken?) -> [String] {
         let streams = "</dev/null 2>&1 3>&- 4>&- 9>&-"
         let guarded =

@@ -1,7 +1,7 @@
-/// A token that lets a node reject outdated and repeated scripts.
+/// A fencing token. The node uses it to reject outdated and repeated scripts.
 ///
-/// A process that takes over a run gets a larger token, and the node then rejects smaller ones. Checking Evenkeel's
-/// Lease is not enough, because the old process could stall between that check and sending its script.
+/// Each takeover of a run increases the token, and the node rejects smaller ones. The Lease alone is not enough: an old
+/// process could check it, stall, and send its script later.
 package struct ScriptFencingToken: Hashable, Sendable {
     /// A number that increases each time another process acquires Evenkeel's Lease in the cluster.
     package var token: Int64
@@ -31,7 +31,7 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// The token for the step's undo script. After the undo, the step counts as not done.
     package var forUndo: ScriptFencingToken { ScriptFencingToken(token: token, stepID: stepID.map { "\($0)/undo" }) }
 
-    /// Why a node did not run a script. The node prints the reason on standard error; the script's own errors go to
+    /// Why a node refused to run a script. Standard error carries this reason, because the script's own errors go to
     /// standard output.
     package enum RejectionReason: String, CaseIterable, Sendable {
         /// Another script is running on the node.
@@ -77,8 +77,8 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// Shell lines that record the script's exit code.
     var recordExitLines: [String] { stepID == nil || isQuery ? [] : ["_evenkeel_end=$_evenkeel_code", saveStateLine] }
 
-    /// A shell line that atomically replaces the node's state file, which records the largest token and the last
-    /// script. If the disk is full, the old file stays.
+    /// A shell line that saves the largest fencing token and the last script in the node's state file. The write is
+    /// atomic: on a full disk, the old file stays.
     private var saveStateLine: String {
         #"{ echo "\#(token) $_evenkeel_work $_evenkeel_end" >"$_evenkeel_lock.new""#
             + #" && mv -f "$_evenkeel_lock.new" "$_evenkeel_lock.last"; } 2>/dev/null || :"#

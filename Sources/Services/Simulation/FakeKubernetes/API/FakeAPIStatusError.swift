@@ -136,8 +136,8 @@ extension FakeAPIStatusError {
     )
     static let expiredList = FakeAPIStatusError(410, "Expired", "The resourceVersion for the provided list is too old.")
 
-    /// The error for an expired continue token. It contains the new token `fresh`, whose pages might be inconsistent
-    /// with the earlier ones.
+    /// The error for an expired `continue` token of a list request. The client may go on with the token `fresh`, but
+    /// the list might then be inconsistent.
     static func expiredContinue(fresh: String) -> FakeAPIStatusError {
         var statusError = FakeAPIStatusError(
             410,

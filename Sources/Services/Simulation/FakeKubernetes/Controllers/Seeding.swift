@@ -60,8 +60,8 @@ extension FakeKubernetes {
         insert(.pod, pod)
     }
 
-    /// Fills in a missing machine ID, system UUID or boot ID. A node with its own IP address gets its machine ID and
-    /// boot ID from that address.
+    /// Fills in a missing machine ID, system UUID or boot ID. If the node has its own IP address, the two IDs are
+    /// derived from it.
     private mutating func completeIdentity(_ node: inout FakeAPIJSONValue) {
         let drawn = (machineID: random.uuid().filter { $0 != "-" }, systemUUID: random.uuid(), bootID: random.uuid())
         let address = node.internalAddress.flatMap { $0 == FakeAPIObject.sharedAddress ? nil : $0 }

@@ -36,8 +36,8 @@ struct FakeAPIHTTPTransport: Sendable {
 
     /// Wraps an accepted connection in async streams.
     ///
-    /// Call it just before serving, because only the serving code closes the streams. Otherwise a connection that
-    /// arrives during shutdown would stay open.
+    /// Only the code that serves a connection closes these streams. So call this just before serving, or a connection
+    /// could stay open after shutdown.
     private static func open(_ channel: any Channel) async throws -> Connection {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)

@@ -30,8 +30,8 @@ struct PodsLeftPendingCheck: PreflightCheck {
                 }
                 reportWaived(waived, on: node, down, except: reportedPods, into: &result)
                 reportedPods.formUnion(waived.map(\.id))
-                // If the orchestrator never moves pods, every pod is down with its node. In that case, warn only if the
-                // whole workload is down.
+                // Some orchestrators never move pods, so a pod is always down while its node is down. For them, warn
+                // only if the whole workload is down.
                 let unwaived = pods.filter { pod in
                     context.indexed.evictionResult[pod] == .moves
                         && (wording.movesPods || context.indexed.pod(pod).workload.map(down.contains) ?? true)
@@ -47,8 +47,8 @@ struct PodsLeftPendingCheck: PreflightCheck {
 
     /// Returns the workloads that are completely down while `pods` stay Pending.
     ///
-    /// - Parameter members: Single-pod workloads that replicate each other, such as database instances. They count only
-    ///   if all instances are down.
+    /// - Parameter members: Single-pod workloads that form one system, such as the instances of a database. They are
+    ///   returned only if all instances are down.
     private func workloadsDown(
         without pods: [Int],
         _ members: Set<WorkloadID>,
@@ -66,7 +66,8 @@ struct PodsLeftPendingCheck: PreflightCheck {
         return members.isEmpty ? down : down.subtracting(members.subtracting(replicatedWorkloadsDown(without: pods)))
     }
 
-    /// Returns the only pod of each single-replica workload, if that pod stays Pending until its own node is back.
+    /// Finds the single-replica workloads whose pod stays Pending until its node is back. Returns each workload with
+    /// that pod.
     private func singlePods(waitingIn waves: [DraftWave]) -> [WorkloadID: Int] {
         var pods: [WorkloadID: Int] = [:]
         for move in waves.lazy.flatMap(\.moves) where move.from == move.to && context.indexed.isSingleReplica(move.pod)
@@ -76,8 +77,8 @@ struct PodsLeftPendingCheck: PreflightCheck {
         return pods
     }
 
-    /// Returns the workloads that are completely down without `pods`. Workloads under one disruption limit, such as a
-    /// database's PDB, are judged together.
+    /// Returns the workloads that have no healthy pod left while `pods` are down. Workloads that share a PDB or other
+    /// limit count as one, like the parts of a database.
     private func replicatedWorkloadsDown(without pods: [Int]) -> Set<WorkloadID> {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods where context.indexed.pod(pod).isHealthy {
@@ -87,8 +88,8 @@ struct PodsLeftPendingCheck: PreflightCheck {
         return Set(emptied.values.joined().compactMap { context.indexed.pod($0).workload })
     }
 
-    /// Reports the pods that stay Pending with the user's permission. The `reportedPods` already have a finding, so the
-    /// outage is added to that finding.
+    /// Reports the pods that the user allows to stay Pending. For `reportedPods`, the outage is added to their existing
+    /// finding.
     private func reportWaived(
         _ pods: [Pod],
         on node: Int,
@@ -129,8 +130,8 @@ struct PodsLeftPendingCheck: PreflightCheck {
         let unschedulable = Set(end.unschedulablePods(of: node))
         let reasons = UnschedulableDiagnosis(context, node, pods.filter(unschedulable.contains), in: &end)
         return pods.map { pod in
-            // The pod would fit if it moved alone. So assume that its topology spread constraints, if any, keep it
-            // Pending.
+            // Some pods would fit if they moved alone. If such a pod has topology spread constraints, assume that they
+            // keep it Pending.
             let waitsForSpread = !unschedulable.contains(pod) && !end.relations.ruleSet(of: pod).spreads.isEmpty
             let reason =
                 (waitsForSpread ? reasons.reasons(of: pod, .topologySpread).first : nil)

@@ -33,8 +33,8 @@ struct SharedReadWriteOnceVolumeCheck: PreflightCheck {
 
     private func mayBeSeparated(_ pods: [Int], from node: Int) -> Bool {
         let targets = Set(pods.flatMap { context.indexed.nodeFilters.nodes(for: $0) }).subtracting([node])
-        // A pod with affinity to the others follows them to their node. So a split needs at least two pods without that
-        // affinity.
+        // The pods can end up on different nodes only if at least two of them choose a node freely. A pod with affinity
+        // to the others just follows them.
         return targets.count > 1 && pods.count { !hasAffinity(toOneOf: pods, pod: $0) } > 1
     }
 

@@ -53,8 +53,8 @@ extension WorkloadID {
         let owner = workload?.owner
         let acceptOutage: LocalizableMessage = "accept the outage, and choose a quiet time for it"
         let addReplica: LocalizableMessage = "accept the outage; if it can run twice, add a replica first"
-        // Do not suggest a second replica with the `Recreate` strategy, or if a pod owns the workload, as in a
-        // LeaderWorkerSet.
+        // Suggest no second replica in two cases: the workload uses the `Recreate` strategy, or its owner is a pod
+        // (LeaderWorkerSet).
         if owner?.kind == "Pod" || workload?.usesRecreateStrategy == true { return acceptOutage }
         if let owner { return "\(addReplica), in the \(owner.kind) \(owner.name) that manages the \(kind)" }
         // Do not suggest a second replica for a StatefulSet or a pod with an `emptyDir`. Each replica would have

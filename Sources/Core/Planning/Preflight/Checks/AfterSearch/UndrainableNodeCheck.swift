@@ -10,8 +10,8 @@ struct UndrainableNodeCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // Copies of the simulated cluster: `start` is before the first wave, `end` after the last. Each simulated drain
-        // below changes a copy, so later drains see its result.
+        // The simulated cluster before the first wave and after the last wave. The code below simulates more drains on
+        // these copies. Each drain sees the results of the earlier ones.
         var (start, end) = (search.start, search.end)
         let failedNodes = search.draft.unplanned.sorted()
         for node in failedNodes { result.obstacles += explainFailure(of: node, in: &end) }
@@ -25,8 +25,8 @@ struct UndrainableNodeCheck: PreflightCheck {
             result.obstacles += obstacles
         }
 
-        // Merge the result into a copy of the report. The merge applies the user's accepted findings, so the copy shows
-        // what still blocks.
+        // Find out which nodes are still blocked. Merging removes the blocks that the user has accepted, so merge into
+        // a copy of the report.
         var report = earlier
         report.merge(result, in: context)
         let rules = obstacleRulesByNode(in: report.findings)
@@ -43,8 +43,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         }
     }
 
-    /// Finds more scheduling rules that block the node, so the user sees all problems at once. Empty if a reported
-    /// problem is not a scheduling rule.
+    /// Finds further scheduling rules that block the node, so the user sees all problems at once. This works only if
+    /// all reported problems are scheduling rules; otherwise the result is empty.
     private func unreportedRules(
         on node: Int,
         reported rules: [Finding.Rule],
@@ -65,8 +65,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles(for: remaining.subtracting(ignored), on: node, in: &end)
     }
 
-    /// Reports the pods that fit on no other node, both before the first wave and after the last. Skips
-    /// `explainedPods`.
+    /// Reports the pods that fit on no other node, except `explainedPods`. The problem must exist both before the first
+    /// wave and after the last wave.
     private func unreportedPods(
         on node: Int,
         except explainedPods: Set<Int>,
@@ -80,8 +80,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles(forPods: atStart.filter(atEnd.contains), on: node, in: &end)
     }
 
-    /// Returns the unschedulable pods that block the drain. A pod does not block if it may stay Pending until its node
-    /// is back. Such pods are recorded in `state`.
+    /// Returns the unschedulable pods that block the drain. Some pods may stay Pending until their node is back. They
+    /// normally do not block, and are recorded in `state`.
     private func blockingPods(among unschedulable: [Int], of node: Int, in state: inout WaveSearchState) -> [Int] {
         let mayFitLater = state.podsLackingOnlyCapacity(among: unschedulable, of: node)
         let cannotReturn = podsThatCannotReturn(among: unschedulable, to: node, in: state)
@@ -94,8 +94,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         let blocking = unschedulable.filter {
             !waiting.contains($0) || reasonNotToWait($0, for: node, in: state) != nil
         }
-        // These pods might not block after all, so simulate the drain. A Pending pod blocks nothing if it is the last
-        // eviction under its PDB.
+        // A pod can stay Pending without blocking the drain, if it is its PDB's last eviction. Simulate the drain to
+        // find out.
         let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canDrain(node, ignoring: [])
         return canDrain ? [] : blocking
     }
@@ -179,16 +179,16 @@ struct UndrainableNodeCheck: PreflightCheck {
         )
     }
 
-    /// Explains why the pod cannot stay Pending until its own node is back. `why` is appended to the node's name:
-    /// `node-1, which stays cordoned`.
+    /// Explains why the pod cannot stay Pending until its own node is back. The returned `why` follows the node's name,
+    /// as in `node-1, which stays cordoned`.
     private func reasonNotToWait(_ pod: Int, for node: Int, in end: WaveSearchState) -> ReasonNotToWait? {
         guard context.mayWaitForNode(pod, for: node) else { return context.reasonNotToReturn(pod, to: node) }
         var reason: ReasonNotToWait?
         context.ledger.forEachLimit(of: pod) { limit in
             let podsDown = end.countLimitUsage(end.podsOnNode[node]).first { $0.limit == limit }?.evictions ?? 0
             let (budget, allowed) = (context.ledger.limits[limit], context.ledger.allowedOnNode(limit))
-            // Compute how many pods may be down at once. If the limit allows none now, another check reports that.
-            // Assume here that the user will fix it.
+            // The limit might allow no eviction right now. Another check reports that problem, so assume here that the
+            // user fixes it.
             let maxDown = allowed > 0 ? allowed : max(1, budget.expected - budget.desired)
             if podsDown <= maxDown || budget.toleratesNodeOutage { return }
             if case .component(let program)? = budget.operatorBlocker {
@@ -205,8 +205,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return reason
     }
 
-    /// Returns a blocking finding for each scheduling rule in `rules`. Each pod could move alone, but moving all the
-    /// node's pods breaks these rules.
+    /// Returns a blocking finding for each scheduling rule in `rules`. These rules let each pod move alone, but not all
+    /// pods of the node together.
     private func obstacles(
         for rules: SchedulingRuleOptionSet,
         on node: Int,
@@ -223,8 +223,8 @@ struct UndrainableNodeCheck: PreflightCheck {
         return obstacles
     }
 
-    /// Picks the pod that a finding about this rule names. Prefers a pod whose finding the user has not accepted yet,
-    /// because accepting it again would not help.
+    /// Picks the pod to name in a finding about `rule`. The user might already have accepted the finding for some pods.
+    /// Those come last, because accepting it again would not help.
     private func examplePod(for rule: Finding.Rule, on node: Int, in end: WaveSearchState) -> Int? {
         let all = end.podsOnNode[node]
         let pods =

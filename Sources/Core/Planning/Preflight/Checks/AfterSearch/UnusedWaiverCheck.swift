@@ -26,8 +26,8 @@ struct UnusedWaiverCheck: PreflightCheck {
         return result
     }
 
-    /// True if the run might still need this waiver (the user's acceptance of a finding). The run repeats the machine
-    /// checks and the etcd check.
+    /// A waiver is the user's acceptance of a finding. The run repeats the machine checks and the etcd check, so it
+    /// might need their waivers.
     private func mayApplyDuringRun(_ waiver: Waiver) -> Bool {
         guard context.waivers.moment < waiver.expires else { return false }
         return [.machineCheck, .machineUnknown].contains(waiver.rule)

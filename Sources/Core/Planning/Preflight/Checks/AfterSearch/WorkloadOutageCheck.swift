@@ -42,8 +42,9 @@ struct WorkloadOutageCheck: PreflightCheck {
         return result
     }
 
-    /// True if this many evictions might take down a whole workload, or break its quorum. `index` identifies the
-    /// disruption limit, such as a PDB, that covers the evicted pods.
+    /// True if the evictions might take down a whole workload, or break its quorum.
+    ///
+    /// - Parameter index: the PDB or other disruption limit of the evicted pods.
     private func mayCauseOutage(_ index: Int, _ evictions: Int) -> Bool {
         if context.ledger.perNodeLimits.contains(index) { return false }
         let limit = context.ledger.limits[index]
@@ -90,8 +91,8 @@ struct WorkloadOutageCheck: PreflightCheck {
         )
     }
 
-    /// Builds the text that explains why many pods of a workload may be evicted at once. The cause is a loose or
-    /// missing disruption limit, such as a PDB.
+    /// Returns a phrase that explains why many pods may be evicted at once. Either the workload has no disruption
+    /// limit, such as a PDB, or the user has overridden it. Otherwise the phrase is empty.
     private func cause(for limit: PDBOrDefaultBudget?) -> LocalizableMessage {
         guard let limit else { return ", as nothing limits how many leave at once" }
         return limit.allowedWithoutWaiver == nil ? "" : ", as the budget of \(limit.name) is waived"

@@ -40,8 +40,8 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         return result
     }
 
-    /// Blocks the node if etcd would lose its quorum without it. An etcd with one or two members is never reported,
-    /// because any maintenance breaks its quorum.
+    /// Blocks the node if its drain would break the etcd quorum. The check needs at least three members: with fewer,
+    /// every maintenance breaks the quorum.
     ///
     /// - Parameter outside: The number of voters on machines without a Node object.
     private func quorumObstacle(
@@ -127,7 +127,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
 
     /// Why the control-plane node is unavailable, for example NotReady. Nil if it is available.
     ///
-    /// Cordons of this run or of the plan's author do not count, because they end after the maintenance.
+    /// A cordon is ignored if this run or the plan's author has set it. Such a cordon ends after the maintenance.
     private func unavailability(of node: Node) -> UnavailableControlPlaneNode? {
         let isWaived = ActiveWaivers.externalRules.contains { context.waivers.waives($0, [node.name]) }
         if !node.ready {

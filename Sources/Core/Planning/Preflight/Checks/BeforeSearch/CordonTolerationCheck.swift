@@ -37,8 +37,8 @@ struct CordonTolerationCheck: PreflightCheck {
         return result
     }
 
-    /// Warns if too many pods on the node tolerate the cordon. After their eviction, all of them might return to the
-    /// cordoned node. The drain then fails if their PDB or other limit allows fewer unavailable pods.
+    /// Pods that tolerate the cordon might return to this node after their eviction. Warns if their PDB or other limit
+    /// does not let them all be down at once. The drain could then fail.
     private func checkBudgets(of tolerant: [Int], on node: Int, into result: inout PreflightCheckResult) {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in tolerant {

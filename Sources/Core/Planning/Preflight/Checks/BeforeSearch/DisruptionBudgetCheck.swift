@@ -47,8 +47,8 @@ struct DisruptionBudgetCheck: PreflightCheck {
         return result
     }
 
-    /// Returns, by node, the pods that a drain evicts but that are not recreated on another node. Their PDBs still
-    /// apply to the eviction.
+    /// Returns, for each node, the evicted pods that get no replacement on another node. Their PDBs still limit these
+    /// evictions.
     private func podsWithoutReplacement() -> [Int: [Int]] {
         var pods: [Int: [Int]] = [:]
         for index in cluster.podIndices(whereTemplate: { $0.drainBehavior == .leavesWithNode })

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Blocks a node with a pod of a Job that allows no further failure. An eviction counts as a failure.
+/// Blocks a drain that would make a Job fail. An eviction counts as a pod failure, and the Job might have no retries
+/// left.
 struct JobBackoffLimitCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

@@ -37,8 +37,8 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
             to: target.minor
         )
         let selectedServers = nodes.filter(context.indexed.servesAPI)
-        // API servers without a Node object cannot be blocked directly. Block all nodes instead, which also prevents
-        // their upgrade.
+        // Only nodes can be blocked, but the API servers might have no Node objects. Then block all nodes. That stops
+        // the upgrade of the API servers too.
         let affected = selectedServers.isEmpty && context.request.upgradesControllers ? nodes : selectedServers
         for concern in concerns {
             report(concern, on: affected, isShared: affected.count > 1, into: &result)
@@ -74,10 +74,10 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
         }
     }
 
-    /// Reports an `--emulated-version` flag that names the current version. After the upgrade, the API servers would
-    /// still emulate it, and the kubelets would be too new.
+    /// Reports API servers that have `--emulated-version` set to their current version. The flag would keep them at
+    /// that version after the upgrade. The upgraded kubelets would then be too new.
     ///
-    /// ``VersionSkewCheck`` reports flags that name an older version.
+    /// ``VersionSkewCheck`` handles flags with an older version.
     private func checkEmulationFlags(
         _ target: Version,
         on selectedServers: [Int],
@@ -128,7 +128,7 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
 
     /// Adds findings for a problem that a Kubernetes release causes. A serious problem blocks the `affected` nodes.
     ///
-    /// - Parameter isShared: If true, the advice is to accept the problem once for all nodes.
+    /// - Parameter isShared: If true, the advice suggests one `--waive` for all nodes, not one for each node.
     private func report(
         _ concern: UpgradeIssue,
         on affected: [Int],
@@ -143,8 +143,7 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
             stored: concern.message,
             naming: fact.affectsAllEtcdMembers ? [] : affected.map(nodeName)
         )
-        // Check whether the user has accepted the problem. If accepted in the test phase of a reversible upgrade, it
-        // stays accepted in the final phase.
+        // A problem that the user accepted for a `--trial` upgrade stays accepted when that upgrade is confirmed.
         let isWaived = affected.allSatisfy {
             context.waivers.matchingWaiver(for: rule, [fact.dashedName, nodeName($0)]) != nil
         }
@@ -222,7 +221,8 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
 }
 
 extension PlanRequest {
-    /// The Kubernetes version after the upgrade. Also set while a reversible upgrade is in its test phase.
+    /// The Kubernetes version after the upgrade. For the test phase of a reversible upgrade, this is the version under
+    /// test.
     fileprivate var targetRelease: Version? { targetVersion ?? (trialPhase?.kind == .trial ? trialPhase?.to : nil) }
 }
 

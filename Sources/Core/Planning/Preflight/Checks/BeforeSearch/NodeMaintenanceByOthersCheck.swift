@@ -11,8 +11,8 @@ struct NodeMaintenanceByOthersCheck: PreflightCheck {
             let node = context.indexed.node(index)
             let maintenance = context.externalMaintenance[node.name]
             let owner = context.waivers.ownCordon(of: node.name)?.cordonOwner
-            // The plan's author has cordoned this node. Add the usual blocking finding. The plan accepts it
-            // automatically, so the user sees only a warning.
+            // The plan's author has cordoned this node. Report the cordon like any other. It becomes a mere warning
+            // later, because a plan accepts its author's cordons.
             if let owner {
                 result.add(
                     DrainObstacle(

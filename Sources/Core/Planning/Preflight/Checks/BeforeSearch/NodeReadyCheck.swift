@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Blocks a NotReady node that should return to service. If the plan removes the node, only warns that its pods might
-/// never terminate.
+/// Blocks the drain of a NotReady node. A plan that removes the node gets only a warning: its pods might never
+/// terminate.
 struct NodeReadyCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

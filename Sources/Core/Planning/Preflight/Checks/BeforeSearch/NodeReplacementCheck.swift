@@ -28,8 +28,8 @@ struct NodeReplacementCheck: PreflightCheck {
                 )
             }
         } else if let evicted = cluster.podsEvictedByTaints(from: replacement).first {
-            // Block the drain, because a `NoExecute` taint copied to the new node would evict a pod there, ignoring
-            // PDBs.
+            // The new node would get a `NoExecute` taint from the old node. That taint would evict one of its pods and
+            // ignore PDBs. So block the drain.
             for node in nodes {
                 result.add(
                     DrainObstacle(

@@ -1,7 +1,6 @@
 import ClusterModel
 
-/// Removes from the plan the selected nodes that run Windows or already have the target version. Reports a finding if
-/// no node is left.
+/// Leaves Windows nodes and already upgraded nodes out of the plan. Reports a finding if no node is left.
 struct NodeSelectionCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]

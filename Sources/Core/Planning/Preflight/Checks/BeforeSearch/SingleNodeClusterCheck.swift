@@ -11,8 +11,8 @@ struct SingleNodeClusterCheck: PreflightCheck {
         var result = PreflightCheckResult()
         guard cluster.onlyNode != nil, let node = nodes.first else { return result }
         result.obstacles = context.ledger.limits.compactMap { obstacle(for: $0, on: node) }
-        // Report each pod only once, even if it serves many webhooks. Skip `soleNodeWebhookPods`, because
-        // `UnschedulablePodCheck` reports them.
+        // A pod can serve many webhooks, but is reported only once. `UnschedulablePodCheck` already reports the pods in
+        // `soleNodeWebhookPods`.
         var reported = context.indexed.soleNodeWebhookPods
         for webhook in cluster.webhooks {
             guard let obstacle = obstacle(for: webhook, on: node), let pod = obstacle.pod else { continue }

@@ -64,8 +64,8 @@ struct SlowShutdownCheck: PreflightCheck {
 
     /// True if the replacement pod starts while the old pod is still terminating.
     ///
-    /// A long grace period then only gives open connections time to close, and the pod might end sooner. The OpenShift
-    /// router is an example.
+    /// Such a pod, like the OpenShift router, uses a long grace period only to let connections close. It often does not
+    /// need the whole period.
     private func isReplacedMeanwhile(_ pod: Pod) -> Bool {
         pod.owner?.replacesAtOnce == true && cluster.volumes(of: pod).allSatisfy { !$0.attachesToOneNode }
     }
@@ -83,10 +83,10 @@ struct SlowShutdownCheck: PreflightCheck {
         )
     }
 
-    /// Blocks the node if its pods stop one after another, and together exceed the drain timeout.
+    /// Blocks the node if its pods' grace periods add up to more than the drain timeout.
     ///
-    /// This affects pods with fixed names, as in a StatefulSet. The replacement starts only after the old pod has
-    /// terminated. The next eviction must wait for that, so the grace periods add up.
+    /// They add up for pods with fixed names, as in a StatefulSet. A replacement starts only after the old pod has
+    /// terminated. The next eviction waits for that replacement.
     private func obstacles(forSequentialPods pods: [Int], on node: Int) -> [DrainObstacle] {
         var podsByLimit: [Int: [Int]] = [:]
         for pod in pods { context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) } }

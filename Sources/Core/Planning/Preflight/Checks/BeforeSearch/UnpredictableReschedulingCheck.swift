@@ -10,8 +10,7 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         var pods: [EvictionRisk: [Int]] = [:]
-        // Group the pods by risk and node in advance. This is faster, because one risk, such as a quota, can affect all
-        // pods.
+        // Also index the pods by node, for speed. One risk, such as a quota, can affect every pod in the cluster.
         var podsByNode: [EvictionRisk: [Int: [Int]]] = [:]
         let risks = EvictionRiskFinder(cluster)
         for node in nodes {
@@ -150,7 +149,8 @@ extension EvictionRisk {
     /// because users cannot check the rules of that scheduler.
     fileprivate var severity: Finding.Severity { self == .scheduler(EvictionRisk.gkeScheduler) ? .note : .warning }
 
-    /// The object names that the user can type to accept this risk for the pod. Empty if it cannot be accepted.
+    /// The user can accept this risk by naming one of these, such as the pod or its scheduler. Empty if the risk cannot
+    /// be accepted.
     fileprivate func subjects(of pod: Pod, on node: String) -> [String] {
         switch self {
         case .unknownField(let name), .gate(let name), .scheduler(let name): [name] + pod.waiverSubjects

@@ -8,8 +8,8 @@ struct UnschedulablePodCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        // Caches the first node that could hold a pod if it were empty. Pods of one class have equal requests and node
-        // requirements.
+        // Pods with equal requests and node requirements form a class. For each class, cache the first node with room
+        // for such a pod. The node's current pods are ignored.
         var fittingNodeByPodClass: [Int32: Int?] = [:]
         for node in nodes {
             for pod in context.indexed.evictablePods[node]

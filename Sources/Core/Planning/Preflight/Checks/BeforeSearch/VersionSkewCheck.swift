@@ -246,8 +246,8 @@ struct VersionSkewCheck: PreflightCheck {
         return "upgrade the control plane \(toMinor), or choose its nodes too"
     }
 
-    /// Returns the versions of the API servers, except those in `upgraded`. If the plan upgrades none, the cluster's
-    /// `serverVersion` is included too.
+    /// Returns the versions of the API servers that are not in `upgraded`. Also returns `cluster.serverVersion` if the
+    /// plan upgrades no API server.
     private func serverVersions(except upgraded: Set<Int>) -> [Version] {
         let members = cluster.nodes.indices.filter { context.indexed.servesAPI($0) && !upgraded.contains($0) }
         let reported = upgraded.isEmpty && !context.request.upgradesControllers ? cluster.serverVersion : nil

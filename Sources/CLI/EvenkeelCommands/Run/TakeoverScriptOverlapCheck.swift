@@ -6,13 +6,14 @@ import Support
 
 /// Checks that the old computer has finished its script before this computer takes over the run. Otherwise a step could
 /// run twice at the same time.
-struct PreviousRunnerScriptFinishedCheck {
+struct TakeoverScriptOverlapCheck {
     let plan: Plan
     let state: RunStateStoredInCluster
 
-    /// Throws while a script might still be running on the old computer, unless the user confirms that it has ended.
+    /// Throws if a script might still be running on the computer that executed the run before. The user can instead
+    /// confirm that the script has ended.
     ///
-    /// The same account on the same computer does not wait, because a lock file serialises its scripts.
+    /// The same account on the same computer skips this check. A lock file keeps its scripts from overlapping.
     func requireEndOfOldScripts(on backend: any ClusterBackend, at now: Instant) async throws {
         guard state.user != CurrentUser.name, try LocallyExecutedPlaybookSteps(of: plan.playbook) != nil,
             let step = try StepLeftOnPreviousWorkstation.last(in: state, of: plan, lock: try await backend.lock()),
