@@ -99,8 +99,8 @@ struct RunHistoryAcrossComputers {
     /// The ID of the `RunPeriodOnOneComputer` of the last computer that executed the run.
     private(set) var lastOwnershipID: String?
 
-    /// The time of one computer's last journal entry. A computer copies the old entries when it takes a run over.
-    /// `wroteNewEntries` is true if it also added its own.
+    /// The time of the last entry in one computer's journal. `wroteNewEntries` is false if the computer has only copied
+    /// entries during a takeover.
     private struct LastJournalEntry {
         var time: Int64
         var wroteNewEntries: Bool

@@ -16,7 +16,7 @@ struct PlaybookShowCommand: AsyncParsableCommand {
     @Argument(help: "The playbook: a file, or a built-in name.", completion: .file())
     var file: String
 
-    @Option(help: "Only this kind of node: firstControlPlane, controlPlane or worker.")
+    @Option(help: "Only the steps for this kind of node, or for this kind of machine.")
     var role: PlaybookNodeRole?
 
     @Flag(help: "Show the scripts too.")

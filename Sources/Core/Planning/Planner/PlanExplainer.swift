@@ -5,8 +5,7 @@ package import ClusterModel
 package struct PlanExplainer: Sendable {
     private let plan: Plan
     private let cluster: Cluster
-    /// The maximum number of extra planning attempts, because each needs a new search. An attempt computes the cost of
-    /// draining the node in an earlier wave.
+    /// Each "why not earlier?" answer needs a new search, which is slow. This is the maximum number of such searches.
     private let maxReplans = 12
 
     package init(_ plan: Plan, on cluster: Cluster) {

@@ -124,7 +124,8 @@ package struct SinglePassWavePlanner: Sendable {
     private func drainTask(for nodes: [Int], _ indexed: IndexedCluster) -> WaveSearchInput {
         let nodes = nodes.sorted()
         let members = nodes.filter(indexed.isControlPlane)
-        // Nodes with a database primary go last, so that the primary fails over to a pod that has already moved.
+        // A control-plane node might also run the primary pod of a database, such as PostgreSQL. Such a node goes last,
+        // so that the primary fails over only once.
         let controlPlane =
             members.filter { !indexed.primaryNodes.contains($0) } + members.filter { indexed.primaryNodes.contains($0) }
         return WaveSearchInput(

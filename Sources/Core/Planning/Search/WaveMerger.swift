@@ -88,8 +88,8 @@ struct WaveMerger {
         return best.wave
     }
 
-    /// True if more pods move twice in the merged `wave` than in two separate waves. The separate waves are first
-    /// `others`, then `part`.
+    /// True if a merge makes more pods move twice. `wave` is the merged wave. Without the merge, `others` is drained
+    /// first, and then `part`.
     private func causesMoreDoubleMoves(
         _ wave: DraftWave,
         _ end: WaveSearchState,

@@ -35,7 +35,8 @@ package enum EtcdGatewayClient {
 
     /// Returns the first URL of `member` that is reachable from the node `target`, or nil.
     ///
-    /// Also tries peer URLs, because k0s serves clients only on loopback (k0s, pkg/component/controller/etcd.go).
+    /// A peer URL also shows that the member is alive. With k0s, no other URL is reachable from another machine (k0s,
+    /// pkg/component/controller/etcd.go).
     ///
     /// - Throws: `UserError` if the check could not run.
     package static func answeringAddress(

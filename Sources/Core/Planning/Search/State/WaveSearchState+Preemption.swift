@@ -18,7 +18,7 @@ extension WaveSearchState {
 
     /// Predicts where the scheduler would preempt other pods to make room for `pod`. Nil if preemption would not help.
     ///
-    /// - Parameter pod: A pod of the current wave. The plan leaves it Pending until its node is back.
+    /// - Parameter pod: An evicted pod of the current wave that fits on no other node.
     mutating func preemption(for pod: Int) -> Preemption? {
         let waiting = countLimitUsage(wave.pods.filter { target[$0] == nodeOfPod[$0] })
         let pendingPodsByLimit = Dictionary(uniqueKeysWithValues: waiting.map { ($0.limit, $0.evictions) })
