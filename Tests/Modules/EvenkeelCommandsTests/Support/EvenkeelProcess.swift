@@ -110,7 +110,7 @@ struct EvenkeelProcess: Sendable {
 
     private var environment: Environment {
         let usual: [Environment.Key: String] = [
-            "HOME": "/nonexistent", "KUBECONFIG": "/nonexistent/kubeconfig", "XDG_STATE_HOME": "\(folder)/state",
+            "HOME": "\(folder)/home", "KUBECONFIG": "/nonexistent/kubeconfig", "XDG_STATE_HOME": "\(folder)/state",
             "NO_COLOR": "1", "PATH": "/usr/bin:/bin", "TMPDIR": NSTemporaryDirectory(), "USER": "ops",
         ]
         return .custom(usual.merging(variables) { $1 })
