@@ -84,11 +84,16 @@ extension ClusterOptions {
         }
     }
 
-    private func localKubeconfig(_ settings: Settings) throws -> (config: Kubeconfig, path: String) {
+    /// The local kubeconfig that the options, the settings or `$KUBECONFIG` name. Nil if the default file applies.
+    func namedKubeconfig(_ settings: Settings) -> String? {
         let environment = ProcessInfo.processInfo.environment["KUBECONFIG"]
         // With `kubernetes.via` (SSH), `kubernetes.kubeconfig` names a file on the node, not a local file.
         let own = settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil
-        let path = kubeconfig ?? own ?? environment ?? HomeFolder.path + "/.kube/config"
+        return kubeconfig ?? own ?? environment
+    }
+
+    private func localKubeconfig(_ settings: Settings) throws -> (config: Kubeconfig, path: String) {
+        let path = namedKubeconfig(settings) ?? HomeFolder.path + "/.kube/config"
         let config =
             try inCluster(unless: path) ?? Kubeconfig.load(path: path, context: context ?? settings.kubernetes.context)
         return (config, path)

@@ -13,13 +13,9 @@ extension SSHAccessResolver {
         )
         let ask: @Sendable (String) throws -> String = { try SecretPrompt.ask($0) }
         try self.init(settings, flags, ask: SecretPrompt.canAsk ? ask : nil, note: Console.printNote)
-        // Ignore the kubeconfig in the settings if `kubernetes.via` is set. That file is on a node, not on this
-        // computer.
-        let kubeconfig =
-            clusterOptions.kubeconfig ?? (settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil)
         let context = clusterOptions.context ?? settings.kubernetes.context
         // The scripts have another working folder, so they need absolute paths.
-        let files = (kubeconfig ?? ProcessInfo.processInfo.environment["KUBECONFIG"])?.split(separator: ":")
+        let files = clusterOptions.namedKubeconfig(settings)?.split(separator: ":")
         clusterVariables["KUBECONFIG"] = files?.map { URL(fileURLWithPath: String($0)).path }.joined(separator: ":")
         (clusterVariables["KUBE_CONTEXT"], clusterVariables["HELM_KUBECONTEXT"]) = (context, context)
     }
