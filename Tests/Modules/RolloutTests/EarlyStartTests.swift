@@ -44,6 +44,17 @@ struct EarlyStartTests {
         #expect(machine.handle(.noEarlyStart) == [.record(.waveFinished(wave: 1))])
     }
 
+    @Test func `a slow node does not become the first worker, for which all others wait`() {
+        let seconds = ["a": 60, "b": 60, "c": 60, "d": 600]
+        var machine = ready {
+            ($0.startsWithOneNode, $0.expected.maintenanceByNode) = (true, seconds.mapValues { .seconds($0) })
+        }
+        machine.nodes[0].labels["node-role.kubernetes.io/control-plane"] = ""
+        machine.observe()
+        machine.admit(1)
+        #expect(machine.record(.maintained()) == [.record(.waveFinished(wave: 1))])
+    }
+
     @Test func `early starts stop once a workload is degraded for longer than the recovery timeout`() {
         var machine = ready { $0.timeouts.recover = .seconds(600) }
         machine.admit(1)
