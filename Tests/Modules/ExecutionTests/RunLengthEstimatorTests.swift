@@ -16,7 +16,12 @@ struct RunLengthEstimatorTests {
         ("proxy", "DaemonSet", PodTiming(setup: 1, start: 0)),
     ]
 
-    private func cluster(kernel: String = "7.3.0-host", cores: Int64 = 2, web: PodTiming? = nil) -> Cluster {
+    private func cluster(
+        kernel: String = "7.3.0-host",
+        cores: Int64 = 2,
+        web: PodTiming? = nil,
+        namespace: String = "shop"
+    ) -> Cluster {
         let nodes = Self.workers.map { name in
             var node = Node(name: name, allocatable: .zero)
             node.allocatable.cpu = cores * 1000
@@ -27,13 +32,13 @@ struct RunLengthEstimatorTests {
         for workload in Self.workloads {
             for (index, node) in Self.workers.enumerated() {
                 var pod = Pod(
-                    id: PodID(namespace: "shop", name: "\(workload.name)-\(index)"),
+                    id: PodID(namespace: namespace, name: "\(workload.name)-\(index)"),
                     phase: .running,
                     ready: true
                 )
                 pod.node = node
                 pod.owner = OwnerReference(kind: workload.kind, name: workload.name)
-                pod.workload = WorkloadID(kind: workload.kind, namespace: "shop", name: workload.name)
+                pod.workload = WorkloadID(kind: workload.kind, namespace: namespace, name: workload.name)
                 pods.append(pod)
                 timings.add(workload.name == "web" ? web ?? workload.timing : workload.timing, of: pod)
             }
@@ -71,6 +76,15 @@ struct RunLengthEstimatorTests {
 
     private func playbook(_ steps: PlaybookStep...) -> Playbook {
         Playbook(name: "test", stages: [RoleSpecificPlaybookSteps(steps: steps)])
+    }
+
+    @Test(arguments: [("shop", true), ("kube-system", false)])
+    func `a slow first start counts, unless the pod belongs to the installation`(namespace: String, counts: Bool) {
+        let ranges = [15.0, 90].map { start in
+            let cluster = cluster(web: PodTiming(setup: 1, start: start, stop: 3), namespace: namespace)
+            return estimate(playbook(PlaybookStep(name: "patch", run: "true")), in: cluster).range
+        }
+        #expect((ranges[0] != ranges[1]) == counts)
     }
 
     private var rebooting: Playbook { playbook(PlaybookStep(name: "reboot", reboot: true)) }

@@ -88,7 +88,9 @@ struct PodMoveTimes {
         // The first start often waited for an image or a node. Only the attachment of volumes takes as long again.
         let longestSetup = pod.claims.isEmpty ? max(sandboxStart, min(daemonStart ?? 0, 30)) : 60
         let setup = max(1, min(timing?.setup ?? sandboxStart, longestSetup))
-        return setup + (timing?.start ?? usualStart ?? Self.assumedStart)
+        let start = timing?.start ?? usualStart ?? Self.assumedStart
+        // An installer creates pods such as CoreDNS before the network of Services works, so their first start is slow.
+        return setup + (pod.id.namespace == "kube-system" ? min(start, Self.assumedStart) : start)
     }
 
     private func stop(of pod: Pod) -> Double {
