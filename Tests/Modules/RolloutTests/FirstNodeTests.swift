@@ -114,6 +114,60 @@ struct FirstNodeTests {
         #expect(effects == next.map { .step(0, on: $0) })
     }
 
+    @Test func `after a node that needed no change, the other nodes are drained together`() {
+        var machine = StateMachineHarness(
+            [["a", "b", "c"]],
+            pods: [.named("p", on: "b"), .named("r", on: "c", of: Self.cart)]
+        ) { ($0.startsWithOneNode, $0.defaultBudget) = (true, nil) }.begun()
+        machine.replay([.cordoned(node: "b"), .cordoned(node: "c")] + .emptied("a"))
+        #expect(machine.observe() == [.step(0)])
+        let finished = RunEvent.stepFinished(node: "a", step: 0, report: .init(name: "patch", outcome: .alreadyDone))
+        #expect(machine.record(finished, .verified(node: "a"), .uncordoned(node: "a")).evictedPods == ["p", "r"])
+    }
+
+    /// The registry `s` can run only on `b`. The node that is not slow goes first.
+    private func withRegistryOnB(slowNode: String) -> StateMachineHarness {
+        let registry = WorkloadID.shop("Deployment", "registry")
+        var machine = StateMachineHarness(
+            [["a", "b"]],
+            pods: [.named("p", on: "a"), .named("s", on: "b", of: registry)]
+        ) {
+            ($0.startsWithOneNode, $0.defaultBudget, $0.timeouts.drain) = (true, nil, .seconds(300))
+            $0.expected.lastBootByNode = ["a": .seconds(9), "b": .seconds(9), "c": .seconds(9)]
+            $0.expected.lastBootByNode[slowNode] = .seconds(90)
+        }
+        machine.sharedServices = SharedServices([SharedService(.registry, servers: [registry], users: [Self.cart])])
+        machine.observe()
+        machine.replay([.waveAdmitted(wave: 1, healthy: [WorkloadHealth(workload: registry, healthy: 1, waiting: 1)])])
+        return machine
+    }
+
+    @Test func `a registry that can run only on its node stays there until the first node is back`() {
+        var machine = withRegistryOnB(slowNode: "b")
+        #expect(machine.record(Self.cordons).evictedPods == ["p"])
+        machine.record(.evicted("p"))
+        #expect(machine.observe(after: .seconds(61)).isEmpty)
+        #expect(machine.stateMachine.waitDescription(of: "b")?.reason == "a goes first, to test the playbook")
+        machine.replay([.gone("p"), .drained(node: "a")])
+        machine.pods[0] = .named("q", on: "c")
+        #expect(machine.observe() == [.step(0)])
+        #expect(machine.observe(after: .seconds(500)).isEmpty)
+        #expect(machine.record(Self.returnOfA).evictedPods == ["s"])
+    }
+
+    @Test func `a first node that has evicted its registry keeps its place, also if another node is empty sooner`() {
+        var machine = withRegistryOnB(slowNode: "a")
+        #expect(machine.record(Self.cordons).evictedPods == ["s"])
+        machine.record(.evicted("s", from: "b"))
+        #expect(machine.observe(after: .seconds(61)).evictedPods == ["p"])
+        machine.replay(Self.drainOfA)
+        machine.pods[0] = .named("q", on: "c")
+        #expect(machine.observe().isEmpty)
+        machine.replay([.gone("s", from: "b"), .drained(node: "b")])
+        machine.pods.removeLast()
+        #expect(machine.observe() == [.step(0, on: "b")])
+    }
+
     @Test(arguments: [(false, ["b", "c"]), (true, ["b"])])
     func `a control-plane node does not test the playbook for the workers`(isControlPlane: Bool, next: [String]) {
         var machine = StateMachineHarness([["a"], ["b", "c"]]) { $0.startsWithOneNode = true }

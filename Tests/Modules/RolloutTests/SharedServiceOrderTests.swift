@@ -142,9 +142,3 @@ struct SharedServiceOrderTests {
         #expect(machine.record(.admitted(2)).earlyStartCandidates == [["c"]])
     }
 }
-
-extension [RunEffect] {
-    fileprivate var evictedPods: [String] {
-        compactMap { if case .evict(_, let pod, _) = $0 { pod.name } else { nil } }.sorted()
-    }
-}

@@ -194,3 +194,9 @@ extension [RunEffect] {
         compactMap { if case .validateEarlyStart(let nodes, _) = $0 { nodes } else { nil } }
     }
 }
+
+extension [RunEffect] {
+    var evictedPods: [String] {
+        compactMap { if case .evict(_, let pod, _) = $0 { pod.name } else { nil } }.sorted()
+    }
+}

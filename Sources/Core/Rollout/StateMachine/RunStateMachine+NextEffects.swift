@@ -257,7 +257,9 @@ extension RunStateMachine {
         if context.blocksEvictions || nodesKeepingPods.contains(node) { return [] }
         let running = evictable.filter { !$0.terminating }
         let free = podsFreeOfSharedServices(running, progress, context.cluster, &context.serverPods)
-        let movable = free.filter { siblingWithoutImage(of: $0, context.cluster) == nil }
+        let movable = free.filter {
+            siblingWithoutImage(of: $0, context.cluster) == nil && !staysForFirstNode($0, context.cluster)
+        }
         return evictions(of: movable, on: node, progress, &context)
     }
 
