@@ -51,6 +51,20 @@ struct PodStartCheckTests {
         #expect(machine.record(.podStarted(node: "a", pod: nil)) == [.record(.verified(node: "a"))])
     }
 
+    @Test(arguments: [true, false])
+    func `the probe pod does not wait for the kubelet's report, if the node has rebooted`(hasRebooted: Bool) {
+        var machine = StateMachineHarness { $0.podCheck = PodStartCheckOptions(notReadyDelay: .seconds(60)) }
+            .begun(.emptied()) { $0.nodes[0].ready = false }
+        var report = PlaybookStepResult(name: "patch", outcome: .done)
+        report.bootID = hasRebooted ? "new" : nil
+        let effects = machine.record(.stepFinished(node: "a", step: 0, report: report))
+        #expect(effects == (hasRebooted ? [.runProbePod(node: "a")] : []))
+        #expect(machine.stateMachine.waitBesideProbe(on: "a") == .kubelet)
+        (machine.nodes[0].ready, machine.nodes[0].bootID) = (true, "new")
+        #expect(machine.observe() == (hasRebooted ? [] : [.runProbePod(node: "a")]))
+        #expect(machine.stateMachine.waitBesideProbe(on: "a") == nil)
+    }
+
     @Test func `a node whose probe pod does not start fails with the cause, and stays cordoned`() {
         var machine = maintained()
         machine.observe()

@@ -463,6 +463,9 @@ extension RunStateMachine {
         switch uncordonBlocker(of: node, cluster) {
         case nil: return [.record(.verified(node: node))]
         case .probePodNotStarted: return wantsProbe(on: node) ? [.runProbePod(node: node)] : []
+        case .notReady, .noReportSinceReboot, .missingComponent:
+            // After a reboot, the probe pod can start while the node waits for its kubelet and its DaemonSet pods.
+            return wantsProbe(on: node) && nodes[node]?.lastReboot != nil ? [.runProbePod(node: node)] : []
         default: return []
         }
     }

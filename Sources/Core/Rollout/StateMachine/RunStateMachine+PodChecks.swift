@@ -26,6 +26,24 @@ extension RunStateMachine {
         return progress.phase == .verifying || progress.phase == .failed && progress.isUntouched
     }
 
+    /// What a node still waits for, beside its probe pod.
+    package enum WaitBesideProbe: Sendable {
+        case kubelet
+        /// The kubelet is Ready, but DaemonSet pods or other parts of the node are missing.
+        case otherChecks
+    }
+
+    /// Nil if only the result of the probe pod is missing.
+    package func waitBesideProbe(on node: String) -> WaitBesideProbe? {
+        guard nodes[node]?.phase == .verifying, !isAborting else { return nil }
+        guard let cluster else { return .kubelet }
+        return switch uncordonBlocker(of: node, cluster) {
+        case nil, .probePodNotStarted, .staleReady: nil
+        case .gone, .notReady, .noReportSinceReboot: .kubelet
+        case .missingComponent, .outdatedAPIServer, .oldKubelet: .otherChecks
+        }
+    }
+
     /// Records the first regular pod that starts on a maintained node. If Evenkeel could not create its test pod, this
     /// shows that the node works.
     func firstPodStartEffects(_ cluster: WatchedClusterCache) -> [RunEffect] {

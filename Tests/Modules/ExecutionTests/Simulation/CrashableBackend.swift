@@ -309,7 +309,9 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             }
         }
         try await time.sleep(until: time.now + .seconds(15))
-        return PlaybookStepResult(name: step.name, outcome: .done)
+        var result = PlaybookStepResult(name: step.name, outcome: .done)
+        result.bootID = shared.state.withLock { $0.hosts[node].map { "\($0.boot)" } }
+        return result
     }
 
     // MARK: Journal

@@ -27,6 +27,7 @@ struct RunSimulation {
     let externallyCordoned: Set<String>
     var gates: (any HealthGateChecker)?
     var quorum: (any QuorumChecker)?
+    var probePods: (any ProbePodAPI)?
     /// The steps of the machines that are no Nodes, by machine name.
     var machineJobs: [String: NodePlaybookSteps] = [:]
     /// Lets a test run the steps of such machines.
@@ -170,6 +171,7 @@ struct RunSimulation {
             store: storesStateInCluster ? ports : nil,
             gates: gates,
             quorum: quorum,
+            probePods: probePods,
             report: report
         )
     }
