@@ -9,6 +9,7 @@ import time
 import traceback
 from collections.abc import Iterator, Sequence
 from pathlib import Path
+from typing import NamedTuple
 
 from benchmark_cluster import BAD_PATCH, prepare
 from benchmark_contenders import CONTENDERS, REBOOT, Contender, Task
@@ -18,6 +19,13 @@ from cases import OLD
 from cluster import PROJECT, Cluster, Shape, lab_folder
 from e2e import reserved_lab
 from evenkeel import RIGHTS, Evenkeel
+
+
+class ScheduledTrial(NamedTuple):
+    name: str
+    contender: Contender
+    step: str
+    round_number: int
 
 
 def log(text: str) -> None:
@@ -31,7 +39,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--contenders", nargs="+", choices=names, default=defaults, help="the tools to compare")
     parser.add_argument("--rounds", type=int, default=3, help="how often each tool reboots all workers")
     parser.add_argument("--bad-patches", type=int, default=1, help="how often each tool applies the bad patch")
-    parser.add_argument("--workers", type=int, default=4, help="the number of workers, from 2 to 19")
+    parser.add_argument("--workers", type=int, default=6, help="the number of workers, from 2 to 19")
     parser.add_argument("--limit", type=int, default=2, help="how many workers may be out at once")
     options = parser.parse_args()
     if not 1 <= options.limit < options.workers <= 19:
@@ -41,13 +49,13 @@ def parse_options() -> argparse.Namespace:
     return options
 
 
-def schedule(contenders: Sequence[Contender], rounds: int, bad_patches: int) -> Iterator[tuple[str, Contender, str]]:
-    """Yields each trial's name, contender and step. Each round begins with another contender."""
+def schedule(contenders: Sequence[Contender], rounds: int, bad_patches: int) -> Iterator[ScheduledTrial]:
+    """Each round begins with another contender."""
     for kind, count, step in (("reboot", rounds, REBOOT), ("bad-patch", bad_patches, BAD_PATCH.script)):
         for index in range(count):
             first = index % len(contenders)
             for contender in (*contenders[first:], *contenders[:first]):
-                yield f"{kind}-{index + 1}-{contender.name}", contender, step
+                yield ScheduledTrial(f"{kind}-{index + 1}-{contender.name}", contender, step, index + 1)
 
 
 def start_cluster(cluster: Cluster, program: Path) -> Evenkeel:
@@ -76,11 +84,11 @@ def run_trials(options: argparse.Namespace, program: Path, folder: Path) -> Resu
     cluster = Cluster(Shape(1, options.workers, (OLD,), has_audit_log=True), folder)
     evenkeel: Evenkeel | None = start_cluster(cluster, program)
     results = Results(read_setting(cluster, program, options.limit), folder)
-    for name, contender, step in schedule(contenders, options.rounds, options.bad_patches):
+    for name, contender, step, round_number in schedule(contenders, options.rounds, options.bad_patches):
         evenkeel = evenkeel or start_cluster(cluster, program)
         logs = folder / name
         try:
-            trial = run_trial(contender, Task(cluster, evenkeel, options.limit, step, logs))
+            trial = run_trial(contender, Task(cluster, evenkeel, options.limit, step, logs), round_number)
         except Exception as error:  # noqa: BLE001 - Any error fails this trial only, and the next gets a new cluster.
             (logs / "failure.log").write_text(traceback.format_exc())
             log(f"{name} FAILED: {error}")

@@ -1,6 +1,7 @@
 """Prepares the cluster of the benchmark, and gives it the same state before each trial."""
 
 import json
+import random
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from itertools import cycle
@@ -14,14 +15,24 @@ from cluster import Cluster, wait_until
 SLOW_NODE = "worker-2"
 SLOW_NODE_SECONDS = 10
 BAD_PATCH = DAMAGES["network"]
-# The replicas of workloads.sh.
-REPLICAS = {"web": 3, "db": 2, "cart": 2, "solo": 1}
+WORKLOAD_KINDS = {"web": "deployment", "db": "statefulset", "cart": "deployment", "solo": "deployment"}
+
+# The nodes of each workload's pods.
+Placement = dict[str, list[str]]
+
+
+def replicas(cluster: Cluster) -> dict[str, int]:
+    """About two pods for each worker."""
+    workers = len(cluster.workers)
+    return {"web": max(2, workers - 1), "db": max(2, workers // 2), "cart": max(2, workers // 2), "solo": 1}
 
 
 def prepare(cluster: Cluster) -> None:
     # CoreDNS stays on the control plane, so that the workers have only the pods that the client observes.
     patch = {"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/hostname": "cp-1"}}}}}
     cluster.kubectl("patch", "deployment", "coredns", "--namespace", "kube-system", "--patch", json.dumps(patch))
+    for name, count in replicas(cluster).items():
+        cluster.kubectl("scale", WORKLOAD_KINDS[name], name, "--namespace", "shop", "--replicas", str(count))
     old_boots = boot_ids(cluster)
     with ThreadPoolExecutor() as pool:
         list(pool.map(partial(prepare_worker, cluster), cluster.workers))
@@ -40,13 +51,25 @@ def prepare_worker(cluster: Cluster, node: str) -> None:
     cluster.attempt("ssh", "-F", str(cluster.folder / "ssh_config"), node, "systemctl reboot")
 
 
-def starting_placement(cluster: Cluster) -> dict[str, list[str]]:
-    """The nodes of each workload. The pods go to the workers in turn, a rule that favours no contender."""
-    workers = cycle(cluster.workers)
-    return {name: sorted(next(workers) for _ in range(count)) for name, count in REPLICAS.items()}
+def starting_placement(cluster: Cluster, round_number: int) -> Placement:
+    """In the first round, the pods go to the workers in turn. Later rounds are random, with their number as the seed.
+
+    No two pods of a workload share a node, as the scheduler prefers it.
+    """
+    if round_number == 1:
+        workers = cycle(cluster.workers)
+        return {name: sorted(next(workers) for _ in range(count)) for name, count in replicas(cluster).items()}
+    generator = random.Random(round_number)
+    return {name: sorted(generator.sample(cluster.workers, count)) for name, count in replicas(cluster).items()}
 
 
-def restore_placement(cluster: Cluster) -> None:
+def fewest_evictions(cluster: Cluster, placement: Placement) -> int:
+    """Every pod moves once. The pods of the first node move twice, because no other node is done yet."""
+    nodes = [node for nodes in placement.values() for node in nodes]
+    return len(nodes) + min(map(nodes.count, cluster.workers))
+
+
+def restore_placement(cluster: Cluster, placement: Placement) -> None:
     """Binds new pods to their nodes while all workers are cordoned, so the pods need no rule about their place."""
 
     def pods() -> list[Any]:
@@ -69,15 +92,15 @@ def restore_placement(cluster: Cluster) -> None:
         return not any(free.values())
 
     cluster.kubectl("cordon", *cluster.workers)
-    free = starting_placement(cluster)
+    free = {name: list(nodes) for name, nodes in placement.items()}
     cluster.kubectl("delete", "pods", "--all", "--namespace", "shop", "--force", "--grace-period=0")
     wait_until("all pods have their node", bind_pending_pods)
     cluster.kubectl("uncordon", *cluster.workers)
     cluster.wait_until_healthy()
 
     placed = pods()
-    actual = {name: sorted(pod["spec"]["nodeName"] for pod in placed if workload(pod) == name) for name in REPLICAS}
-    expect_equal("the starting placement", actual, starting_placement(cluster))
+    actual = {name: sorted(pod["spec"]["nodeName"] for pod in placed if workload(pod) == name) for name in placement}
+    expect_equal("the starting placement", actual, placement)
     wait_until("no worker has a taint", lambda: not has_tainted_worker(cluster))
 
 

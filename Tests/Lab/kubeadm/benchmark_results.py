@@ -50,6 +50,7 @@ class Results:
         bad_patches = [trial for trial in self.trials if trial.has_bad_patch]
         if reboots:
             parts += ["A reboot of all workers, as median (range):", reboot_table(reboots)]
+            parts += ["Each round has its own placement of the pods:", round_table(reboots)]
         if any(trial.estimate for trial in reboots):
             parts += ["Evenkeel's first estimate:", estimate_table(reboots)]
         if bad_patches:
@@ -74,6 +75,20 @@ def reboot_table(trials: Sequence[Trial]) -> str:
     ]
     requests = ["failed requests, replicated", "failed requests, single pod"]
     return table(["tool", "rounds", "seconds", *requests, "evictions", "pods deleted", "most nodes cordoned"], rows)
+
+
+def round_table(trials: Sequence[Trial]) -> str:
+    rows = [
+        [title, ", ".join(f"{trial.seconds:.0f}" for trial in own), with_sum([trial.audit.evictions for trial in own])]
+        for title, own in by_contender(trials)
+    ]
+    fewest = {trial.round_number: trial.fewest_evictions for trial in trials}
+    rows.append(["fewest possible", "", with_sum(list(fewest.values()))])
+    return table(["tool", "seconds in each round", "evictions in each round"], rows)
+
+
+def with_sum(values: Sequence[int]) -> str:
+    return f"{' + '.join(map(str, values))} = {sum(values)}"
 
 
 def estimate_table(trials: Sequence[Trial]) -> str:

@@ -5,7 +5,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 
 from benchmark_audit import AuditCounts, AuditLog
-from benchmark_cluster import boot_ids, harmed_nodes, repair, restore_placement
+from benchmark_cluster import boot_ids, fewest_evictions, harmed_nodes, repair, restore_placement, starting_placement
 from benchmark_contenders import REBOOT, Contender, Started, Task
 from checks import expect, expect_equal
 from client import ServiceCounts
@@ -20,6 +20,7 @@ IDLE_SECONDS = 20
 @dataclass(frozen=True)
 class Trial:
     contender: str
+    round_number: int
     has_bad_patch: bool
     # From the contender's first command to the end of its last.
     seconds: float
@@ -29,15 +30,18 @@ class Trial:
     exit_code: int | None
     services: dict[str, ServiceCounts]
     audit: AuditCounts
+    # No order of drains needs fewer evictions, from this round's placement.
+    fewest_evictions: int
     harmed_nodes: list[str]
     # The workloads that have no Ready pod at the end.
     workloads_down: list[str]
 
 
-def run_trial(contender: Contender, task: Task) -> Trial:
+def run_trial(contender: Contender, task: Task, round_number: int) -> Trial:
     cluster, has_bad_patch = task.cluster, task.step != REBOOT
     task.logs.mkdir()
-    restore_placement(cluster)
+    placement = starting_placement(cluster, round_number)
+    restore_placement(cluster, placement)
     old_boots = boot_ids(cluster)
     audit = AuditLog(cluster)
     # The client ends first, so that it does not observe the clean-up after a contender that was stopped.
@@ -60,6 +64,7 @@ def run_trial(contender: Contender, task: Task) -> Trial:
         expect_equal("cordoned nodes", [node for node in cluster.workers if cluster.is_cordoned(node)], [])
     return Trial(
         contender=contender.name,
+        round_number=round_number,
         has_bad_patch=has_bad_patch,
         seconds=seconds,
         planning_seconds=started.planning_seconds,
@@ -67,6 +72,7 @@ def run_trial(contender: Contender, task: Task) -> Trial:
         exit_code=exit_code,
         services=seen["services"],
         audit=counts,
+        fewest_evictions=fewest_evictions(cluster, placement),
         harmed_nodes=harmed,
         workloads_down=down,
     )
