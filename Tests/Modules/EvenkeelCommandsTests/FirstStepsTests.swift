@@ -42,7 +42,10 @@ struct FirstStepsTests {
             try await site.run("doctor", exits: nil).prints("ready for 1.37; 1 thing has to change before 1.38")
             // One node is unreachable over SSH.
             try await site.run("doctor --ssh", exits: nil).prints("not fully checked for 1.37", "worker-5 over SSH")
-                .prints("worker-1 runs containerd://1.7.24: from 1.38 on", "(and 4 others like it) [next-release]")
+                .prints(
+                    "worker-1 runs containerd://1.7.24: from 1.38 on",
+                    "(and 4 more findings like it) [next-release]"
+                )
         }
     }
 

@@ -97,10 +97,10 @@ extension ClusterDiagnosis {
             ? [check.issue(fact, ofMembers: relatedFindings.flatMap(\.nodes))]
             : Set(relatedFindings.map(\.concern)).sorted { $0.message < $1.message }
         var message = concerns[0].message
-        if concerns.count > 1 { message += " (and \((concerns.count - 1).counted("other")) like it)" }
+        if concerns.count > 1 { message += " (and \((concerns.count - 1).counted("more finding")) like it)" }
         if isObstacle {
-            message +=
-                "; `plan upgrade` needs the fix, or a waiver of \(Finding.Rule(fact).rawValue) for \(fact.dashedName)"
+            let waiver = "\(Finding.Rule(fact).rawValue) \(fact.dashedName) until YYYY-MM-DD: REASON"
+            message += "; `plan upgrade` needs the fix, or --waive \"\(waiver)\""
         }
         return Problem(
             check: "next-release",

@@ -131,15 +131,27 @@ struct InitCommand: AsyncParsableCommand {
         }
         let advice = UpgradeAdvice(cluster, inventory: hosts, origins: login.kubeletOrigins, configArguments: config)
         let doctor = ["doctor"] + (login.nodes == 0 ? [] : ["--ssh"]) + config
-        var lines = [""] + (try advice.lines())
+        var lines = [""] + (try advice.lines()) + manualLocation
         // The playbook needs SSH, which Talos does not have.
         if login.nodes > 0 {
             let reboot = [
                 "plan", "maintenance", "--node", "NODE", "--playbook", "kernel-reboot", "--ssh", "--save", "plan.json",
             ]
-            lines += ["", "To plan the reboot of one node:", "    " + ShellCommandFormatter.command(reboot + config)]
+            lines += [
+                "", "To plan the reboot of one node (add --input FORCE=yes if no update needs a reboot):",
+                "    " + ShellCommandFormatter.command(reboot + config),
+            ]
         }
         return lines + ["", "Next:  " + ShellCommandFormatter.command(doctor)]
+    }
+
+    /// Says where the manual is. Empty for a program that was not installed with its manual.
+    private var manualLocation: [String] {
+        let prefix = URL(fileURLWithPath: Bundle.main.executablePath ?? CommandLine.arguments[0])
+            .resolvingSymlinksInPath()
+            .deletingLastPathComponent().deletingLastPathComponent()
+        let folder = prefix.appending(path: "share/doc/evenkeel").path
+        return FileManager.default.fileExists(atPath: "\(folder)/docs") ? ["The manual is in \(folder)/docs."] : []
     }
 
     private func write(_ text: String) throws {

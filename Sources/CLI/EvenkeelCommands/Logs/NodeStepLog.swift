@@ -43,7 +43,8 @@ struct NodeStepLog {
         (returnedLines[result.name], lastStepEnd) = (nil, instant)
         let outcome =
             switch result.outcome {
-            case .done: "done"
+            case .done where result.isNeededScript: "yes, the node needs the maintenance"
+            case .done: result.bootID.map { "done; the machine has the new boot ID \($0)" } ?? "done"
             case .alreadyDone: "nothing to do"
             case .failed: result.failure ?? "failed"
             }

@@ -28,6 +28,22 @@ struct NodeStepLogTests {
         #expect(log.lines(for: running("one\none\n")).isEmpty)
     }
 
+    @Test func `the log says that the node needs the maintenance, and shows the boot ID after a reboot`() {
+        var log = NodeStepLog(of: "a", clock: ZonedTimeFormatter())
+        var reboot = PlaybookStepResult(name: "reboot", outcome: .done)
+        reboot.bootID = "2fb4"
+        let events: [RunEvent] = [
+            .prepared(node: "a", steps: [PlaybookStepResult(name: "needed", outcome: .done)]),
+            .stepFinished(node: "a", step: 0, report: reboot),
+        ]
+        #expect(
+            events.flatMap { log.lines(for: TimestampedRunEvent(at: start, event: $0)) } == [
+                "09:00:00  needed: yes, the node needs the maintenance",
+                "09:00:00  reboot: done; the machine has the new boot ID 2fb4",
+            ]
+        )
+    }
+
     @Test func `an output that has lost its beginning continues where it was`() {
         var log = NodeStepLog(of: "a", clock: ZonedTimeFormatter())
         _ = log.lines(for: running("one\ntwo\nthree\n"))

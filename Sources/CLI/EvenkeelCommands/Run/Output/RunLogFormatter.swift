@@ -220,7 +220,7 @@ extension BetweenWavesTask {
 
 extension PlaybookStepResult {
     /// True for the result of the playbook's `needed` script, which has no name of its own.
-    fileprivate var isNeededScript: Bool { name == "needed" }
+    var isNeededScript: Bool { name == "needed" }
 }
 
 extension [PlaybookStepResult] {
