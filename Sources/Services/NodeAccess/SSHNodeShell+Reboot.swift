@@ -18,9 +18,8 @@ extension SSHNodeShell {
         work.reportActivity(.reboot(limit: work.rebootTimeout))
         if let before = work.bootID {
             // Wait until the node answers: a reboot that was requested earlier might still be in progress.
-            guard let current = try await waitForBootID(from: work.node, until: deadline, where: { _ in true }) else {
-                return Self.notBackMessage(work)
-            }
+            let answer = try await waitForBootID(from: work.node, stepGuard, until: deadline) { _ in true }
+            guard let current = answer else { return Self.notBackMessage(work) }
             if current != before { return nil }
         }
         try await stepGuard.waitForPermission(clock: time)
@@ -30,7 +29,7 @@ extension SSHNodeShell {
         try await stepGuard.willReboot(current)
         work.bootID = current
         if let failure = try await requestReboot(work, tail, stepGuard, until: deadline) { return failure }
-        let next = try await waitForBootID(from: work.node, until: deadline) { $0 != current }
+        let next = try await waitForBootID(from: work.node, stepGuard, until: deadline) { $0 != current }
         return next == nil ? Self.notBackMessage(work) : nil
     }
 
@@ -98,15 +97,19 @@ extension SSHNodeShell {
 
     /// Firewalls block a client that connects too often, so this interval must not be shorter.
     private static let bootPollInterval: Duration = .seconds(3)
+    /// The run's copy of the cluster is in memory, so reading it sends no request.
+    private static let clusterPollInterval: Duration = .milliseconds(100)
 
     /// Polls the node until it reports a boot ID that meets the caller's condition.
     ///
     /// - Returns: that boot ID. Nil if the deadline passes first.
     private func waitForBootID(
         from node: NodeSSHTarget,
+        _ stepGuard: PlaybookStepPermissionCallbacks,
         until deadline: Instant,
         where isAcceptable: (String) -> Bool
     ) async throws -> String? {
+        var bootIDInCluster = await stepGuard.bootIDInCluster?()
         while true {
             // An attempt can hang for seconds while the machine is down, so the interval counts from its start.
             let nextAttempt = time.now + Self.bootPollInterval
@@ -122,7 +125,23 @@ extension SSHNodeShell {
                 await closeConnection(node)
             }
             if time.now >= deadline { return nil }
-            try await time.sleep(until: min(nextAttempt, deadline))
+            try await sleep(until: min(nextAttempt, deadline), orChangeOf: &bootIDInCluster, stepGuard)
+        }
+    }
+
+    /// Returns early if the cluster shows another boot ID than `known`, because the machine is back then.
+    private func sleep(
+        until end: Instant,
+        orChangeOf known: inout String?,
+        _ stepGuard: PlaybookStepPermissionCallbacks
+    ) async throws {
+        guard let bootIDInCluster = stepGuard.bootIDInCluster else { return try await time.sleep(until: end) }
+        while time.now < end {
+            if let latest = await bootIDInCluster(), latest != known {
+                known = latest
+                return
+            }
+            try await time.sleep(until: min(time.now + Self.clusterPollInterval, end))
         }
     }
 

@@ -192,6 +192,22 @@ import Testing
         }
     }
 
+    /// The cluster shows another boot ID after 0.2 s, while the machine needs `waitsUntilBoot` waits.
+    @Test(arguments: [(2, 200), (5, 3200)])
+    func `the machine is asked once more when the cluster shows another boot ID`(
+        waitsUntilBoot: Int,
+        milliseconds: Int
+    ) async throws {
+        try await SSHTestNode.run { node in
+            node.options.rebootCommand = "true"
+            let time = AutoAdvancingClock { if $0 == waitsUntilBoot { try Self.boot(node) } }
+            let pass = PlaybookStepPermissionCallbacks(bootIDInCluster: { time.waits.count < 2 ? "old" : "new" })
+            let result = try await node.perform(Self.step, time: time, stepGuard: pass)
+            #expect(result.outcome == .done)
+            #expect(time.waits.reduce(.zero, +) == .milliseconds(milliseconds))
+        }
+    }
+
     @Test func `a reboot that cannot be recorded does not happen, and a changed host key fails at once`()
         async throws
     {

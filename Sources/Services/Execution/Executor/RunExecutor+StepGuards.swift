@@ -34,6 +34,7 @@ extension RunExecutor {
                 await self.endStepWait(on: node)
             },
             willReboot: { bootID in try await self.recordEvent(.rebooting(node: node, step: step, bootID: bootID)) },
+            bootIDInCluster: { await self.stateMachine.cluster?.node(node)?.bootID },
             mayRetry: { await self.shouldRunSteps(on: node) },
             onActivity: { [steps, time, report] activity in
                 if case .output(let line) = activity { return report(.notice("\(node) | \(line)")) }

@@ -12,6 +12,8 @@ package struct PlaybookStepPermissionCallbacks: Sendable {
     package var requestPermission: @Sendable () async throws -> Void
     /// Called with the current boot ID before the machine is rebooted.
     package var willReboot: @Sendable (_ bootID: String) async throws -> Void
+    /// Returns the boot ID that the cluster shows for the node. Nil if the caller does not watch the cluster.
+    package var bootIDInCluster: (@Sendable () async -> String?)?
     /// Returns whether a failed step may be retried, if its playbook asks for retries.
     package var mayRetry: @Sendable () async -> Bool
     /// Called when the playbook step starts a new activity, such as a script, a reboot or a retry.
@@ -21,11 +23,12 @@ package struct PlaybookStepPermissionCallbacks: Sendable {
         fencingToken: ScriptFencingToken? = nil,
         requestPermission: @escaping @Sendable () async throws -> Void = {},
         willReboot: @escaping @Sendable (_ bootID: String) async throws -> Void = { _ in },
+        bootIDInCluster: (@Sendable () async -> String?)? = nil,
         mayRetry: @escaping @Sendable () async -> Bool = { true },
         onActivity: @escaping @Sendable (PlaybookStepProgress) -> Void = { _ in }
     ) {
         (self.fencingToken, self.requestPermission, self.willReboot) = (fencingToken, requestPermission, willReboot)
-        (self.mayRetry, self.onActivity) = (mayRetry, onActivity)
+        (self.bootIDInCluster, self.mayRetry, self.onActivity) = (bootIDInCluster, mayRetry, onActivity)
     }
 }
 
