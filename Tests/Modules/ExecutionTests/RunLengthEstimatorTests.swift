@@ -116,6 +116,17 @@ struct RunLengthEstimatorTests {
         }
     }
 
+    @Test func `a slow first setup of DaemonSet pods does not count if they came back quickly after a reboot`() throws {
+        let reboots = try [nil, 2].map { gap in
+            var cluster = cluster()
+            cluster.podTimings = PodTimings()
+            let daemon = try #require(cluster.pods.first { $0.isDaemon })
+            cluster.podTimings.add(PodTiming(setup: 25, start: 0, rebootGap: gap), of: daemon)
+            return try #require(estimate(rebooting, in: cluster).assumedReboot)
+        }
+        #expect(reboots[0] > 20 && reboots[1] < 12)
+    }
+
     @Test func `the last boot of a machine replaces the assumed reboot`() {
         let boot = MachineObservation.Boot(firmware: 400, kernel: 10, services: 30)
         let result = estimate(rebooting, in: cluster(), observed: onEachWorker { $0.boot = boot })

@@ -35,7 +35,10 @@ struct PodMoveTimes {
         self.cluster = cluster
         let timings = cluster.podTimings.byOwner
         let daemons = timings.filter { $0.key.kind == "DaemonSet" }.values
-        daemonStart = daemons.compactMap { timing in timing.start.map { $0 + (timing.setup ?? 0) } }.max()
+        daemonStart = daemons.compactMap { timing in
+            // The first setup includes an image pull. It cannot take longer again than it took after a reboot.
+            timing.start.map { $0 + min(timing.setup ?? 0, timing.rebootGap ?? .infinity) }
+        }.max()
         rebootGap = daemons.compactMap(\.rebootGap).min()
         let starts = timings.values.compactMap(\.start).sorted()
         usualStart = starts.isEmpty ? nil : starts[starts.count / 2]
