@@ -48,7 +48,9 @@ extension RunStateMachine {
     /// shows that the node works.
     func firstPodStartEffects(_ cluster: WatchedClusterCache) -> [RunEffect] {
         podStartTracker.nodesAwaitingFirstPod.sorted().compactMap { node in
-            guard let progress = nodes[node], let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
+            // Until the kubelet has reported, the cluster can still show the pods from before the reboot.
+            guard let progress = nodes[node], waitBesideProbe(on: node) != .kubelet,
+                let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
             else { return nil }
             return .record(.podStarted(node: node, pod: pod.id))
         }
