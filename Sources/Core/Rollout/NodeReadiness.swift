@@ -42,14 +42,16 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
 
     /// Describes what the node still lacks after its maintenance, such as a Ready static pod. Only components that were
     /// ready before count. Nil if nothing is missing.
-    func missingComponent(on node: Node, in cluster: WatchedClusterCache) -> String? {
+    ///
+    /// - Parameter held: the drained nodes that return only after this node.
+    func missingComponent(on node: Node, holding held: [String], in cluster: WatchedClusterCache) -> String? {
         let present = NodeReadiness(of: node, in: cluster)
         if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }
         // Skip the other checks in a single-node cluster. Evicted pods, such as CoreDNS, start only after the uncordon
         // there. The other components might need these pods.
         if cluster.snapshot.onlyNode != nil { return nil }
-        if let agent = missingAgent(on: node, in: cluster) { return "\(agent) has no Ready pod there" }
+        if let agent = missingAgent(on: node, holding: held, in: cluster) { return "\(agent) has no Ready pod there" }
         for (name, count) in devices.sorted(by: { $0.key < $1.key }) where present.devices[name, default: 0] < count {
             return "it offers \(present.devices[name, default: 0]) \(name), and had \(count)"
         }
@@ -58,24 +60,33 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
     }
 
     /// Returns a DaemonSet that still lacks a Ready pod on the node. Deleted DaemonSets are ignored.
-    func missingAgent(on node: Node, in cluster: WatchedClusterCache) -> WorkloadID? {
+    func missingAgent(on node: Node, holding held: [String], in cluster: WatchedClusterCache) -> WorkloadID? {
         let present = NodeReadiness(of: node, in: cluster).agents
         return agents.first {
-            !present.contains($0) && cluster.workloads[$0] != nil && !needsUncordon($0, of: node, in: cluster)
+            !present.contains($0) && cluster.workloads[$0] != nil
+                && !needsUncordon($0, of: node, holding: held, in: cluster)
         }
     }
 
-    /// True if the DaemonSet's pod needs a server, such as a file server, whose only pod waits for this node.
-    private func needsUncordon(_ agent: WorkloadID, of node: Node, in cluster: WatchedClusterCache) -> Bool {
+    /// True if the DaemonSet's pod needs a server, such as a file server, whose only pod waits for this node or for a
+    /// held one.
+    private func needsUncordon(
+        _ agent: WorkloadID,
+        of node: Node,
+        holding held: [String],
+        in cluster: WatchedClusterCache
+    ) -> Bool {
         guard let pod = cluster.pods(on: node.name).first(where: { $0.workload == agent }) else { return false }
+        let waiting = Set(held + [node.name])
         return cluster.snapshot.sharedServices.all.contains { service in
             guard service.isUsed(by: pod), service.kind != .registry || !pod.canRestartWithoutRegistry,
                 service.ordersEvictions, service.servers.allSatisfy({ cluster.healthyPods[$0] == nil })
             else { return false }
             return cluster.pods(on: "").contains { server in
                 guard server.workload.map(service.servers.contains) == true else { return false }
-                let places = cluster.snapshot.nodesThatCouldTake(successorOf: server, returning: [node.name])
-                return places.contains { $0.name == node.name } && (places.count == 1 || server.startProblem != nil)
+                let places = cluster.snapshot.nodesThatCouldTake(successorOf: server, returning: waiting)
+                let later = places.count { waiting.contains($0.name) }
+                return later > 0 && (later == places.count || server.startProblem != nil)
             }
         }
     }

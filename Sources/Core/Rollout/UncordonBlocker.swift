@@ -50,7 +50,8 @@ extension RunStateMachine {
         guard let liveNode = cluster.node(node), let progress = nodes[node] else { return .gone }
         if !liveNode.ready { return .notReady(message: liveNode.notReadyMessage) }
         if let boot = progress.lastReboot, !hasReported(liveNode, since: boot) { return .noReportSinceReboot }
-        if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, in: cluster) {
+        let held = nodesHeld(by: node)
+        if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, holding: held, in: cluster) {
             return .missingComponent(missing)
         }
         // Do not check the version again if the node failed after its uncordon. Such a node has moved to the current

@@ -125,47 +125,27 @@ struct FirstNodeTests {
         #expect(machine.record(finished, .verified(node: "a"), .uncordoned(node: "a")).evictedPods == ["p", "r"])
     }
 
-    /// The registry `s` can run only on `b`. The node that is not slow goes first.
-    private func withRegistryOnB(slowNode: String) -> StateMachineHarness {
-        let registry = WorkloadID.shop("Deployment", "registry")
+    @Test(arguments: [("b", true), ("c", false)])
+    func `the first node returns without a DaemonSet pod whose server waits for a held node`(
+        nodeOfServer: String,
+        isVerified: Bool
+    ) {
+        let (agent, server) = (WorkloadID.shop("DaemonSet", "backup"), WorkloadID.shop("Deployment", "server"))
+        let pending = Pod.named("s", on: nil, of: server) { $0.nodeSelector = ["disk": nodeOfServer] }
         var machine = StateMachineHarness(
             [["a", "b"]],
-            pods: [.named("p", on: "a"), .named("s", on: "b", of: registry)]
+            pods: [.named("d", on: "a", ready: false, of: agent), pending]
         ) {
-            ($0.startsWithOneNode, $0.defaultBudget, $0.timeouts.drain) = (true, nil, .seconds(300))
-            $0.expected.lastBootByNode = ["a": .seconds(9), "b": .seconds(9), "c": .seconds(9)]
-            $0.expected.lastBootByNode[slowNode] = .seconds(90)
+            $0.startsWithOneNode = true
         }
-        machine.sharedServices = SharedServices([SharedService(.registry, servers: [registry], users: [Self.cart])])
-        machine.observe()
-        machine.replay([.waveAdmitted(wave: 1, healthy: [WorkloadHealth(workload: registry, healthy: 1, waiting: 1)])])
-        return machine
-    }
-
-    @Test func `a registry that can run only on its node stays there until the first node is back`() {
-        var machine = withRegistryOnB(slowNode: "b")
-        #expect(machine.record(Self.cordons).evictedPods == ["p"])
-        machine.record(.evicted("p"))
-        #expect(machine.observe(after: .seconds(61)).isEmpty)
-        #expect(machine.stateMachine.waitDescription(of: "b")?.reason == "a goes first, to test the playbook")
-        machine.replay([.gone("p"), .drained(node: "a")])
-        machine.pods[0] = .named("q", on: "c")
+        for index in machine.nodes.indices { machine.nodes[index].labels["disk"] = machine.nodes[index].name }
+        machine.workloads.append(Workload(id: agent))
+        machine.sharedServices = SharedServices([SharedService(.storage, servers: [server], users: [agent])])
+        machine = machine.begun()
+        machine.replay([.readinessRecorded(node: "a", readiness: NodeReadiness(agents: [agent]))])
+        machine.replay(.emptied("a") + .emptied("b"))
         #expect(machine.observe() == [.step(0)])
-        #expect(machine.observe(after: .seconds(500)).isEmpty)
-        #expect(machine.record(Self.returnOfA).evictedPods == ["s"])
-    }
-
-    @Test func `a first node that has evicted its registry keeps its place, also if another node is empty sooner`() {
-        var machine = withRegistryOnB(slowNode: "a")
-        #expect(machine.record(Self.cordons).evictedPods == ["s"])
-        machine.record(.evicted("s", from: "b"))
-        #expect(machine.observe(after: .seconds(61)).evictedPods == ["p"])
-        machine.replay(Self.drainOfA)
-        machine.pods[0] = .named("q", on: "c")
-        #expect(machine.observe().isEmpty)
-        machine.replay([.gone("s", from: "b"), .drained(node: "b")])
-        machine.pods.removeLast()
-        #expect(machine.observe() == [.step(0, on: "b")])
+        #expect(machine.record(.patched()).contains(.record(.verified(node: "a"))) == isVerified)
     }
 
     @Test(arguments: [(false, ["b", "c"]), (true, ["b"])])

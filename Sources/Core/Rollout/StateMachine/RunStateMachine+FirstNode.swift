@@ -44,7 +44,7 @@ extension RunStateMachine {
         }
         // The wait for the first node must not count toward the timeouts of a drain. A drain can also wait for a pod
         // that comes back only with a held node.
-        let isHolding = wave.nodes.contains { isStepHeldByFirstNode($0) || keepsServerForFirstNode($0) }
+        let isHolding = wave.nodes.contains(where: isStepHeldByFirstNode)
         let waiting = before.union(nodesKeepingPods).union(isHolding ? wave.nodes.filter { $0 != firstNode } : [])
         for node in waiting where isDraining(node) { nodes[node]?.phaseStartedAt = now }
     }
@@ -63,32 +63,16 @@ extension RunStateMachine {
         return ![.pending, .returned, .recovered, .skipped].contains(nodes[firstNode]?.phase)
     }
 
-    /// True if the pod is a server, such as a registry, that would be down until its own node is back. The first node
-    /// may need it to start its DaemonSet pods.
-    func staysForFirstNode(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
-        guard let firstNode, firstNode != pod.node, !isFinished(firstNode) else { return false }
-        return pod.isHealthy && isServerBoundToNode(pod, cluster)
-    }
-
-    private func isServerBoundToNode(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
-        guard pod.isEvictable, let workload = pod.workload, waitingForNode[workload, default: 0] > 0 else {
-            return false
-        }
-        return !cluster.snapshot.sharedServices.served(by: workload).isEmpty
-    }
-
-    /// True if the node is drained except for servers that stay for the first node.
-    private func keepsServerForFirstNode(_ node: String) -> Bool {
-        guard firstNode != nil, isDraining(node), let cluster else { return false }
-        let pods = cluster.pods(on: node).filter { $0.isEvictable && !staysWithNode($0) }
-        return !pods.isEmpty && pods.allSatisfy { staysForFirstNode($0, cluster) }
+    /// The drained nodes that cannot return before `node` does, because it is the first node.
+    func nodesHeld(by node: String) -> [String] {
+        node == firstNode ? currentWave?.nodes.filter(isStepHeldByFirstNode) ?? [] : []
     }
 
     /// Describes why the node waits for the first node. Nil if it does not wait for it.
     func waitForFirstNode(of node: String, _ progress: NodeProgress) -> WaitDescription? {
-        guard let firstNode, progress.isCordoned,
-            nodesKeepingPods.contains(node) || isStepHeldByFirstNode(node) || keepsServerForFirstNode(node)
-        else { return nil }
+        guard let firstNode, progress.isCordoned, nodesKeepingPods.contains(node) || isStepHeldByFirstNode(node) else {
+            return nil
+        }
         let since = nodes[firstNode]?.phaseStartedAt ?? progress.phaseStartedAt
         return WaitDescription("\(firstNode) goes first, to test the playbook", since: since)
     }
@@ -100,7 +84,7 @@ extension RunStateMachine {
             let hasChanges = !progress.changedSteps.isEmpty || progress.rebootedFrom != nil
             return !isFinished(node) && (!isDraining(node) || hasChanges)
         }
-        if let firstNode, started.contains(firstNode) || hasEvictedServer(firstNode, cluster) { return firstNode }
+        if let firstNode, started.contains(firstNode) { return firstNode }
         // After a crash, the journal does not show on which node a step had begun. It was the node that was empty first.
         if let node = started.min(by: { drainedAt[$0] ?? now < drainedAt[$1] ?? now }) { return node }
         if let firstNode, isDraining(firstNode) { return firstNode }
@@ -115,14 +99,6 @@ extension RunStateMachine {
     private func isWorthWaiting(for node: String, _ cluster: WatchedClusterCache) -> Bool {
         guard let deadline = firstDrainDeadline, let progress = nodes[node] else { return true }
         return now < deadline && sharedServiceWaitText(on: node, progress, cluster) == nil
-    }
-
-    /// True if the node's drain has evicted a server that comes back only with this node.
-    private func hasEvictedServer(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
-        isDraining(node)
-            && podStartTracker.waitingPods[node, default: []].contains { pod in
-                isServerBoundToNode(pod, cluster) && evictedPods[node]?.contains { $0.pod == pod.id } == true
-            }
     }
 
     /// True if a worker has returned with all steps already done. The playbook may then change no node at all, so a

@@ -154,7 +154,7 @@ extension RunStateMachine {
         guard let node = cluster.snapshot.onlyNode.flatMap(cluster.node),
             [.returned, .recovered].contains(nodes[node.name]?.phase)
         else { return nil }
-        return requiredReadiness(of: node.name).missingAgent(on: node, in: cluster).map { ($0, 0, 1) }
+        return requiredReadiness(of: node.name).missingAgent(on: node, holding: [], in: cluster).map { ($0, 0, 1) }
     }
 
     /// Returns a workload with fewer healthy pods than at the start of the wave. If a workload was scaled down since,
@@ -257,9 +257,7 @@ extension RunStateMachine {
         if context.blocksEvictions || nodesKeepingPods.contains(node) { return [] }
         let running = evictable.filter { !$0.terminating }
         let free = podsFreeOfSharedServices(running, progress, context.cluster, &context.serverPods)
-        let movable = free.filter {
-            siblingWithoutImage(of: $0, context.cluster) == nil && !staysForFirstNode($0, context.cluster)
-        }
+        let movable = free.filter { siblingWithoutImage(of: $0, context.cluster) == nil }
         return evictions(of: movable, on: node, progress, &context)
     }
 
