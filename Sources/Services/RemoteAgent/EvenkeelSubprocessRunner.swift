@@ -43,11 +43,9 @@ package struct EvenkeelSubprocessRunner: Sendable {
     var runOptions: [String] { options + (followsOrders ? ["--from-order"] : []) }
     var reportOptions: [String] { stateOptions + (config.map { ["--config", $0] } ?? []) }
 
-    private static var currentExecutable: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
-
     /// True if this file is the agent's current Evenkeel executable, or the executable for the agent's next start.
     func isInUse(_ file: WorkOrderAttachment) -> Bool {
-        selfUpdate.selectedDigest == file.sha256 || file.matchesFile(at: Self.currentExecutable)
+        selfUpdate.selectedDigest == file.sha256 || file.matchesFile(at: RunningProgram.path)
     }
 
     /// The local path of the Evenkeel executable with this digest. The agent stores such executables for its
@@ -78,7 +76,7 @@ package struct EvenkeelSubprocessRunner: Sendable {
         // Pass the debug log options only to the agent's own executable, because another release might not know them.
         let logOptions = otherExecutable == nil ? LogDestination.childArguments : []
         let result = try await Subprocess.run(
-            .path(FilePath(otherExecutable ?? Self.currentExecutable)),
+            .path(FilePath(otherExecutable ?? RunningProgram.path)),
             arguments: Arguments(logOptions + words),
             platformOptions: platform,
             input: .none,

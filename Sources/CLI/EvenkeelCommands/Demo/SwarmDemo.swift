@@ -1,5 +1,6 @@
 import Foundation
 import Simulation
+import Support
 
 /// A demo that reboots the hosts of a Docker Swarm one after another. It uses real Docker engines and real SSH, all on
 /// the local computer.
@@ -14,7 +15,7 @@ struct SwarmDemo {
         let folder = try DemoTemporaryDirectory()
         defer { folder.remove() }
         try LocalSwarmCluster.write(to: folder.root)
-        let tour = [folder.path("tour.sh"), DemoSubprocess.executablePath] + runOptions
+        let tour = [folder.path("tour.sh"), RunningProgram.path] + runOptions
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
             group.addTask { try await DemoCommand.throwOnSignal(keeping: nil) }

@@ -147,8 +147,7 @@ struct InitCommand: AsyncParsableCommand {
 
     /// Says where the manual is. Empty for a program that was not installed with its manual.
     private var manualLocation: [String] {
-        let prefix = URL(fileURLWithPath: Bundle.main.executablePath ?? CommandLine.arguments[0])
-            .resolvingSymlinksInPath()
+        let prefix = URL(fileURLWithPath: RunningProgram.path).resolvingSymlinksInPath()
             .deletingLastPathComponent().deletingLastPathComponent()
         let folder = prefix.appending(path: "share/doc/evenkeel").path
         return FileManager.default.fileExists(atPath: "\(folder)/docs") ? ["The manual is in \(folder)/docs."] : []

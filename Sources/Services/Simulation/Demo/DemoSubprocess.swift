@@ -1,5 +1,6 @@
 import Foundation
 import Subprocess
+import Support
 import SystemPackage
 
 /// Runs the demo's child processes. Cancelling the task ends them.
@@ -22,9 +23,6 @@ package enum DemoSubprocess {
         }
     }
 
-    /// The path of the running executable.
-    package static var executablePath: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
-
     /// Runs a program with its output on the terminal, and returns true if it exits with 0. Its temporary files go to
     /// `folder`, which is empty again afterwards.
     package static func runInTerminal(_ program: String, _ arguments: [String], in folder: String) async throws -> Bool
@@ -46,7 +44,7 @@ package enum DemoSubprocess {
     /// Runs `evenkeel` in `folder`, and returns true if it exits with 0. Its output goes to the file `output`, or else
     /// to the terminal.
     package static func runEvenkeel(_ arguments: [String], in folder: String, output: String?) async throws -> Bool {
-        let program = Executable.path(FilePath(executablePath))
+        let program = Executable.path(FilePath(RunningProgram.path))
         let environment = Environment.inherit.updating([
             "KUBECONFIG": "\(folder)/kubeconfig", "XDG_STATE_HOME": "\(folder)/state",
         ])
