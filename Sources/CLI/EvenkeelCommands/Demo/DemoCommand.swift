@@ -174,14 +174,12 @@ struct DemoWalkthrough: Sendable {
 
     func run() async throws {
         Console.printNote("A simulated cluster of 12 nodes in 3 zones is up.")
-        Console.printNote("A temporary folder has the playbook practice-upgrade, in upgrade.yaml, and gets the plan.")
+        Console.printNote("The playbook practice-upgrade is the file upgrade.yaml in a temporary folder.")
         Console.printNote("This is what you would type there:\n")
         let target = ["--to", "1.36.2", "--playbook", "upgrade.yaml", "--max-out", "3"]
         let state = stateFolder.map { ["--state-dir", $0] } ?? []
         try await step(["plan", "upgrade"] + target + state + ["--save", "plan.json"])
-        if !runOptions.contains("wave") {
-            Console.printNote("\nThe run starts a node before its wave when that is safe, so it can need fewer waves.")
-        }
+        Console.printNote("\nBy default, a node starts before its wave when that is safe. A run can need fewer waves.")
         try await step(["run", "plan.json", "--board"] + runOptions + state)
         try await step(["report", "--output", "json"] + state, into: "report.json")
         try folder.verifyReport()
