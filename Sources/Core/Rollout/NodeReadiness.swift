@@ -68,8 +68,8 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
         }
     }
 
-    /// True if the DaemonSet's pod needs a server, such as a file server, whose only pod waits for this node or for a
-    /// held one.
+    /// True if the DaemonSet's pod cannot start before this node is uncordoned. The pod needs a server, such as a file
+    /// server, that is Pending until this node or a node in `held` is back.
     private func needsUncordon(
         _ agent: WorkloadID,
         of node: Node,

@@ -193,9 +193,7 @@ extension [RunEffect] {
     var earlyStartCandidates: [[String]] {
         compactMap { if case .validateEarlyStart(let nodes, _) = $0 { nodes } else { nil } }
     }
-}
 
-extension [RunEffect] {
     var evictedPods: [String] {
         compactMap { if case .evict(_, let pod, _) = $0 { pod.name } else { nil } }.sorted()
     }

@@ -41,9 +41,9 @@ extension RunStateMachine {
     ///
     /// - Returns: no effects if the wave may end now.
     mutating func slowNodeStarts(after wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        let slow = spec.expected.slowNodes
-        // The first worker goes alone, so all other nodes would wait for the slow one.
+        // Until one worker has tested the playbook, no other worker runs it. A slow node must not be that first worker.
         if isPlaybookUntested(for: wave) { return [] }
+        let slow = spec.expected.slowNodes
         guard !slow.isEmpty, !spec.onlyFinishesStartedNodes, spec.gates.waves.isEmpty, now >= nextEarlyStartCheckAt,
             spec.maxOut.map({ MaintenancePolicy.limit($0, of: cluster.nodes.count) > 1 }) ?? true,
             nextWindowStart(for: spec.expected.maintenance + spec.expected.round) == now,

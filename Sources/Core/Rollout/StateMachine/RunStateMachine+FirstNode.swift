@@ -22,7 +22,7 @@ extension RunStateMachine {
         nodes[node]?.changedSteps.isEmpty == false && isReturnedWorker(node)
     }
 
-    /// A control-plane node does not count, because it can have other steps and other software than the workers.
+    /// A control-plane node cannot test the playbook for the workers, because it can have other steps and software.
     private func isReturnedWorker(_ node: String) -> Bool {
         [.returned, .recovered].contains(nodes[node]?.phase) && !liveControlPlaneNodes.contains(node)
     }

@@ -33,7 +33,7 @@ extension RunStateMachine {
         case otherChecks
     }
 
-    /// Nil if only the result of the probe pod is missing.
+    /// Returns what else keeps the node cordoned after its maintenance. Nil if it waits only for its probe pod.
     package func waitBesideProbe(on node: String) -> WaitBesideProbe? {
         guard nodes[node]?.phase == .verifying, !isAborting else { return nil }
         guard let cluster else { return .kubelet }

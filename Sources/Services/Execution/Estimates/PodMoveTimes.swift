@@ -92,7 +92,7 @@ struct PodMoveTimes {
         let longestSetup = pod.claims.isEmpty ? max(sandboxStart, min(daemonStart ?? 0, 30)) : 60
         let setup = max(1, min(timing?.setup ?? sandboxStart, longestSetup))
         let start = timing?.start ?? usualStart ?? Self.assumedStart
-        // An installer creates pods such as CoreDNS before the network of Services works, so their first start is slow.
+        // CoreDNS and similar pods first start during the installation, and wait for kube-proxy. A move is faster.
         return setup + (pod.id.namespace == "kube-system" ? min(start, Self.assumedStart) : start)
     }
 
