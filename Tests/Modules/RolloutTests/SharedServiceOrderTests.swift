@@ -52,6 +52,22 @@ struct SharedServiceOrderTests {
         #expect(machine.observe().evictedPods == ["s"])
     }
 
+    @Test(arguments: [SharedService.Kind.storage, .registry, .dns], ["a", "b"])
+    func `only a storage server waits for an evicted user whose containers have ended`(
+        kind: SharedService.Kind,
+        node: String
+    ) {
+        var machine = cordoned(kind, wave: ["a", "b"], user: node).machine
+        machine.record(.evicted("p", from: node))
+        (machine.pods[0].phase, machine.pods[0].ready, machine.pods[0].terminating) = (.succeeded, false, true)
+        machine.pods.append(.named("r", on: "c"))
+        let whileUnmounting = machine.observe().evictedPods
+        #expect(whileUnmounting == (kind == .storage ? [] : ["s"]))
+        machine.pods.removeFirst()
+        let afterwards = (machine.observe() + machine.record(.gone("p", from: node))).evictedPods
+        #expect(whileUnmounting + afterwards == ["s"])
+    }
+
     @Test func `a server does not wait long for a new pod that does not start`() {
         var machine = cordoned().machine
         _ = moveUser(&machine)

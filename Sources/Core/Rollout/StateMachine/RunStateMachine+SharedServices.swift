@@ -124,7 +124,7 @@ extension RunStateMachine {
         let returnsSoon = server.isEvictable && (server.workload.flatMap { waitingForNode[$0] } ?? 0) == 0
         for node in servers.drainingNodes {
             for pod in cluster.pods(on: node)
-            where pod.isEvictable && !staysWithNode(pod) && services.leavesFirst(pod, before: service) {
+            where hasToLeave(pod, from: node, before: service) && services.leavesFirst(pod, before: service) {
                 // A pod cannot stop without its storage, so the server's own node would never become empty.
                 let isLeaving = pod.terminating || progress.leaving[pod.uid] != nil
                 let blocksOwnNode = service.kind == .storage && node == server.node && (isLeaving || !returnsSoon)
@@ -138,6 +138,12 @@ extension RunStateMachine {
             !unschedulable.contains($0) && services.leavesFirst($0, before: service)
         }
         return starting.min().map { .userHasToStart($0) }
+    }
+
+    private func hasToLeave(_ pod: Pod, from node: String, before service: SharedService) -> Bool {
+        // The kubelet reports an evicted pod as finished before it unmounts the pod's volumes, which needs the server.
+        if pod.isFinished { return service.kind == .storage && nodes[node]?.leaving[pod.uid] != nil }
+        return pod.isEvictable && !staysWithNode(pod)
     }
 
     /// Users that cannot leave must not fail the server's node too. So the server keeps half of the drain's time.
