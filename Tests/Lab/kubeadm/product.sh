@@ -8,7 +8,7 @@ set -euo pipefail
 # shellcheck source=Tests/Lab/kubeadm/folders.sh
 . "$(dirname "$0")/folders.sh"
 program=$(readlink -f "$1") project=$(readlink -f "$here/../../..") product=$lab/product
-recipe=$(cat "$program" "$project"/packaging/* "$here/product.sh" | sha256sum)
+recipe=$(find "$program" "$project/packaging" "$here/product.sh" -type f -exec cat {} + | sha256sum)
 if [ -e "$product/recipe" ] && [ "$(cat "$product/recipe")" = "$recipe" ]; then exit 0; fi
 
 "$here/../../../scripts/debian-packages.sh" binutils:strip jq:jq rpm:rpmbuild
@@ -17,10 +17,11 @@ umask 022
 work=$(mktemp -d "$lab/work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 # The scripts work in a copy of the project, so that a release in its dist/ stays as it is.
-cp -r "$project"/{packaging,playbooks,docs,README.md,LICENSE,Package.resolved} "$work"
+cp -r "$project"/{packaging,scripts,playbooks,docs,README.md,LICENSE,Package.resolved} "$work"
 ln -s "$project"/{.build,.git} "$work"
 mkdir "$work/dist"
 strip -o "$work/dist/evenkeel" "$program"
+"$project/scripts/manual-pages.sh" "$work/dist/evenkeel" "$work/dist/man"
 
 # The usual compression of the packages would take minutes.
 echo '%_binary_payload w0.gzdio' >"$work/.rpmmacros"
