@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 import Simulation
 import Subprocess
@@ -11,7 +12,9 @@ struct DocumentedOutputTests {
     private static let isRecording = ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1"
 
     @Test func `every sample output in the documentation is what the program prints`() async throws {
-        try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: SSHClusterFixture.now)) { site in
+        // The API has whole seconds. So the pods' start times, and the estimates, depend on the start's fraction.
+        let start = Instant(milliseconds: SSHClusterFixture.now.milliseconds / 1000 * 1000)
+        try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: start)) { site in
             let tool = try Self.reader(at: site)
             // Cache the output by command, because several pages show the same screen.
             var printed: [String: [String]] = [:]
