@@ -12,7 +12,7 @@ struct DocumentedOutputTests {
     private static let isRecording = ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1"
 
     @Test func `every sample output in the documentation is what the program prints`() async throws {
-        // The API has whole seconds. So the pods' start times, and the estimates, depend on the start's fraction.
+        // Kubernetes rounds timestamps down to seconds. A start at a whole second gives the same estimates each time.
         let start = Instant(milliseconds: SSHClusterFixture.now.milliseconds / 1000 * 1000)
         try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: start)) { site in
             let tool = try Self.reader(at: site)

@@ -141,7 +141,8 @@ extension RunStateMachine {
     }
 
     private func hasToLeave(_ pod: Pod, from node: String, before service: SharedService) -> Bool {
-        // The kubelet reports an evicted pod as finished before it unmounts the pod's volumes, which needs the server.
+        // An evicted pod is Succeeded or Failed before the kubelet has unmounted its volumes. The unmount can hang
+        // if the storage server is down, so that server waits until the pod is gone.
         if pod.isFinished { return service.kind == .storage && nodes[node]?.leaving[pod.uid] != nil }
         return pod.isEvictable && !staysWithNode(pod)
     }
