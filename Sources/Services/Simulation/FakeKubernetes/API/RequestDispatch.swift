@@ -4,7 +4,6 @@ extension FakeKubernetes {
     /// Answers one request as the API server would at `now`. The simulation first advances to that time.
     package mutating func handle(_ request: FakeAPIRequest, now instant: Instant) -> FakeAPIResponse {
         advance(to: instant)
-        requestCount += 1
         var response: FakeAPIResponse
         do throws(FakeAPIStatusError) {
             response = try dispatch(request)

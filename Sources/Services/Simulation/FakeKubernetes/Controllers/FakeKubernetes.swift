@@ -12,8 +12,6 @@ package struct FakeKubernetes: Sendable {
 
     /// The latest requests that could change something, oldest first.
     package internal(set) var auditLog: Deque<AuditEntry> = []
-    /// The total number of requests, including read-only ones.
-    package internal(set) var requestCount = 0
 
     var store: FakeObjectStore
     var random: FakeClusterRandomGenerator
