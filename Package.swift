@@ -223,7 +223,7 @@ let package = Package(
             "Modules/NodeAccessTests",
             ["ClusterModel", "Config", "Execution", "NodeAccess", "Rollout", "SSH", "Support", nioPosix]
         ),
-        tests("Modules/PlanningTests", ["ClusterModel", "Config", "EvenkeelCommands", "Planning"]),
+        tests("Modules/PlanningTests", ["ClusterModel", "Config", "Execution", "Planning"]),
         tests(
             "Modules/RemoteAgentTests",
             ["ClusterModel", "Execution", "RemoteAgent", "Reporting", "Support", subprocess, systemPackage]

@@ -1,9 +1,9 @@
 import ClusterModel
 import Config
+import Execution
 import TestSupport
 import Testing
 
-@testable import EvenkeelCommands
 @testable import Planning
 
 /// Plans random clusters with random values for every key of `policy`. There is no fallback to an earlier draft, so

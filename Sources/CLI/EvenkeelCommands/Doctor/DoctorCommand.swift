@@ -2,6 +2,7 @@ import ArgumentParser
 import BackendAPI
 import ClusterModel
 import Config
+import Execution
 import NodeAccess
 import Planning
 import Reporting

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import Config
+import Execution
 import NodeAccess
 import Planning
 import Reporting

@@ -1,13 +1,13 @@
 import ClusterModel
-import Config
-import Planning
+package import Config
+package import Planning
 import Support
 
 extension MaintenancePolicy {
     /// Creates the policy from the settings.
     ///
     /// - Parameter file: the name of the settings file, for messages.
-    init(_ settings: PolicySettings, file: String) throws {
+    package init(_ settings: PolicySettings, file: String) throws {
         self.init(
             maxOut: settings.maxOut,
             perZone: settings.maxOutPerZone,
@@ -27,7 +27,7 @@ extension MaintenancePolicy {
 extension Settings {
     /// Returns the settings with which the cluster must be read for this policy. Start-first changes which pods a PDB
     /// counts.
-    func following(_ planPolicy: MaintenancePolicy) -> Settings {
+    package func following(_ planPolicy: MaintenancePolicy) -> Settings {
         var settings = self
         settings.policy.startFirst = planPolicy.startFirst ?? policy.startFirst
         return settings
