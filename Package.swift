@@ -10,7 +10,7 @@ let strict: [SwiftSetting] = [
 ]
 
 /// A debug build optimises these modules too, because the tests make thousands of plans. `make demo` turns this off,
-/// to start sooner. A later build with optimisation compiles only these modules again.
+/// to start sooner.
 let optimised = Context.environment["EVENKEEL_UNOPTIMISED"] == nil ? ["ClusterModel", "Planning"] : []
 
 /// A target has the name of its folder.
@@ -37,10 +37,10 @@ func systemLibrary(_ name: String, pkgConfig: String, debianPackage: String) -> 
 /// - Parameters:
 ///   - path: the folder of the test target below `Tests/`.
 ///   - data: files and folders in it that the tests read from the source tree.
-func tests(_ path: String, _ dependencies: [Target.Dependency] = [], data: [String] = []) -> Target {
+func tests(_ path: String, _ dependencies: [Target.Dependency], data: [String] = []) -> Target {
     .testTarget(
         name: targetName(path),
-        dependencies: ["TestSupport"] + dependencies,
+        dependencies: dependencies,
         path: "Tests/\(path)",
         exclude: data,
         swiftSettings: strict
@@ -171,24 +171,35 @@ let package = Package(
             swiftSettings: strict
         ),
 
-        testSupport("TestSupport", ["BackendAPI", "ClusterModel", "Support", nioCore, nioHTTP1, nioPosix]),
+        // `TestSupport` has no dependency, so that a test of the core compiles no server.
+        testSupport("TestSupport", []),
+        testSupport("TestClocks", ["ClusterModel", "Support"]),
+        testSupport("TestBackendContract", ["BackendAPI", "ClusterModel", "TestClocks"]),
+        testSupport("TestServers", ["TestSupport", nioCore, nioHTTP1, nioPosix]),
         testSupport("FakeECS", ["ClusterModel", "ECS"]),
         testSupport("RunScenarios", ["TestSupport"]),
 
-        tests("ArchitectureTests"),
-        tests("Modules/AvailabilityTests", ["Availability", "ClusterModel"]),
-        tests("Modules/ClusterModelTests", ["ClusterModel"]),
-        tests("Modules/ConfigTests", ["BuiltInPlaybooks", "ClusterModel", "Config", yams], data: ["Problems"]),
+        tests("ArchitectureTests", ["TestSupport"]),
+        tests("Modules/AvailabilityTests", ["Availability", "ClusterModel", "TestSupport"]),
+        tests("Modules/ClusterModelTests", ["ClusterModel", "TestSupport"]),
+        tests(
+            "Modules/ConfigTests",
+            ["BuiltInPlaybooks", "ClusterModel", "Config", "TestSupport", yams],
+            data: ["Problems"]
+        ),
         tests(
             "Modules/DockerTests",
-            ["BackendAPI", "ClusterModel", "Docker", "HTTP", "Planning", "Support", nioHTTP1],
+            [
+                "BackendAPI", "ClusterModel", "Docker", "HTTP", "Planning", "Support", "TestBackendContract",
+                "TestClocks", "TestServers", "TestSupport", nioHTTP1,
+            ],
             data: ["Swarm/Recordings"]
         ),
         tests(
             "Modules/ECSTests",
             [
                 "BackendAPI", "ClusterModel", "Config", "ECS", "Execution", "FakeECS", "LibCrypto", "Planning",
-                "Rollout", "Simulation", "Support",
+                "Rollout", "Simulation", "Support", "TestBackendContract", "TestClocks", "TestSupport",
             ]
         ),
         tests(
@@ -196,8 +207,8 @@ let package = Package(
             [
                 "Availability", "BackendAPI", "ClusterModel", "Config", "ECS", "EvenkeelCommands", "Execution",
                 "FakeECS", "Monitoring", "NodeAccess", "Planning", "Reporting", "Rollout", "SSH", "Simulation",
-                "Storage", "Support", "evenkeel", argumentParser, grdb, nioCore, nioHTTP1, nioPosix, subprocess,
-                systemPackage, yams,
+                "Storage", "Support", "TestClocks", "TestServers", "TestSupport", "evenkeel", argumentParser, grdb,
+                nioCore, nioHTTP1, nioPosix, subprocess, systemPackage, yams,
             ],
             data: ["Golden", "Output/Golden", "RealWorldCases", "Snapshots"]
         ),
@@ -205,58 +216,82 @@ let package = Package(
             "Modules/ExecutionTests",
             [
                 "BackendAPI", "ClusterModel", "Config", "Execution", "Planning", "Rollout", "Simulation", "Support",
+                "TestClocks", "TestSupport",
             ]
         ),
-        tests("Modules/HTTPTests", ["HTTP", nioHTTP1]),
-        tests("Modules/KubernetesReleasesTests", ["ClusterModel", "KubernetesReleases"]),
+        tests("Modules/HTTPTests", ["HTTP", "TestServers", nioHTTP1]),
+        tests("Modules/KubernetesReleasesTests", ["ClusterModel", "KubernetesReleases", "TestSupport"]),
         tests(
             "Modules/KubernetesTests",
-            ["BackendAPI", "ClusterModel", "HTTP", "Kubernetes", "Support", nioCore, nioHTTP1, nioPosix],
+            [
+                "BackendAPI", "ClusterModel", "HTTP", "Kubernetes", "Support", "TestClocks", "TestServers",
+                "TestSupport", nioCore, nioHTTP1, nioPosix,
+            ],
             data: ["Recordings", "Snapshots"]
         ),
         tests("Modules/LibCryptoTests", ["LibCrypto"]),
         tests(
             "Modules/MonitoringTests",
-            ["Availability", "BackendAPI", "ClusterModel", "Config", "Monitoring", "Storage", "Support"]
+            [
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Monitoring", "Storage", "Support",
+                "TestClocks", "TestSupport",
+            ]
         ),
         tests(
             "Modules/NodeAccessTests",
-            ["ClusterModel", "Config", "Execution", "NodeAccess", "Rollout", "SSH", "Support", nioPosix]
+            [
+                "ClusterModel", "Config", "Execution", "NodeAccess", "Rollout", "SSH", "Support", "TestClocks",
+                "TestServers", "TestSupport", nioPosix,
+            ]
         ),
-        tests("Modules/PlanningTests", ["ClusterModel", "Config", "Execution", "Planning"]),
+        tests("Modules/PlanningTests", ["ClusterModel", "Config", "Execution", "Planning", "TestSupport"]),
         tests(
             "Modules/RemoteAgentTests",
-            ["ClusterModel", "Execution", "RemoteAgent", "Reporting", "Support", subprocess, systemPackage]
+            [
+                "ClusterModel", "Execution", "RemoteAgent", "Reporting", "Support", "TestSupport", subprocess,
+                systemPackage,
+            ]
         ),
         tests(
             "Modules/ReportingTests",
-            ["Availability", "ClusterModel", "Planning", "Reporting", "Rollout"],
+            ["Availability", "ClusterModel", "Planning", "Reporting", "Rollout", "TestSupport"],
             data: ["Golden"]
         ),
         tests("Modules/RolloutTests", ["ClusterModel", "Planning", "Rollout"]),
-        tests("Modules/SSHTests", ["LibCrypto", "SSH", nioCore, nioPosix], data: ["Data"]),
+        tests(
+            "Modules/SSHTests",
+            ["LibCrypto", "SSH", "TestServers", "TestSupport", nioCore, nioPosix],
+            data: ["Data"]
+        ),
         tests(
             "Modules/SimulationTests",
             [
                 "BackendAPI", "ClusterModel", "Execution", "HTTP", "Planning", "Reporting", "Rollout", "Simulation",
-                "Support",
+                "Support", "TestSupport",
             ],
             data: ["FakeKubernetes/Recordings"]
         ),
-        tests("Modules/StorageTests", ["Availability", "ClusterModel", "Planning", "Rollout", "Storage", grdb]),
-        tests("Integration/ConformanceTests", ["RunScenarios", "evenkeel", nioCore, nioHTTP1, nioPosix]),
+        tests(
+            "Modules/StorageTests",
+            ["Availability", "ClusterModel", "Planning", "Rollout", "Storage", "TestSupport", grdb]
+        ),
+        tests(
+            "Integration/ConformanceTests",
+            ["RunScenarios", "TestServers", "TestSupport", "evenkeel", nioCore, nioHTTP1, nioPosix]
+        ),
         tests(
             "Integration/ContractTests",
             [
                 "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "Kubernetes", "Monitoring",
                 "Planning", "RemoteAgent", "Reporting", "Rollout", "RunScenarios", "Simulation", "Storage", "Support",
+                "TestBackendContract", "TestClocks", "TestSupport",
             ]
         ),
         tests(
             "Integration/ScenarioTests",
             [
                 "BackendAPI", "ClusterModel", "Kubernetes", "KubernetesReleases", "Planning", "Reporting", "Rollout",
-                "Simulation",
+                "Simulation", "TestSupport",
             ],
             data: ["Golden"]
         ),

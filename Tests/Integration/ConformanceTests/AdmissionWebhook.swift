@@ -1,7 +1,7 @@
 import Foundation
 import NIOHTTP1
 import Synchronization
-import TestSupport
+import TestServers
 
 /// An admission webhook that the lab's API server calls before each eviction.
 final class AdmissionWebhook: Sendable {

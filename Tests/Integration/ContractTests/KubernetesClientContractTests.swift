@@ -4,7 +4,8 @@ import Foundation
 import Kubernetes
 import Simulation
 import Support
-import TestSupport
+import TestBackendContract
+import TestClocks
 import Testing
 
 extension Contract {

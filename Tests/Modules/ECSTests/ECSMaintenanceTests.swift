@@ -3,6 +3,8 @@ import ClusterModel
 import Planning
 import Rollout
 import Synchronization
+import TestBackendContract
+import TestClocks
 import TestSupport
 import Testing
 

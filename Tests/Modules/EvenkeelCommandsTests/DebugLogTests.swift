@@ -1,6 +1,6 @@
 import Foundation
 import Simulation
-import TestSupport
+import TestServers
 import Testing
 
 extension ScratchFolder {

@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import Subprocess
+import TestServers
 import TestSupport
 import Testing
 

@@ -3,6 +3,7 @@ import ECS
 import Foundation
 import NIOHTTP1
 import Synchronization
+import TestServers
 import TestSupport
 import Testing
 

@@ -3,7 +3,7 @@ import Config
 import Foundation
 import Rollout
 import Storage
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import EvenkeelCommands

@@ -1,7 +1,7 @@
 import Foundation
 import Simulation
 import Subprocess
-import TestSupport
+import TestServers
 import Testing
 
 extension EndToEndTests {

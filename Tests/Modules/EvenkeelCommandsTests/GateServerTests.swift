@@ -4,7 +4,8 @@ import Execution
 import NIOHTTP1
 import Rollout
 import Synchronization
-import TestSupport
+import TestClocks
+import TestServers
 import Testing
 
 @testable import EvenkeelCommands

@@ -1,6 +1,6 @@
 import Foundation
 import NIOHTTP1
-import TestSupport
+import TestServers
 import Testing
 
 /// Tests fetching orders from a plain web server, and how the agent handles a misbehaving server.

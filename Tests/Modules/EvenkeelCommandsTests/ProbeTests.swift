@@ -8,7 +8,7 @@ import NodeAccess
 import SSH
 import Subprocess
 import Support
-import TestSupport
+import TestServers
 import Testing
 
 @testable import Monitoring

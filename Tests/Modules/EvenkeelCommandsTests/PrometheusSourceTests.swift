@@ -3,7 +3,7 @@ import ClusterModel
 import Config
 import Foundation
 import Support
-import TestSupport
+import TestServers
 import Testing
 
 @testable import Monitoring

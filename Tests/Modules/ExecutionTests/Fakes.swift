@@ -4,7 +4,7 @@ import Config
 import Execution
 import Planning
 import Rollout
-import TestSupport
+import TestClocks
 
 /// A run with one node per wave, on fakes. The clock does not advance by itself.
 struct RunExecutorFixture {

@@ -2,7 +2,7 @@ import ClusterModel
 import Execution
 import Planning
 import Rollout
-import TestSupport
+import TestClocks
 import Testing
 
 /// `cp-1` has the playbook's steps for the first control-plane node. After one version, it also has the leader.

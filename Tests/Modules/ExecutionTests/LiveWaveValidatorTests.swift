@@ -2,7 +2,7 @@ import ClusterModel
 import Execution
 import Planning
 import Rollout
-import TestSupport
+import TestClocks
 import Testing
 
 /// Tests which nodes may start while other nodes are out of service, based on the live cluster.

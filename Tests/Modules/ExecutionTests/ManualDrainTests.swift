@@ -3,7 +3,7 @@ import ClusterModel
 import Execution
 import Planning
 import Rollout
-import TestSupport
+import TestClocks
 import Testing
 
 /// Tests the manual drain of one node.

@@ -1,5 +1,5 @@
 import Execution
-import TestSupport
+import TestClocks
 import Testing
 
 /// Tests outgoing messages when their receiver hangs.

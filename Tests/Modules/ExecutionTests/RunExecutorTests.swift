@@ -4,7 +4,7 @@ import Execution
 import Planning
 import Rollout
 import Synchronization
-import TestSupport
+import TestClocks
 import Testing
 
 /// Runs one process against fakes, and checks what it writes to the cluster and the journal, and in which order.

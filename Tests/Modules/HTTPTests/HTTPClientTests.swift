@@ -1,6 +1,6 @@
 import Foundation
 import NIOHTTP1
-import TestSupport
+import TestServers
 import Testing
 
 @testable import HTTP

@@ -1,6 +1,6 @@
 import BackendAPI
 import Synchronization
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import Kubernetes

@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import NIOHTTP1
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import Kubernetes

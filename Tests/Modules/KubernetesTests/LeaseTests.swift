@@ -1,6 +1,6 @@
 import BackendAPI
 import ClusterModel
-import TestSupport
+import TestClocks
 import Testing
 
 struct LeaseTests {

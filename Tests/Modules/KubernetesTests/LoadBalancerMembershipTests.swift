@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Synchronization
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import Kubernetes

@@ -1,7 +1,7 @@
 import Foundation
 import NIOCore
 import NIOPosix
-import TestSupport
+import TestServers
 import Testing
 
 @testable import Kubernetes

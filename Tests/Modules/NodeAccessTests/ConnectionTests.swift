@@ -3,6 +3,8 @@ import Config
 import Execution
 import Rollout
 import SSH
+import TestClocks
+import TestServers
 import TestSupport
 import Testing
 

@@ -1,5 +1,7 @@
 import ClusterModel
 import NodeAccess
+import TestClocks
+import TestServers
 import TestSupport
 import Testing
 

@@ -4,7 +4,7 @@ import NIOCore
 import NIOPosix
 import SSH
 import Support
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import NodeAccess

@@ -3,7 +3,8 @@ import Config
 import Execution
 import Rollout
 import SSH
-import TestSupport
+import TestClocks
+import TestServers
 import Testing
 
 @testable import NodeAccess

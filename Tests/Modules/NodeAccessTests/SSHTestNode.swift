@@ -7,7 +7,8 @@ import Rollout
 import SSH
 import Support
 import Synchronization
-import TestSupport
+import TestClocks
+import TestServers
 import Testing
 
 @testable import NodeAccess

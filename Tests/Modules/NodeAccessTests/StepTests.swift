@@ -4,7 +4,7 @@ import Execution
 import Rollout
 import SSH
 import Synchronization
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import NodeAccess

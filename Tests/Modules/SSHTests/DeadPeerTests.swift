@@ -1,6 +1,7 @@
 // Tests silent connections: a peer that has vanished, and connections that are only idle.
 import Foundation
 import SSH
+import TestServers
 import TestSupport
 import Testing
 

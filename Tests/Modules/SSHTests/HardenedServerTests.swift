@@ -1,6 +1,6 @@
 // Tests servers that share no algorithm with an older libssh2.
 import Foundation
-import TestSupport
+import TestServers
 import Testing
 
 @testable import SSH

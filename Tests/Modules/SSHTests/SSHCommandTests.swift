@@ -2,7 +2,7 @@
 import Foundation
 import NIOCore
 import SSH
-import TestSupport
+import TestServers
 import Testing
 
 @Suite struct SSHCommandTests {

@@ -1,6 +1,7 @@
 // Tests connecting to a server and verifying its host key.
 import Foundation
 import NIOCore
+import TestServers
 import TestSupport
 import Testing
 

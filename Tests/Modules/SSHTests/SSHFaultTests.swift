@@ -2,6 +2,7 @@
 import Foundation
 import NIOCore
 import Synchronization
+import TestServers
 import TestSupport
 import Testing
 

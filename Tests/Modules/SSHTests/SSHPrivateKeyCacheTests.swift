@@ -1,6 +1,6 @@
 // Tests that parsing a key file only once never gives an outdated key.
 import Foundation
-import TestSupport
+import TestServers
 import Testing
 
 @testable import SSH

@@ -2,7 +2,7 @@
 import Foundation
 import LibCrypto
 import Synchronization
-import TestSupport
+import TestServers
 import Testing
 
 @testable import SSH

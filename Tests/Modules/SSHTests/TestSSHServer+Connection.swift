@@ -3,7 +3,7 @@ import Foundation
 import NIOPosix
 import SSH
 import Synchronization
-import TestSupport
+import TestServers
 import Testing
 
 extension TestSSHServer {

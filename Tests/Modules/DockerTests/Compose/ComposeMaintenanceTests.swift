@@ -1,7 +1,8 @@
 import BackendAPI
 import ClusterModel
 import Synchronization
-import TestSupport
+import TestBackendContract
+import TestClocks
 import Testing
 
 @testable import Docker

@@ -2,7 +2,8 @@ import BackendAPI
 import Foundation
 import NIOHTTP1
 import Synchronization
-import TestSupport
+import TestClocks
+import TestServers
 
 @testable import Docker
 

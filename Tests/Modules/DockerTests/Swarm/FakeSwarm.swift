@@ -2,7 +2,7 @@ import ClusterModel
 import Foundation
 import HTTP
 import Synchronization
-import TestSupport
+import TestClocks
 
 @testable import Docker
 

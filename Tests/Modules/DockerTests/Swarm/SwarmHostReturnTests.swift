@@ -1,6 +1,7 @@
 import BackendAPI
 import ClusterModel
-import TestSupport
+import TestBackendContract
+import TestClocks
 import Testing
 
 @testable import Docker

@@ -1,5 +1,5 @@
 import Foundation
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import EvenkeelCommands

@@ -3,7 +3,7 @@ import Config
 import Foundation
 import Simulation
 import Subprocess
-import TestSupport
+import TestServers
 import Testing
 
 /// The cluster that the handbook describes: three control-plane nodes, ten workers and a new machine.

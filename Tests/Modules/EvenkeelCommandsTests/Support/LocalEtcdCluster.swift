@@ -2,7 +2,7 @@ import Foundation
 import Simulation
 import Subprocess
 import SystemPackage
-import TestSupport
+import TestServers
 import Testing
 
 /// Three real etcd members, `cp-1` to `cp-3`, on loopback addresses. One sshd simulates their machines.

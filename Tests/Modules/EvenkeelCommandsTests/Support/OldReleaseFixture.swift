@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import Simulation
+import TestServers
 import TestSupport
 import Testing
 

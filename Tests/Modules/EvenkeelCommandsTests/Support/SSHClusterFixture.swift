@@ -1,7 +1,7 @@
 import ClusterModel
 import Foundation
 import Simulation
-import TestSupport
+import TestServers
 import Testing
 
 /// A fake cluster with an HTTP API, a real sshd for its machines, and the user's settings and playbook.

@@ -1,6 +1,6 @@
 import Foundation
 import Simulation
-import TestSupport
+import TestServers
 
 extension TestSSHServer {
     /// Runs `body` with an sshd that simulates the machines with these addresses. Each machine has the identity of its

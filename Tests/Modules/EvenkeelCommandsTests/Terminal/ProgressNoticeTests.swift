@@ -1,5 +1,5 @@
 import Synchronization
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import EvenkeelCommands

@@ -1,6 +1,6 @@
 import BackendAPI
 import Foundation
-import TestSupport
+import TestClocks
 import Testing
 
 @testable import Kubernetes

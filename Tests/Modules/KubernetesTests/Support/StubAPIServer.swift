@@ -1,7 +1,8 @@
 import Foundation
 import NIOHTTP1
 import Synchronization
-import TestSupport
+import TestClocks
+import TestServers
 
 @testable import Kubernetes
 

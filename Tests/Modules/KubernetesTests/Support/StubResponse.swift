@@ -1,5 +1,6 @@
 import Foundation
 import NIOHTTP1
+import TestServers
 import TestSupport
 
 @testable import Kubernetes

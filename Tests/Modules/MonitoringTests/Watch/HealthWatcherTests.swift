@@ -4,7 +4,7 @@ import ClusterModel
 import Monitoring
 import Support
 import Synchronization
-import TestSupport
+import TestClocks
 import Testing
 
 struct HealthWatcherTests {

@@ -4,7 +4,7 @@ import Config
 import Monitoring
 import Support
 import Synchronization
-import TestSupport
+import TestClocks
 import Testing
 
 struct ProbeRunnerTests {

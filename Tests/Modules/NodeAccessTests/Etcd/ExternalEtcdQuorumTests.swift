@@ -2,6 +2,7 @@ import ClusterModel
 import Config
 import Execution
 import NodeAccess
+import TestClocks
 import TestSupport
 import Testing
 

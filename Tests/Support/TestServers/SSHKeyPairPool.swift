@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// SSH key pairs for test servers and users, made by `ssh-keygen`.
 ///

@@ -1,5 +1,6 @@
 package import BackendAPI
 import ClusterModel
+package import TestClocks
 import Testing
 
 /// The behavior that a run relies on in every backend. Each backend's tests check it against their own server.

@@ -1,5 +1,6 @@
 package import Foundation
 import Synchronization
+import TestSupport
 
 /// A real sshd on the loopback interface for one test. The user who runs the tests may log in.
 package final class TestSSHServer: Sendable {

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// A TLS-terminating proxy in front of a plain server, implemented with socat.
 package struct TLSProxy {
