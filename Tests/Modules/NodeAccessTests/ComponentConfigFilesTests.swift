@@ -6,6 +6,10 @@ import Testing
 
 /// Tests reading the kubelet's arguments and configuration from a machine.
 struct ComponentConfigFilesTests {
+    private static let pathsThatScriptReads = [
+        "/proc/", "/var/lib/kubelet", "/etc/kubernetes", "/etc/default", "/etc/sysconfig", "/etc/subuid", "/etc/subgid",
+    ]
+
     /// Runs the script on the test machine, with these files under a temporary root.
     private func runScript(_ files: [String: String]) throws -> ComponentConfigFiles {
         let root = FileManager.default.temporaryDirectory.appending(path: "component-files-\(UUID().uuidString)").path
@@ -19,9 +23,7 @@ struct ComponentConfigFilesTests {
             try text.replacing("=/etc/", with: "=\(root)/etc/").write(to: file, atomically: true, encoding: .utf8)
         }
         var script = ComponentConfigFiles.script
-        for folder in ["/var/lib/kubelet", "/etc/kubernetes", "/etc/default", "/etc/sysconfig", "/etc/subuid"] {
-            script = script.replacing(folder, with: root + folder)
-        }
+        for path in Self.pathsThatScriptReads { script = script.replacing(path, with: root + path) }
         _ = try ChildProcess.run(
             "/bin/sh",
             ["-c", "exec >\(root)/answer\n\(script)"],
@@ -44,6 +46,17 @@ struct ComponentConfigFilesTests {
         #expect(words.first?.arguments.last == "--pod-infra-container-image=registry.example/pause:3.9")
         #expect(words.last?.arguments == ["--runonce", "--v=2"])
         #expect(found.subordinateIDsReachMax)
+    }
+
+    @Test func `the running kubelet names its configuration file`() throws {
+        let found = try runScript([
+            "/proc/7/comm": "kubelet\n",
+            "/proc/7/cmdline": "/usr/bin/kubelet\0--config=/etc/site/kubelet.yaml\0",
+            "/etc/site/kubelet.yaml": "maxPods: 200\n",
+            "/var/lib/kubelet/config.yaml": "maxPods: 110\n",
+        ])
+        let text = found.files.map(\.text).joined()
+        #expect(text.contains("maxPods: 200") && !text.contains("maxPods: 110"))
     }
 
     @Test func `secrets in configuration files stay on the machine`() throws {
