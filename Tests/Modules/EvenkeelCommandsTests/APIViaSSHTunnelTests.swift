@@ -39,9 +39,13 @@ extension EndToEndTests {
         }
 
         @Test func `an error in the route to the API server is printed in one line`() async throws {
+            let unreadable =
+                geteuid() == 0
+                ? "is there, but cannot be read even as root"
+                : "cannot be read by \(NSUserName()), and ssh.become is none"
             let routes: [(via: String, kubeconfig: String?, clue: String)] = [
                 ("127.0.78.1", "/nothing", "127.0.78.1: there is no /nothing: is it a control-plane node?"),
-                ("127.0.78.1", "/etc", "127.0.78.1: /etc is there, but cannot be read even as root"),
+                ("127.0.78.1", "/etc", "127.0.78.1: /etc \(unreadable)"),
                 ("127.0.78.99", nil, "connection refused; check that sshd runs"),
                 ("no-such-user@127.0.78.1", nil, "login refused"),
                 ("127.0.78.1, context: other", nil, "it has no context \u{201C}other\u{201D}"),

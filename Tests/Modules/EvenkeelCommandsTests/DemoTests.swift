@@ -15,8 +15,7 @@ struct DemoTests {
 
     @Test func `a folder with an unfinished run is refused before the fake cluster starts`() async throws {
         try await ScratchFolder.with { scratch in
-            let paused = Project.file("Tests/Fixtures/Released/aedf5816/paused")
-            try FileManager.default.copyItem(atPath: paused.path, toPath: scratch.path("record"))
+            try Project.copy("Tests/Fixtures/Released/aedf5816/paused", to: scratch.path("record"))
             try await scratch.run("demo --keep record", exits: 64).says("name another folder").omits(
                 "simulated cluster"
             )

@@ -4,20 +4,16 @@ import Testing
 extension EndToEndTests {
     /// Tests the features that shorten or avoid the downtime of a workload with one pod.
     struct SinglePodTests {
-        /// Returns a script that installs a fake `crictl`, which has no images and records each pull.
-        private static func machine(_ scratch: ScratchFolder) -> String {
-            """
-            mkdir -p '\(scratch.path("tools"))'
-            mount --bind '\(scratch.path("tools"))' /usr/local/sbin
-            cat > '\(scratch.path("tools/crictl"))' <<'END'
-            #!/bin/sh
-            case $1 in
-            inspecti) exit 1 ;;
-            pull) echo "$2" >> "\(scratch.path("pulled"))" ;;
-            esac
-            END
-            chmod +x '\(scratch.path("tools/crictl"))'
-            """
+        /// Installs a fake `crictl`, which has no images and records each pull.
+        private func installCrictl(in scratch: ScratchFolder) throws {
+            let script = """
+                #!/bin/sh
+                case $1 in
+                inspecti) exit 1 ;;
+                pull) echo "$2" >> "\(scratch.path("pulled"))" ;;
+                esac
+                """
+            try scratch.write(script, to: "tools/crictl", mode: 0o755)
         }
 
         @Test(arguments: [true, false])
@@ -29,7 +25,8 @@ extension EndToEndTests {
             solo.value["spec", "template", "spec", "imagePullSecrets"] = [["name": "login"]]
             var cluster = SSHClusterFixture.cluster().adding([solo])
             cluster.faults.namespacesWithoutPodCreation = ["shop"]
-            try await SSHClusterFixture.with(cluster: cluster, machine: Self.machine) { site in
+            try await SSHClusterFixture.with(cluster: cluster) { site in
+                try installCrictl(in: site.scratch)
                 try await site.plan()
                 if !pulls { try site.configure("policy: {pullImages: false}") }
                 let result = try await site.run("run plan.json")

@@ -60,6 +60,8 @@ final class SSHTestNode: Sendable {
             bootIDFile: host.path("boot")
         )
         options.uploadFolder = host.folder.path
+        // The user of the tests counts as root, so that no test needs the sudo of this computer.
+        options.rootName = NSUserName()
         self.host = host
         state = Mutex((options, []))
         try write("old\n", to: "boot")

@@ -35,8 +35,7 @@ struct OldReleaseJournalTests {
     }
 
     private func copy(_ name: String) throws -> String {
-        let released = Project.file("Tests/Fixtures/Released/\(name)").path
-        try FileManager.default.copyItem(atPath: released, toPath: site.folder + "/state")
+        try Project.copy("Tests/Fixtures/Released/\(name)", to: site.folder + "/state")
         return site.folder + "/state/journal.sqlite"
     }
 }

@@ -110,7 +110,9 @@ package final class TestSSHServer: Sendable {
     /// Kills the server and its sessions at once, as a power failure would.
     package func kill() async throws {
         let listener = process.withLock(\.self)
-        for id in try sessions() + [listener.id] { _ = Foundation.kill(id, SIGKILL) }
+        // For a user other than root, each session has a second sshd process, which holds the connection.
+        let holders = getuid() == 0 ? [] : try sessions().flatMap(ChildProcess.children)
+        for id in try holders + sessions() + [listener.id] { _ = Foundation.kill(id, SIGKILL) }
         await listener.end()
     }
 

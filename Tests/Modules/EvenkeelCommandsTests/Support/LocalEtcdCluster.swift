@@ -58,8 +58,9 @@ struct LocalEtcdCluster: Sendable {
 
     private static let start = """
         trap 'kill -9 $(cat member-*); exit' TERM
-        # All machines of all tests see these processes, and would take one that is called etcd for their own member.
-        ln -s "$(command -v etcd)" server
+        # All machines of the test see these processes, and would take one that is called etcd for their own member.
+        program=$(command -v etcd) || exit
+        ln -s "$program" server
         all=cp-1=http://127.0.79.1:2380,cp-2=http://127.0.79.2:2380,cp-3=http://127.0.79.3:2380
         for number in 1 2 3; do
             client=http://127.0.79.$number:2379 peer=http://127.0.79.$number:2380

@@ -32,9 +32,9 @@ struct OldReleaseFixture: ClusterFixture {
 
     static func with(state: String, _ body: (OldReleaseFixture) async throws -> Void) async throws {
         try await ScratchFolder.with { scratch in
-            let released = Project.file("Tests/Fixtures/Released/1260579e").path
+            let released = "Tests/Fixtures/Released/1260579e"
             for (name, copy) in [state: "state", "site": "site", "playbook.yaml": "playbook.yaml"] {
-                try FileManager.default.copyItem(atPath: "\(released)/\(name)", toPath: scratch.path(copy))
+                try Project.copy("\(released)/\(name)", to: scratch.path(copy))
             }
             try await TestSSHServer.with(scratch, addresses: (1...12).map { "127.0.77.\($0)" }) { sshd in
                 let cluster = FakeKubernetes.demo(
