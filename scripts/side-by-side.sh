@@ -1,52 +1,82 @@
 #!/usr/bin/env bash
-# side-by-side.sh ROUNDS PART…: runs parts of the test suite as parallel processes.
+# Runs the built tests in parallel processes, and says what was skipped:  side-by-side.sh [--filter PATTERN] [--skip PATTERN]
 #
-# A part is a pattern for `swift test --filter`, or `-` for all remaining tests. List the slowest part first.
 # The tests of one part run serially, so they do not slow each other down or leak file descriptors to child processes.
-# SLOWEST=20 lists the 20 slowest tests. SKIP=PATTERN excludes tests from every part.
+# SLOWEST=20 lists the 20 slowest tests.
 #
 # The script does not use `swift test`, because its build lock would make the parts wait for each other.
 set -euo pipefail
 
-rounds=$1
-shift
-parts=("$@")
-logs=$(mktemp -d)
-# Run more parts than there are cores, because many tests mostly wait.
-max_jobs=$((2 * $(nproc) + 1))
-# Killing the test processes also stops the servers that they have started.
-trap 'kill $(jobs -p) 2>/dev/null || true; rm -rf "$logs"' EXIT
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=test-program.sh
+. "$PWD/scripts/test-program.sh"
 
-run() {
-    local choice=(--filter "$1")
-    if [ "$1" = - ]; then
-        choice=(--skip ConformanceTests)
-        for part in "${parts[@]}"; do [ "$part" = - ] || choice+=(--skip "$part"); done
-    fi
-    [ -z "${SKIP:-}" ] || choice+=(--skip "$SKIP")
-    scripts/run-tests.sh --no-parallel "${choice[@]}"
+# No test matches two of these patterns. The slowest parts come first.
+parts=(
+    'EndToEndTests/[A-J]' 'EndToEndTests/[K-Q]' 'EndToEndTests/R' 'EndToEndTests/[S-Z]' '^EvenkeelCommandsTests\.(?!EndToEndTests)'
+    '^ExecutionTests|^ReportingTests' '^ContractTests|^SimulationTests' '^PlanningTests' '^SSHTests'
+    '^NodeAccessTests\.[A-J]' '^NodeAccessTests\.K' '^NodeAccessTests\.[L-Q]' '^NodeAccessTests\.[R-Z]'
+)
+in_a_part=$(IFS='|' && echo "${parts[*]}")
+# More parts run than there are cores, because many tests mostly wait.
+max_jobs=$((2 * $(nproc) + 1))
+
+check_patterns "$@"
+filter='' skip=()
+while [ $# -gt 0 ]; do
+    case $1 in
+    --filter) filter=$2 test_names=$(grep -P -- "$2" <<<"$test_names") ;;
+    --skip) skip=(--skip "$2") test_names=$(grep -vP -- "$2" <<<"$test_names") ;;
+    *) echo 'usage: side-by-side.sh [--filter PATTERN] [--skip PATTERN]' >&2 && exit 2 ;;
+    esac
+    shift 2
+done
+
+logs=$(mktemp -d)
+trap 'kill $(jobs -p) 2>/dev/null || true; rm -rf "$logs"' EXIT
+titles=() processes=()
+
+# start_part TITLE OPTION…
+start_part() {
+    while [ "$(jobs -rp | wc -l)" -ge "$max_jobs" ]; do wait -n || true; done
+    scripts/isolated.sh "${test_program[@]}" --no-parallel "${skip[@]}" "${@:2}" >"$logs/${#titles[@]}" 2>&1 &
+    titles+=("$1") processes+=($!)
 }
 
-for round in $(seq "$rounds"); do
-    for index in "${!parts[@]}"; do
-        while [ "$(jobs -rp | wc -l)" -ge "$max_jobs" ]; do wait -n || true; done
-        { run "${parts[index]}" >"$logs/$index" 2>&1 && touch "$logs/$index.passed"; } &
-    done
-    wait
-    failed=''
-    for index in "${!parts[@]}"; do
-        name=${parts[index]/#-/the other tests}
-        if [ -e "$logs/$index.passed" ]; then
-            rm "$logs/$index.passed"
-            printf '%s: %s\n' "$name" "$(grep -ao 'Test run with.*' "$logs/$index")"
-        else
-            failed=1
-            printf '%s: FAILED\n' "$name"
-            grep -aE '✘|error:|Fatal' "$logs/$index" || tail -n 50 "$logs/$index"
-        fi
-    done
-    [ -z "${SLOWEST:-}" ] || cat "$logs"/* | grep -a 'Test .* after .* seconds' | grep -av 'Test run with' |
-        sed -E 's/.*Test (.*) (passed|failed) after ([0-9.]+) seconds.*/\3 \1/' | sort -rn | awk -v count="$SLOWEST" "NR <= count"
-    [ "$rounds" = 1 ] || echo "round $round of $rounds: ${failed:+not }well"
-    [ -z "$failed" ] || exit 1
+if grep -qvP -- "$in_a_part" <<<"$test_names"; then
+    start_part 'the other tests' --skip "$in_a_part" ${filter:+--filter "$filter"}
+fi
+for part in "${parts[@]}"; do
+    # Two `--filter` options would select the tests that match either, so one pattern requires both.
+    if grep -qP -- "$part" <<<"$test_names"; then start_part "$part" --filter "${filter:+^(?=.*(?:$filter)).*}(?:$part)"; fi
 done
+
+code=0
+for index in "${!titles[@]}"; do
+    if wait "${processes[index]}"; then
+        printf '%s: %s\n' "${titles[index]}" "$(grep -ao 'Test run with.*' "$logs/$index")"
+    else
+        code=1
+        printf '%s: FAILED\n' "${titles[index]}"
+        grep -avE '^(◇|✔|➜|↳ (Testing Library|Target Platform))' "$logs/$index" || true
+        # After a crash, the last lines name the test that was running.
+        grep -aq 'Test run with' "$logs/$index" || tail -n 50 "$logs/$index"
+    fi
+done
+
+# lines_about WORDS: the lines that say this about a single test.
+lines_about() { cat "$logs"/* | grep -aE "^[^ ]+ Test .* $1" | grep -av 'Test run with' || true; }
+
+if [ -n "${SLOWEST:-}" ]; then
+    lines_about '(passed|failed) after' | sed -E 's/.*Test (.*) (passed|failed) after ([0-9.]+) seconds.*/\3 \1/' |
+        sort -rn | sed -n "1,${SLOWEST}p"
+fi
+skipped=$(lines_about 'skipped(\.|: ".*")$')
+if [ -n "$skipped" ]; then
+    printf '\nSkipped tests ("make slow-status" shows which slow tests are due):\n'
+    sed -E 's/.* skipped: "(.*)"$/\1/; s/.* skipped\.$/without a reason/' <<<"$skipped" | sort | uniq -c | sort -rn
+fi
+[ "${EVENKEEL_THOROUGH:-}" = 1 ] || echo 'Tests with random cases ran a sample of them. The slow test thorough runs all.'
+grep -ah '^warning: ' "$logs"/* | sort -u || true
+echo "$(lines_about 'passed after' | wc -l) passed, $(lines_about 'failed after' | wc -l) failed, $(grep -c . <<<"$skipped") skipped"
+exit "$code"

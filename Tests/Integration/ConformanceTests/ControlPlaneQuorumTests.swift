@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// Uses a control plane of three nodes, each with a member of the etcd that the API server uses.
-    @Suite(.enabled(if: LabCluster.hasQuorum, "start the lab with --members 3"), .resetsLab)
+    @Suite(.enabled(if: LabCluster.hasQuorum, "in the slow test control-plane/quorum"), .resetsLab)
     struct ControlPlaneQuorumTests {
         private static let nodes = ["node-1", "node-2", "node-3"]
 

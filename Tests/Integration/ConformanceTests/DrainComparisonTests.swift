@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// Compares `evenkeel drain` with `kubectl drain` on a node with 100 pods and 20 PDBs.
-    @Suite(.resetsLab, .enabled(if: KubectlComparison.isEnabled, "set EVENKEEL_SOAK, and install kubectl"))
+    @Suite(.resetsLab, .enabled(if: KubectlComparison.isEnabled, "in the slow test soak/control-plane-runs"))
     struct DrainComparisonTests {
         /// This node has a taint, so few other pods run on it.
         private static let node = "node-8"

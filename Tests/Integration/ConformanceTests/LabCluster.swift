@@ -94,7 +94,7 @@ struct LabCluster: Sendable {
 /// applies to each test.
 @Suite(
     .serialized,
-    .enabled(if: LabCluster.current != nil, "start it with Tests/Lab/control-plane.sh"),
+    .enabled(if: LabCluster.current != nil, "in the slow tests control-plane and soak"),
     .timeLimit(.minutes(5))
 )
 enum Conformance {}

@@ -288,8 +288,6 @@ class Case:
     shape: Shape
     test: Callable[[Cluster, Evenkeel], str]
     rights: tuple[Path, ...] = (RIGHTS,)
-    # If false, the case reuses the cluster of the previous case, if that case passed and has the same shape.
-    needs_new_cluster: bool = False
 
 
 TINY = Shape(1, 1, (OLD, NEW), has_workloads=False)
@@ -299,15 +297,15 @@ BARE = Shape(1, 2, (OLD,), has_workloads=False)
 WITHOUT_PROBE = (HERE / "rbac-without-probe.yaml",)
 
 CASES = [
-    Case("upgrade-and-reboot", TINY, upgrade_and_reboot, needs_new_cluster=True),
-    Case("upgrade", LARGE, upgrade, needs_new_cluster=True),
+    Case("upgrade-and-reboot", TINY, upgrade_and_reboot),
+    Case("upgrade", LARGE, upgrade),
     Case("replace-control-plane", LARGE, replace_control_plane),
-    Case("two-minors", Shape(1, 2, (OLDEST, OLD, NEW)), two_minors, needs_new_cluster=True),
-    Case("whole-site", Shape(2, 2, (OLDEST, OLD, NEW), has_kubespray_layout=True), whole_site, needs_new_cluster=True),
-    Case("rollback", TINY, rollback, (RIGHTS, PROJECT / "docs/rbac-way-back.yaml"), needs_new_cluster=True),
+    Case("two-minors", Shape(1, 2, (OLDEST, OLD, NEW)), two_minors),
+    Case("whole-site", Shape(2, 2, (OLDEST, OLD, NEW), has_kubespray_layout=True), whole_site),
+    Case("rollback", TINY, rollback, (RIGHTS, PROJECT / "docs/rbac-way-back.yaml")),
     Case("one-node", Shape(1, 0, (OLD, NEW), has_workloads=False), partial(one_node, ETCD_WAIVER)),
     Case("start-first", SMALL, partial(start_first, WORKERS), (RIGHTS, PROJECT / "docs/rbac-start-first.yaml")),
-    Case("estimates", Shape(1, 2, (OLD,)), partial(estimates, WORKERS), needs_new_cluster=True),
+    Case("estimates", Shape(1, 2, (OLD,)), partial(estimates, WORKERS)),
     Case("owner-health", SMALL, partial(owner_health, WORKERS), (RIGHTS, PROJECT / "docs/rbac-owner-health.yaml")),
     Case("incidents", SMALL, incidents),
     Case("os-patch", SMALL, os_patch),
@@ -324,6 +322,6 @@ CASES = [
     Case("kept-settings", Shape(1, 1, (OLDEST, OLD, NEW), has_workloads=False), kept_settings),
     Case("ansible-step", BARE, ansible_step),
     Case("needed-pods", BARE, partial(needed_pods, WORKERS), (RIGHTS, PROJECT / "docs/rbac-pull-secrets.yaml")),
-    Case("maintain-service", BARE, maintain_service, needs_new_cluster=True),
+    Case("maintain-service", BARE, maintain_service),
     Case("maintain-pod", BARE, maintain_pod),
 ]

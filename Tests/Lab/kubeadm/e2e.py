@@ -1,5 +1,5 @@
 #!/usr/bin/env -S python3 -B
-"""e2e.py [CASE...]: runs the named cases of cases.py, or all, on real kubeadm clusters. `make e2e` calls this."""
+"""e2e.py CASE: runs a case of cases.py on a new real kubeadm cluster. The slow tests `e2e` call this."""
 
 import fcntl
 import os
@@ -22,53 +22,40 @@ def log(text: str) -> None:
     print(f"e2e: {text}", flush=True)
 
 
-def chosen_cases(names: Sequence[str]) -> list[Case]:
-    known = [case.name for case in CASES]
-    for name in names:
-        if name not in known:
-            sys.exit(f"e2e: there is no case {name}; the cases are: {' '.join(known)}")
-    return [case for case in CASES if case.name in names or not names]
+def case_named(name: str) -> Case:
+    for case in CASES:
+        if case.name == name:
+            return case
+    sys.exit(f"e2e: there is no case {name}; the cases are: {' '.join(case.name for case in CASES)}")
 
 
 def copy_of_program() -> Path:
     """A copy is tested, so that a build during the run changes nothing."""
-    named = os.environ.get("EVENKEEL_PROGRAM")
-    if not named and subprocess.call(["make", "--no-print-directory", "build"], cwd=PROJECT) != 0:
-        sys.exit("e2e: the build has failed")
-    program = Path(named) if named else PROJECT / ".build/debug/evenkeel"
+    program = Path(os.environ.get("EVENKEEL_PROGRAM") or PROJECT / ".build/debug/evenkeel")
     if not program.is_file():
         sys.exit(f"e2e: there is no program {program}")
     lab_folder().mkdir(parents=True, exist_ok=True)
     return Path(shutil.copy(program, lab_folder() / "evenkeel"))
 
 
-def run_cases(cases: Sequence[Case], program: Path) -> int:
-    """Returns how many have passed."""
-    passed = 0
-    cluster: Cluster | None = None
-    for case in cases:
-        logs = lab_folder() / "logs" / case.name
-        if logs.exists():
-            shutil.rmtree(logs)
-        logs.mkdir(parents=True)
-        start = time.monotonic()
-        log(f"{case.name} starts")
-        is_new = cluster is None or case.needs_new_cluster or cluster.shape != case.shape
-        cluster = Cluster(case.shape, logs)
-        try:
-            if is_new:
-                cluster.start()
-            result = case.test(cluster, Evenkeel(program, cluster, case.rights))
-        except Exception as error:  # noqa: BLE001 - Any error fails this case only.
-            (logs / "failure.log").write_text(traceback.format_exc())
-            log(f"{case.name} FAILED after {time.monotonic() - start:.0f} s: {error}")
-            cluster.save_diagnostics()
-            log(f"the logs are in {logs}")
-            cluster = None
-        else:
-            passed += 1
-            log(f"{case.name} passed in {time.monotonic() - start:.0f} s: {result}")
-    return passed
+def passes(case: Case, program: Path) -> bool:
+    logs = lab_folder() / "logs" / case.name
+    if logs.exists():
+        shutil.rmtree(logs)
+    logs.mkdir(parents=True)
+    start = time.monotonic()
+    cluster = Cluster(case.shape, logs)
+    try:
+        cluster.start()
+        result = case.test(cluster, Evenkeel(program, cluster, case.rights))
+    except Exception as error:  # noqa: BLE001 - The diagnostics are needed after any error.
+        (logs / "failure.log").write_text(traceback.format_exc())
+        log(f"{case.name} FAILED after {time.monotonic() - start:.0f} s: {error}")
+        cluster.save_diagnostics()
+        log(f"the logs are in {logs}")
+        return False
+    log(f"{case.name} passed in {time.monotonic() - start:.0f} s: {result}")
+    return True
 
 
 @contextmanager
@@ -93,12 +80,12 @@ def reserved_lab(versions: Sequence[str]) -> Iterator[Path]:
             subprocess.run([LAB, "down"], check=True, timeout=120, start_new_session=True)
 
 
-def main(names: Sequence[str]) -> int:
-    cases = chosen_cases(names)
-    with reserved_lab(sorted({version for case in cases for version in case.shape.versions})) as program:
-        passed = run_cases(cases, program)
-    log(f"{passed} passed, {len(cases) - passed} failed")
-    return 0 if passed == len(cases) else 1
+def main(arguments: Sequence[str]) -> int:
+    if len(arguments) != 1:
+        sys.exit("usage: e2e.py CASE; `make e2e` runs several cases")
+    case = case_named(arguments[0])
+    with reserved_lab(case.shape.versions) as program:
+        return 0 if passes(case, program) else 1
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import logging
 import sys
 import threading
 
-# Only `make conformance` installs these two packages.
+# Only the slow test `programs` installs these two packages.
 import boto3  # type: ignore
 from moto.server import ThreadedMotoServer  # type: ignore
 

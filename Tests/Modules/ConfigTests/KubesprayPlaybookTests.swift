@@ -4,7 +4,8 @@ import Testing
 
 /// Runs `kubespray-upgrade` with the real `ansible-playbook`, on a checkout that has only the paths, tags and variables
 /// of Kubespray.
-@Suite(.serialized, .thorough) struct KubesprayPlaybookTests {
+@Suite(.serialized, .enabled(if: TestThoroughness.isEnabled, "in the slow test playbooks, which needs root"))
+struct KubesprayPlaybookTests {
     private static let upgrade = """
         - hosts: all
           gather_facts: false

@@ -23,7 +23,10 @@ extension EndToEndTests {
             case readOnly
         }
 
-        @Test(.enabled(if: canMount), arguments: TestThoroughness.cases(1, among: DiskFault.allCases))
+        @Test(
+            .enabled(if: canMount, "they need root and loop devices"),
+            arguments: TestThoroughness.cases(1, among: DiskFault.allCases)
+        )
         func `The disk is full or read-only`(fault: DiskFault) async throws {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 try await LoopbackDisk.with(site.scratch, at: "state") { disk in
@@ -62,7 +65,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test(.enabled(if: canMount))
+        @Test(.enabled(if: canMount, "they need root and loop devices"))
         func `a state folder that cannot be written is refused before anything is done`() async throws {
             try await SSHClusterFixture.planned { site in
                 try await LoopbackDisk.with(site.scratch, at: "state") { disk in

@@ -5,7 +5,8 @@ import Testing
 
 extension EndToEndTests {
     /// Tests the ECS requests against a moto server, which uses the API models of the real AWS service.
-    @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil)) struct ECSMotoServerTests {
+    @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil, "in the slow test programs"))
+    struct ECSMotoServerTests {
         @Test func `instances are listed, drained and uncordoned`() async throws {
             let parts = Project.file("Tests/Lab/parts")
             _ = try await Subprocess.run(

@@ -80,7 +80,7 @@ extension EndToEndTests {
 
     /// Long tests that are run manually. `EVENKEEL_SOAK=N` does N runs, each killed after random lines until it
     /// finishes.
-    @Suite(.enabled(if: SoakTestSettings.runs > 0, "set EVENKEEL_SOAK to a number of runs")) struct SoakTests {
+    @Suite(.enabled(if: SoakTestSettings.runs > 0, "in the slow test soak/killed-runs")) struct SoakTests {
         @Test(arguments: 0..<max(1, SoakTestSettings.runs))
         func `a run that is killed at random moments does everything once`(seed: Int) async throws {
             var random = SplitMix(seed: UInt64(seed))
@@ -106,7 +106,7 @@ extension EndToEndTests {
 
     /// Checks that this release finishes a run that an earlier release started. `EVENKEEL_EARLIER` is the path of the
     /// earlier program.
-    @Suite(.enabled(if: earlierProgram != nil)) struct EarlierReleaseTests {
+    @Suite(.enabled(if: earlierProgram != nil, "in the slow test compatibility")) struct EarlierReleaseTests {
         static let moments = [": cordoned", " leaves", "drained", "count: done", ": verified", ": uncordoned"]
 
         @Test(arguments: moments, ["--state a", "--from-cluster --state b"])

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// Compares the durations that `evenkeel rehearse` predicts with 100 real-time runs on fake clusters.
-@Suite(.enabled(if: SoakTestSettings.runs > 0, "set EVENKEEL_SOAK"), .timeLimit(.minutes(30)))
+@Suite(.enabled(if: SoakTestSettings.runs > 0, "in the slow test soak/predicted-duration"), .timeLimit(.minutes(30)))
 struct PredictedDurationTests {
     /// The duration of a real run, with the predicted median and 90th percentile, in seconds.
     private typealias DurationSample = (length: Double, median: Double, ninetieth: Double)

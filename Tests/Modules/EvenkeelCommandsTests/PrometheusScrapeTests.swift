@@ -4,8 +4,8 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-    /// Tests `evenkeel watch` and `evenkeel report` with a real Prometheus. Runs in `make conformance`.
-    @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] == "1"))
+    /// Tests `evenkeel watch` and `evenkeel report` with a real Prometheus.
+    @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] == "1", "in the slow test programs"))
     struct PrometheusScrapeTests {
         /// Starts a Prometheus that scrapes one target every second.
         private func scraper(of target: String, at address: String, in scratch: ScratchFolder) throws -> ChildProcess {

@@ -40,7 +40,7 @@ extension EndToEndTests {
     }
 
     /// Tests the user's own secrets: a key passphrase typed on a terminal, and the sudo password.
-    @Suite(.enabled(if: hasAccounts, "needs root, sudo and mount namespaces")) struct PasswordTests {
+    @Suite(.enabled(if: hasAccounts, "they need root, sudo and mount namespaces")) struct PasswordTests {
         private static let password = "hunter2 of wolves"
         private static let account = "evenkeel-ops"
 

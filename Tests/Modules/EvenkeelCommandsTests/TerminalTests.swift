@@ -3,7 +3,7 @@ import Testing
 
 extension EndToEndTests {
     /// Tests the output on a real terminal, provided by tmux.
-    @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil))
+    @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil, "in the slow test programs"))
     struct TerminalTests {
         @Test(arguments: [80, 100, 200])
         func `plan, run, status and report fit the screen, and a run erases its progress table`(width: Int) async throws

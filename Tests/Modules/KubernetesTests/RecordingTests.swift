@@ -32,7 +32,7 @@ struct RecordingTests {
         #expect(try await Self.outcome(of: exchange) == Self.outcomes[exchange.name])
     }
 
-    @Test(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil))
+    @Test(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil, "they only record files"))
     func `EVENKEEL_RECORD rewrites the file of outcomes`() async throws {
         var text = ""
         for exchange in RecordedAPIExchange.all {

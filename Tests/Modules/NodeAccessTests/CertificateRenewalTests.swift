@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAccess
 
 /// Tests the playbook `kubeadm-renew-certificates`. `make e2e` also has the real kubeadm and API servers.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct CertificateRenewalTests {
     private static let pki = FakeControlPlaneNode.pki
     private static let restarts = [

@@ -17,12 +17,6 @@ struct DisposableMachine: Sendable {
     var environment: ScriptEnvironmentVariables
     var inputs: [String: String]
 
-    /// True if the test process is root and overlayfs is available.
-    static var isSupported: Bool {
-        guard getuid() == 0 else { return false }
-        return (try? String(contentsOfFile: "/proc/filesystems", encoding: .utf8))?.contains("overlay") == true
-    }
-
     /// - Parameter name: the name of the built-in playbook to run.
     static func run(
         _ name: String,
@@ -176,6 +170,13 @@ struct DisposableMachine: Sendable {
             reports.append(try await shell.perform(step, on: node.target, variables(more)))
         }
         return reports
+    }
+}
+
+extension Trait where Self == ConditionTrait {
+    /// Without root, such a suite fails and is not skipped, so that the slow test cannot pass without running it.
+    static var onDisposableMachine: Self {
+        .enabled(if: TestThoroughness.isEnabled, "in the slow test playbooks, which needs root")
     }
 }
 

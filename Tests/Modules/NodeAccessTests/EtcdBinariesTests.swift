@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAccess
 
 /// Tests how `kubeadm-upgrade-binaries` replaces a real etcd. The newer etcd is a copy with another version number.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct EtcdBinariesTests {
     private static let files = "/var/lib/evenkeel/binaries"
     private static let running = "\"/proc/$(cat /run/etcd.pid)/exe\" --version | sed -n 's/^etcd Version: //p'"

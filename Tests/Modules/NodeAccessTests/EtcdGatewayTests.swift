@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Tests how the quorum check finds and queries real etcd members.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct EtcdGatewayTests {
     private func withMachine(_ body: (DisposableMachine) async throws -> Void) async throws {
         try await DisposableMachine.run("kernel-reboot") { machine in

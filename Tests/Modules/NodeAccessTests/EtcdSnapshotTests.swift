@@ -4,7 +4,7 @@ import Testing
 @testable import NodeAccess
 
 /// Tests the etcd snapshot checks and steps of `kubeadm-upgrade` against real etcd.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct EtcdSnapshotTests {
     private static let file = "/var/backups/evenkeel/etcd-run-before-v1.36.2.db"
     private static let serve = "serve etcd https://127.0.0.1:2379"

@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAccess
 
 /// Tests the playbook for k0s. k0s and systemd are fakes, whose output follows the source files that `k0s.sh` names.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct K0sUpgradeTests {
     /// Each unit is a file in /units. A restart runs the version of the unit's program.
     private static let systemctl = """

@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAccess
 
 /// Tests how `kubeadm-upgrade-binaries` finds, checks and replaces plain files. `make e2e` has the real programs.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct KubeadmBinariesTests {
     private static let files = "/var/lib/evenkeel/binaries"
     private static let release = "\(files)/v1.36.2"

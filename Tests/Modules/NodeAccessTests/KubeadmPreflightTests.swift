@@ -5,7 +5,7 @@ import Testing
 
 /// Tests the preflight checks of the kubeadm playbook with real apt and tar. `make e2e` also has the real kubeadm,
 /// kubelet and systemd.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct KubeadmPreflightTests {
     /// A fake `ctr` without local images. Its registry has the images that /var/lib/registry lists.
     private static let ctr = """

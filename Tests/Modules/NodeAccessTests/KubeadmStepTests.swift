@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Runs the whole kubeadm playbook with real apt and dnf. The Kubernetes programs are fakes.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct KubeadmStepTests {
     private static let restart = [
         "systemctl daemon-reload", "systemctl restart kubelet", "systemctl is-active --quiet kubelet",
@@ -96,7 +96,7 @@ struct KubeadmStepTests {
         }
     }
 
-    @Test(.thorough) func `with .rpm files no repository is used, and a missing file stops the step`()
+    @Test func `with .rpm files no repository is used, and a missing file stops the step`()
         async throws
     {
         try await FakeKubeadmNode.run("kubeadm-upgrade-rpm") { machine in

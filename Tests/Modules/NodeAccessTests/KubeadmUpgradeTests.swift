@@ -1,10 +1,9 @@
 import Config
 import Rollout
-import TestSupport
 import Testing
 
 /// Tests what the kubeadm playbook does around `kubeadm upgrade`: images, bundles, API server clients and apt holds.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct KubeadmUpgradeTests {
     private static let etcdManifest = "/etc/kubernetes/manifests/etcd.yaml"
 
@@ -109,7 +108,7 @@ struct KubeadmUpgradeTests {
         }
     }
 
-    @Test(.thorough) func `a bundle of another version is undone`() async throws {
+    @Test func `a bundle of another version is undone`() async throws {
         try await DisposableMachine.run("kubeadm-upgrade-bundle", to: "v1.36.2", inputs: Self.bundle) { machine in
             try await machine.command(
                 "cd /; mkdir x; touch x/kubeadm_1.36.1-1.1_all.deb; tar -czf ~/bundle.tar.gz -C x ."

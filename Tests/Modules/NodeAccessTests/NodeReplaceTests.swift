@@ -1,12 +1,11 @@
 import Config
 import Rollout
-import TestSupport
 import Testing
 
 @testable import NodeAccess
 
 /// Tests that a node leaves its cluster and joins it again. The Kubernetes programs are fakes.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct NodeReplaceTests {
     /// A fake kubeadm that changes the same node files as the real one, and saves a copy of its join configuration.
     private static let kubeadm = """
@@ -180,7 +179,7 @@ struct NodeReplaceTests {
         two=--initial-cluster=cp-1=http://127.0.79.11:2380,cp-2=http://127.0.79.12:2380
         """
 
-    @Test(.thorough) func `the new member of etcd is awaited until it has caught up and has a vote`()
+    @Test func `the new member of etcd is awaited until it has caught up and has a vote`()
         async throws
     {
         try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
@@ -218,7 +217,7 @@ struct NodeReplaceTests {
         }
     }
 
-    @Test(.thorough)
+    @Test
     func `a join that fails half-way is reset and tried again, and leaves no secret behind`()
         async throws
     {
@@ -243,7 +242,6 @@ struct NodeReplaceTests {
     }
 
     @Test(
-        .thorough,
         arguments: [
             ("readyz", "leave etcd"), ("kubeadm-remove-etcd-member", "leave etcd"), ("kubeadm---force", "reset"),
         ]

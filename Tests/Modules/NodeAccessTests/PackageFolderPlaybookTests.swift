@@ -4,7 +4,7 @@ import Config
 import Rollout
 import Testing
 
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct PackageFolderPlaybookTests {
     /// Each case has a description, the command that makes the folder unsafe, and the expected part of the error.
     private static let faults = [

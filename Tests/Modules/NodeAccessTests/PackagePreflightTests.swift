@@ -5,7 +5,7 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct PackagePreflightTests {
     /// The shell code that causes a defect, the expected finding codes, and the shell code that removes it. /source is
     /// always restored.

@@ -6,7 +6,7 @@ import Testing
 
 /// Tests the playbooks for k3s and RKE2. Both programs and systemd are fakes; etcd, tar and the package
 /// managers are real.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct RancherUpgradeTests {
     private static let folder = "/var/lib/evenkeel/packages"
 

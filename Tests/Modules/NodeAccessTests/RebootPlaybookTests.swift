@@ -6,7 +6,7 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct RebootPlaybookTests {
     private static let runningKernel = #""/boot/vmlinuz-$(uname -r)""#
 

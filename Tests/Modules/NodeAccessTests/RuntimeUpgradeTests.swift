@@ -5,7 +5,7 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct RuntimeUpgradeTests {
     private static let managers = PackageManager.allCases.prefix(TestThoroughness.cases(2, of: 3))
 

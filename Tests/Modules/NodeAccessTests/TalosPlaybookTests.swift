@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAccess
 
 /// Tests the playbooks for Talos with a fake talosctl. A disposable machine stands for the operator's computer.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct TalosPlaybookTests {
     private static let installer = "factory/installer/\(FakeTalosctl.schematic):v1.13.1"
 

@@ -4,7 +4,7 @@ import Testing
 @testable import NodeAccess
 
 /// Tests an upgrade that can be rolled back. The test machine has real apt and dpkg, and fake cluster programs.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct TwoStepUpgradeTests {
     /// A fake kubeadm that writes the API server's manifest from the cluster configuration. The new version also
     /// removes the kubelet's flags.

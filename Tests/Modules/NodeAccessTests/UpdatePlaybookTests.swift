@@ -5,7 +5,7 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct UpdatePlaybookTests {
     /// Gives the machine a changed configuration file and a held package. Fills `folder` with an update for each
     /// package, a new kernel, and a package that is not installed.

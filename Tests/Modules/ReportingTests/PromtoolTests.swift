@@ -4,8 +4,8 @@ import Testing
 
 @testable import Reporting
 
-/// Checks all of Evenkeel's metrics with Prometheus's `promtool`. Runs with `make conformance`.
-@Suite(.enabled(if: HeadlessBrowser.isEnabled, "make conformance installs Prometheus")) struct PromtoolTests {
+/// Checks all of Evenkeel's metrics with Prometheus's `promtool`.
+@Suite(.enabled(if: HeadlessBrowser.isEnabled, "in the slow test programs")) struct PromtoolTests {
     @Test func `promtool accepts the metrics without warnings`() throws {
         let process = Process()
         let (reading, writing) = (Pipe(), Pipe())

@@ -53,7 +53,7 @@ import Testing
         }
     }
 
-    @Test(.disabled(if: isLibraryCurrent))
+    @Test(.disabled(if: isLibraryCurrent, "they need an older libssh2"))
     func `without the ssh program, the message names the missing algorithm and two fixes`() async throws {
         try await TestSSHServer.run(Self.macs) { server in
             await expectFailure("hmac-sha2-512-etm@openssh.com", "install OpenSSH's client", "hmac-sha2-256 to MACs") {

@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test(
-        .disabled(if: LibSSH2.signsRSAWithSHA2),
+        .disabled(if: LibSSH2.signsRSAWithSHA2, "they need an older libssh2"),
         arguments: [
             ("OpenSSH_7.1p1", "ssh-rsa"), ("OpenSSH_7.2", "rsa-sha2-512"), ("OpenSSH_10.0p2 Debian-7", "rsa-sha2-512"),
             ("Go", "rsa-sha2-512"),

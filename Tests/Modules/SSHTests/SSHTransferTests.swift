@@ -182,7 +182,7 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: getuid() == 0))
+    @Test(.enabled(if: getuid() == 0, "they need root"))
     func `a full disk is reported before or during the upload, and the partial file is removed`() async throws {
         try await TestSSHServer.connected { server, connection in
             try await server.withDisk("size=1m") {

@@ -5,7 +5,7 @@ import Testing
 @testable import Storage
 
 /// Tests journals on a small separate file system that other files fill up. Mounting needs root.
-@Suite(.enabled(if: geteuid() == 0)) struct DiskReserveTests {
+@Suite(.enabled(if: geteuid() == 0, "they need root")) struct DiskReserveTests {
     private let site = TemporaryStateFolder()
 
     @Test func `on a full disk, the last events of a run still fit, and the journal reports low space`() async throws {

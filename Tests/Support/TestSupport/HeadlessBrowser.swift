@@ -7,7 +7,7 @@ package final class HeadlessBrowser {
     }
 
     package static let program = "/usr/bin/chromium"
-    /// True if the Makefile has found the browser and the fonts that the golden screenshots need.
+    /// True in the slow test `programs`, which installs the browser and the fonts that the golden screenshots need.
     package static let isEnabled = ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] == "1"
 
     /// The console messages and errors of the page. `requests` has the URLs that the page requested.

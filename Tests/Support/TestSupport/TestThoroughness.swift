@@ -1,7 +1,7 @@
 import Foundation
 package import Testing
 
-/// How many random cases a test plays: a share of them after each change, all of them in `make thorough` and `make soak`.
+/// How many random cases a test plays: a share of them in `make test`, and all of them in the slow tests.
 package enum TestThoroughness {
     /// True if `EVENKEEL_THOROUGH=1` requests all cases.
     package static let isEnabled = ProcessInfo.processInfo.environment["EVENKEEL_THOROUGH"] == "1"
@@ -20,6 +20,6 @@ package enum TestThoroughness {
 }
 
 extension Trait where Self == ConditionTrait {
-    /// What takes long and hardly ever fails by itself: left to `make thorough`.
-    package static var thorough: Self { .enabled(if: TestThoroughness.isEnabled, "make thorough plays it") }
+    /// Leaves a test out of `make test`, because it takes long and hardly ever fails by itself.
+    package static var thorough: Self { .enabled(if: TestThoroughness.isEnabled, "in the slow test thorough") }
 }

@@ -18,7 +18,7 @@ private enum SwarmLab {
     }
 }
 
-@Suite(.serialized, .enabled(if: SwarmLab.folder != nil, "start it with Tests/Lab/swarm.sh"), .timeLimit(.minutes(3)))
+@Suite(.serialized, .enabled(if: SwarmLab.folder != nil, "in the slow test docker/swarm-api"), .timeLimit(.minutes(3)))
 struct RealSwarmTests {
     @Test func `only one run holds the lease, and a released lease leaves no config behind`() async throws {
         let (one, other) = (try await SwarmLab.connect("m1"), try await SwarmLab.connect("m2"))

@@ -6,8 +6,8 @@ import Testing
 
 @testable import EvenkeelCommands
 
-/// Tests the dashboard in a real browser. Runs with `make conformance`.
-@Suite(.serialized, .enabled(if: HeadlessBrowser.isEnabled, "make conformance installs the browser"))
+/// Tests the dashboard in a real browser.
+@Suite(.serialized, .enabled(if: HeadlessBrowser.isEnabled, "in the slow test programs"))
 struct DashboardBrowserTests {
     /// - Parameter body: Receives the browser, and the run whose state it can change.
     private func watch(

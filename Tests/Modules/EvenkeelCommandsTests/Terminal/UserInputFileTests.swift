@@ -47,7 +47,7 @@ struct UserInputFileTests {
         }
     }
 
-    @Test(.enabled(if: geteuid() == 0)) func `a settings file of another user is refused`() throws {
+    @Test(.enabled(if: geteuid() == 0, "they need root")) func `a settings file of another user is refused`() throws {
         try withFile("cluster: a\n", mode: 0o644) { path in
             try #require(chown(path, 12_345, 12_345) == 0)
             let error = #expect(throws: UserError.self) { try SettingsFile.trustedText(of: path) }

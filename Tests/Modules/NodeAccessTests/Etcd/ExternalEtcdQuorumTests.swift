@@ -3,11 +3,10 @@ import Config
 import Execution
 import NodeAccess
 import TestClocks
-import TestSupport
 import Testing
 
 /// Tests the quorum check with three real etcd members. SSH reaches only the first, which runs on `own`.
-@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
+@Suite(.onDisposableMachine, .serialized)
 struct ExternalEtcdQuorumTests {
     /// As with k0s, the members serve clients only on the loopback address.
     private static let members = """

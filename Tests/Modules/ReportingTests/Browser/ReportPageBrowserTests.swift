@@ -4,8 +4,8 @@ import Testing
 
 @testable import Reporting
 
-/// Tests the report page in a real browser. Runs with `make conformance`.
-@Suite(.serialized, .enabled(if: HeadlessBrowser.isEnabled, "make conformance installs the browser"))
+/// Tests the report page in a real browser.
+@Suite(.serialized, .enabled(if: HeadlessBrowser.isEnabled, "in the slow test programs"))
 struct ReportPageBrowserTests {
     private static let languages = [ReportLanguage.en, .ko]
 
