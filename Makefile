@@ -44,10 +44,14 @@ test-packages:
 test-build: test-packages
 	$(BUILD) --build-tests
 
-test: test-packages ## Run the quick tests
+test: test-packages ## Run the quick tests; ONLY=RolloutTests builds and runs one target, ONLY=TARGET.SUITE one suite
+ifeq ($(ONLY),)
 	$(BUILD) --build-tests
 	@python3 -B -m unittest discover --quiet --buffer --start-directory Tests/Slow
 	scripts/side-by-side.sh
+else
+	@scripts/test-one-target.sh '$(ONLY)'
+endif
 
 MINUTES ?= 60
 slow: ## Run the slow tests that are due, for MINUTES=60; ONLY="playbooks e2e/rollback" runs these, due or not

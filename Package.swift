@@ -9,8 +9,8 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-/// A debug build optimises these modules too, because the tests make thousands of plans. `make demo` turns this off,
-/// to start sooner.
+/// A debug build optimises these modules too, because the tests make thousands of plans. `make demo` and
+/// `make test ONLY=TARGET` turn this off, to start sooner.
 let optimised = Context.environment["EVENKEEL_UNOPTIMISED"] == nil ? ["ClusterModel", "Planning"] : []
 
 /// A target has the name of its folder.
@@ -309,3 +309,8 @@ let package = Package(
     ],
     swiftLanguageModes: [.v6]
 )
+
+// SwiftPM links all test targets into one program. `make test ONLY=TARGET` removes the others, so they are not built.
+if let only = Context.environment["EVENKEEL_TEST_TARGET"] {
+    package.targets.removeAll { $0.isTest && $0.name != only }
+}

@@ -6,7 +6,8 @@
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+folder=${EVENKEEL_BUILD_FOLDER:-.build}
 flags=(-debug-info-format none -Xswiftc -index-ignore-system-modules)
 # After a plain `swift build`, its flags stay, because other flags would compile everything again.
-if grep -qsF '"-g"' .build/debug.yaml; then flags=(); fi
-exec swift build "${flags[@]}" "$@"
+if grep -qsF '"-g"' "$folder/debug.yaml"; then flags=(); fi
+exec swift build --scratch-path "$folder" "${flags[@]}" "$@"

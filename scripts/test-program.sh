@@ -1,7 +1,8 @@
 # The built tests, for the scripts that run them.
 # shellcheck shell=bash
 
-test_program=("$(dirname "${BASH_SOURCE[0]}")/../.build/debug/evenkeelPackageTests.xctest" --testing-library swift-testing)
+build_folder=$(dirname "${BASH_SOURCE[0]}")/../${EVENKEEL_BUILD_FOLDER:-.build}
+test_program=("$build_folder/debug/evenkeelPackageTests.xctest" --testing-library swift-testing)
 test_names=$("${test_program[@]}" --list-tests)
 
 # `swift test` passes if a pattern matches no test, so a renamed suite would silently stop running. This function fails
