@@ -59,8 +59,8 @@ for index in "${!titles[@]}"; do
         code=1
         printf '%s: FAILED\n' "${titles[index]}"
         grep -avE '^(◇|✔|➜|↳ (Testing Library|Target Platform))' "$logs/$index" || true
-        # After a crash, the last lines name the test that was running.
-        grep -aq 'Test run with' "$logs/$index" || tail -n 50 "$logs/$index"
+        # If no test has failed, the last lines tell why the program did, such as a crash.
+        grep -aq '✘ Test run with' "$logs/$index" || tail -n 50 "$logs/$index"
     fi
 done
 

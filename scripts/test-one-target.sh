@@ -17,4 +17,5 @@ export EVENKEEL_TEST_TARGET=$target EVENKEEL_UNOPTIMISED=1 EVENKEEL_BUILD_FOLDER
 scripts/build.sh --product evenkeelPackageTests
 # These tests start the program, which SwiftPM does not link for them.
 case $target in EvenkeelCommandsTests | ConformanceTests) scripts/build.sh --product evenkeel ;; esac
-exec scripts/side-by-side.sh --filter "^$1\\b"
+# Swift's `\b` finds no end of a word before the dot in `Target.Suite`.
+exec scripts/side-by-side.sh --filter "^$1(?!\\w)"
