@@ -65,19 +65,23 @@ struct MaintainCommand: AsyncParsableCommand {
             )
             let server = try metricsListen.map(PrometheusMetricsEndpoint.init)
             let (tool, files, metrics) = try await makeCommandRunner(settings)
-            if tool.hooks(for: HookSettings.Trigger.blocked.rawValue).isEmpty {
-                tool.log("no hook listens for `blocked`, so only this log and `evenkeel status` will tell of a failure")
-            }
             let health = MaintenanceMetricsEndpoint(files) { SystemWallClock().now }
-            if once { return try await untilSignalled([{ try await checkOnce(with: tool) }]) }
+            if once {
+                return try await untilSignalled([{ try await checkOnce(with: tool) }]) { warnWithoutHook(tool) }
+            }
             let listener = try await server?.listen()
             var tasks: [@Sendable () async throws -> Void] = [
                 { try await maintain(with: tool) }, { try await sendHeartbeats(through: tool, health) },
             ]
             tasks.append(DeadMachineMonitor(clusterOptions, tool.program, tool.context).watch)
             if let listener { tasks.append { try await health.serve(listener, metrics) } }
-            try await untilSignalled(tasks)
+            try await untilSignalled(tasks) { warnWithoutHook(tool) }
         }
+    }
+
+    private func warnWithoutHook(_ tool: ScheduledMaintenanceSubprocessRunner) {
+        guard tool.hooks(for: HookSettings.Trigger.blocked.rawValue).isEmpty else { return }
+        tool.log("no hook listens for `blocked`, so only this log and `evenkeel status` will tell of a failure")
     }
 
     /// Succeeds even if the cluster is unreachable, because `evenkeel maintain` must keep running to report that
