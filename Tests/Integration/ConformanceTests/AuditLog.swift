@@ -12,6 +12,11 @@ struct AuditLog: Sendable {
         let code: Int
 
         var isWrite: Bool { !["get", "list", "watch"].contains(verb) }
+
+        /// True for the probe pods and pull pods, which Evenkeel creates and deletes itself.
+        var isAboutOwnPod: Bool {
+            object.wholeMatch(of: /(kube-system|evenkeel-probe)\/evenkeel-(probe|pull)-.+/) != nil
+        }
     }
 
     /// The lab user that a client authenticates as.
@@ -75,7 +80,7 @@ struct AuditLog: Sendable {
     func violations(of user: User, in seen: ClusterRecording) throws -> [String] {
         let requests = try requests(of: user)
         let evicted = requests.filter { $0.resource == "pods/eviction" && $0.code == 201 }.map(\.object)
-        let deleted = requests.filter { $0.verb.hasPrefix("delete") && $0.resource == "pods" }
+        let deleted = requests.filter { $0.verb.hasPrefix("delete") && $0.resource == "pods" && !$0.isAboutOwnPod }
         return EvictionAuditor(seen, evicted: evicted, deleted: try deletions(but: user)).violations
             + deleted.map { "\($0.object) was deleted past its budget" }
     }
