@@ -85,6 +85,8 @@ struct LabCluster: Sendable {
     func request(_ method: String, _ resource: String, body: String? = nil) async throws -> JSONObject {
         let result = try await ChildProcessCommand("curl", curl(method, resource, body: body) + Self.failFastOptions)
             .run()
+        // A cancelled task kills its curl, which is no failure of the request.
+        try Task.checkCancellation()
         try #require(result.status == 0, "\(method) \(resource): \(result.errors)")
         return try #require(JSONObject(text: result.output), "\(method) \(resource) answered no JSON object")
     }
