@@ -17,7 +17,7 @@ extension Conformance {
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
             #expect(outcome.violations.isEmpty)
-            #expect(try await lab.evictablePods(on: "node-5").isEmpty)
+            #expect(outcome.remainingPods.isEmpty)
         }
 
         @Test func `a drain through an SSH tunnel survives a restart of the sshd and of the API server`()
@@ -39,7 +39,7 @@ extension Conformance {
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
             #expect(outcome.violations.isEmpty)
-            #expect(try await lab.evictablePods(on: "node-6").isEmpty)
+            #expect(outcome.remainingPods.isEmpty)
         }
     }
 }

@@ -35,7 +35,7 @@ extension Conformance {
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
             #expect(outcome.violations.isEmpty)
-            #expect(try await lab.evictablePods(on: "node-3").isEmpty)
+            #expect(outcome.remainingPods.isEmpty)
         }
 
         @Test func `a drain that loses its Lease stops at once and names the new holder`() async throws {
@@ -108,7 +108,7 @@ extension Conformance {
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
             #expect(outcome.violations.isEmpty)
-            #expect(try await lab.evictablePods(on: "node-3").isEmpty)
+            #expect(outcome.remainingPods.isEmpty)
         }
 
         /// The drain's watch is frozen while another client deletes pods.
@@ -152,6 +152,8 @@ struct DrainWithInjectedFault {
         /// Evictions that a PDB did not allow, and deletions that bypassed eviction.
         let violations: [String]
         let isCordoned: Bool
+        /// The pods that are still on the node, although a drain removes them.
+        let remainingPods: [String]
     }
 
     private let node: String
@@ -193,7 +195,8 @@ struct DrainWithInjectedFault {
                 return FaultDrainOutcome(
                     result: try #require(result),
                     violations: try audit.violations(of: .token, in: seen),
-                    isCordoned: object.object("spec").flag("unschedulable")
+                    isCordoned: object.object("spec").flag("unschedulable"),
+                    remainingPods: try await lab.evictablePods(on: node).map(\.place)
                 )
             }
         }
@@ -201,12 +204,13 @@ struct DrainWithInjectedFault {
 }
 
 extension LabCluster {
-    /// Returns the evictable pods of a node, each with its API path such as `shop/pods/web-1`.
+    /// Returns the evictable pods of a node, each with its API path such as `shop/pods/web-1`. A pod that has ended is
+    /// not among them: the finalizer of a Job keeps its object for a while after the eviction.
     func evictablePods(on node: String) async throws -> [(name: String, place: String)] {
         let pods = try await request("GET", "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)").objects("items")
         return pods.filter { pod in
             pod.object("metadata").objects("ownerReferences").first?.string("kind") != "DaemonSet"
-                && pod.object("status").string("phase") != "Succeeded"
+                && !["Succeeded", "Failed"].contains(pod.object("status").string("phase"))
         }
         .map { pod in
             let metadata = pod.object("metadata")
