@@ -25,8 +25,8 @@ struct WaitReasonTests {
                 if case .nodeStartsPaused = event { return }
                 checkPause(at: instant, before: event)
                 last = instant
-                // An event about a single pod does not end the wait of its node.
-                if event.isEvictionEvent { return }
+                // A node goes on with the same wait after an event about one of its pods, or about its readiness.
+                if event.isEvictionEvent || event.isReadinessChange { return }
                 if let node = event.node { logged.remove("node \(node)") } else { logged = [] }
             case .waiting(let wait, _):
                 logged.insert(wait.key)
