@@ -6,8 +6,6 @@ import Testing
 
 /// Tests the correctness, safety and accessibility of the HTML page, beyond the golden files.
 struct HTMLReportPageTests {
-    static let pages = [ReportLanguage.en, .ko].map { PeriodFixture.whole.page(in: $0) }
-
     @Test(arguments: [false, true], ReportLanguage.allCases)
     func `every figure matches the JSON`(isMonth: Bool, language: ReportLanguage) throws {
         let report = isMonth ? MonthFixture.report : PeriodFixture.whole
@@ -19,9 +17,10 @@ struct HTMLReportPageTests {
         }
     }
 
-    @Test(arguments: pages) func `the page embeds its JSON, escaped so that it cannot close the script element`(
-        page: String
-    ) throws {
+    @Test(arguments: ReportLanguage.allCases)
+    func `the page embeds its JSON, escaped so that it cannot close the script element`(language: ReportLanguage) throws
+    {
+        let page = PeriodFixture.whole.page(in: language)
         let start = try #require(page.firstRange(of: "id=\"report\">")).upperBound
         let end = try #require(page[start...].firstRange(of: "</script>")).lowerBound
         let report = try JSONDecoder().decode(AvailabilityReport.self, from: Data(page[start..<end].utf8))
@@ -29,7 +28,9 @@ struct HTMLReportPageTests {
         #expect(page.matches(of: /<script/).count == 1)
     }
 
-    @Test(arguments: pages) func `the page has no external links or resources`(page: String) {
+    @Test(arguments: ReportLanguage.allCases)
+    func `the page has no external links or resources`(language: ReportLanguage) {
+        let page = PeriodFixture.whole.page(in: language)
         #expect(page.matches(of: /href="([^"]*)"/).map(\.1) == ["#content"])
         for part in ["src=", "url(", "@import", "<link", "<iframe", "<img"] { #expect(!page.contains(part), "\(part)") }
         #expect(page.contains("default-src 'none'"))
@@ -45,7 +46,9 @@ struct HTMLReportPageTests {
         #expect(page.matches(of: /<\/script>/).count == 1)
     }
 
-    @Test(arguments: pages) func `headings go down one step at a time, and sections are named by them`(page: String) {
+    @Test(arguments: ReportLanguage.allCases)
+    func `headings go down one step at a time, and sections are named by them`(language: ReportLanguage) {
+        let page = PeriodFixture.whole.page(in: language)
         let levels = page.matches(of: /<h([1-6])/).compactMap { Int($0.1) }
         #expect(levels.first == 1)
         #expect(levels.count { $0 == 1 } == 1)
@@ -53,7 +56,9 @@ struct HTMLReportPageTests {
         for name in page.matches(of: /aria-labelledby="([^"]*)"/) { #expect(page.contains("id=\"\(name.1)\"")) }
     }
 
-    @Test(arguments: pages) func `charts and tables are labeled for screen readers, or hidden from them`(page: String) {
+    @Test(arguments: ReportLanguage.allCases)
+    func `charts and tables are labeled for screen readers, or hidden from them`(language: ReportLanguage) {
+        let page = PeriodFixture.whole.page(in: language)
         for drawing in page.matches(of: /<svg [^>]*>/) {
             let text = String(drawing.0)
             #expect(text.contains("aria-hidden") || text.contains("role=\"img\" aria-label=\""), "\(text)")
@@ -66,7 +71,7 @@ struct HTMLReportPageTests {
 
     /// Names, timestamps and chart coordinates are the same in every language.
     @Test func `a Korean page has no English left`() {
-        #expect(UntranslatedWordFinder.english(in: Self.pages[1], names: ["shop", "web"]).isEmpty)
+        #expect(UntranslatedWordFinder.english(in: PeriodFixture.whole.page(in: .ko), names: ["shop", "web"]).isEmpty)
     }
 }
 
