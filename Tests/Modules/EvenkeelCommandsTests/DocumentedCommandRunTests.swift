@@ -46,6 +46,13 @@ import Testing
         evenkeel run plan.json >run.log 2>&1 & run=$!
         until evenkeel status --output json | grep -q '"state" : "running"'; do kill -0 $run; done
         """
+    /// A script that ends with a halted run, because a step that runs once has failed.
+    private static let halted = """
+        printf 'once: [{name: upgrade the network plugin, when: beforeFirstNode, on: operator, run: "false"}]\\n' |
+          cat playbooks/kernel-reboot.yaml - > failing.yaml
+        rm -f plan.json; evenkeel plan maintenance --playbook failing.yaml --save plan.json
+        ! evenkeel run plan.json
+        """
     private static let cordoned = #"api PATCH /api/v1/nodes/worker-7 '{"spec": {"unschedulable": true}}'"#
     private static let owned = #"""
         api PATCH /api/v1/nodes/worker-7 '{"spec": {"unschedulable": true}, "metadata": {"annotations":
@@ -96,7 +103,12 @@ import Testing
         \(begin)
         kill -9 $run; wait $run || true; api DELETE /apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel ''
         """,
-        "evenkeel resume": "\(begin)\nevenkeel pause --wait; wait $run || true",
+        "evenkeel resume": """
+        if evenkeel status --output json | grep -q '"state" : "halted"'; then exit; fi
+        \(begin)
+        evenkeel pause --wait; wait $run || true
+        """,
+        "evenkeel skip": halted,
         "evenkeel uncordon worker-7 --owner run-": owned,
         "evenkeel uncordon worker-7 --owner none": cordoned,
         "evenkeel lock break": locked,
