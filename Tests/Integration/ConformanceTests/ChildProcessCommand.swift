@@ -30,6 +30,8 @@ struct ChildProcessCommand: Sendable {
         try await TestTempFolder.with { scratch in
             let output = try scratch.create("out")
             let errors = try scratch.create("err")
+            // Foundation keeps these files open after the exit, and `Process.run` can crash with 1,350 open files.
+            defer { for file in [output, errors] { try? file.close() } }
             let process = prepared()
             process.standardInput = FileHandle.nullDevice
             process.standardOutput = output
