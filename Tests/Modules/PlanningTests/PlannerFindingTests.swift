@@ -57,6 +57,16 @@ import Testing
         }.check(["w-2"], [finding])
     }
 
+    @Test(arguments: [["w-1"], ["w-1", "w-2"]])
+    func `the PDB of a StatefulSet that still creates its pods only needs time`(nodes: [String]) {
+        let plan = plan(of: 4, nodes: ["w-1"]) {
+            $0.addWorkload("db", kind: "StatefulSet", on: nodes, replicas: 3)
+            $0.addBudget("db", app: "db", .minAvailable(.count(2)))
+        }
+        #expect(plan.obstacles.map(\.rule) == [.exhaustedBudget])
+        #expect(plan.obstacles.map(\.fix) == ["wait until its pods are healthy"])
+    }
+
     /// Each pod runs on its own node, out of six. The last `broken` pods are not Ready.
     @Test(arguments: [
         ("Deployment", 3, 1, ["w-1", "w-2", "w-3", "w-4", "w-5", "w-6"], ["broken-pod -: shop/web-3"]),

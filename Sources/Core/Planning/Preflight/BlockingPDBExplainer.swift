@@ -57,7 +57,7 @@ struct BlockingPDBExplainer {
                 "wait until \(condition), and plan again"
             )
         }
-        if limit.isImpossible { return explainImpossible(limit) }
+        if limit.isImpossible, !awaitsReplicas(limit) { return explainImpossible(limit) }
         if limit.healthy - limit.desired > 0 {
             return (
                 .exhaustedBudget, "allows \(limit.allowedByStatus ?? 0) evictions now by its status",
@@ -83,6 +83,15 @@ struct BlockingPDBExplainer {
         )
     }
 
+    /// True if the pods that the workloads have still to create are enough for an eviction. A whole number in
+    /// `minAvailable` counts only existing pods, and a StatefulSet creates its pods one after another.
+    private func awaitsReplicas(_ limit: PDBOrDefaultBudget) -> Bool {
+        guard case .minAvailable(.count) = limit.rule, partlySelectedWorkload(of: limit) == nil else { return false }
+        if let pod = limit.firstUnready, isUnschedulable(pod) { return false }
+        return limit.podCountByWorkload.reduce(0) { $0 + (context.cluster.workloads[$1.key]?.replicas ?? $1.value) }
+            > limit.desired
+    }
+
     private func explainUncountable(_ limit: PDBOrDefaultBudget, _ kind: String) -> Explanation {
         (
             .uncountedBudget,
@@ -102,6 +111,7 @@ struct BlockingPDBExplainer {
     private func exhaustedBudgetFix(for limit: PDBOrDefaultBudget) -> LocalizableMessage {
         let wait: LocalizableMessage = "wait until its \(context.wording.pod)s are healthy"
         if case .minAvailable(.count) = limit.rule {
+            if limit.isImpossible { return wait }
             guard let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) else {
                 return "\(wait), or add a replica"
             }
