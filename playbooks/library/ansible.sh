@@ -49,10 +49,21 @@ ansible_reason() {
     }' "$ansible_log"
 }
 
+# The callback profile_tasks, which Kubespray turns on, prints a line with times for each task, also for a hidden one.
+# Its lines are removed here, because turning callbacks off would also turn off those that a site needs.
+ansible_without_stamps() {
+  while IFS= read -r ansible_line || [ -n "$ansible_line" ]; do
+    case $ansible_line in
+    *' ('[0-9]:??:??.???') '*[0-9]:??:??.???' *'*) ;;
+    *) printf '%s\n' "$ansible_line" ;;
+    esac
+  done
+}
+
 # ansible_run ARGUMENT...: prints the output as it comes. Ansible also exits with 0 if no play has matched, or if it has
 # ignored that the host is unreachable. So its recap must show a task that has succeeded.
 ansible_run() {
-  { ansible_call "$@" 2>&1 && : >"$ansible_work/succeeded"; } | tee "$ansible_log"
+  { ansible_call "$@" 2>&1 && : >"$ansible_work/succeeded"; } | tee "$ansible_log" | ansible_without_stamps
   if ! rm "$ansible_work/succeeded" 2>/dev/null; then
     echo "Ansible has failed: $(ansible_reason)" >&2
     return 1

@@ -35,6 +35,20 @@ import Testing
         #expect(runs == ["ran on worker-1 with version 1.34.3"])
     }
 
+    @Test func `the output lacks the time stamps of the callback profile_tasks`() throws {
+        let site = try site()
+        let callback = """
+            from ansible.plugins.callback import CallbackBase
+            class CallbackModule(CallbackBase):
+                CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "stamps"
+                def v2_playbook_on_task_start(self, task, is_conditional):
+                    self._display.display("audited\\nSunday 27 December 2026  10:56:29 +0000 (0:00:00.438)       0:09:33.527 *******")
+            """
+        try site.write(callback, to: "site/plays/callback_plugins/stamps.py")
+        let text = try site.runStep().text
+        #expect(text.contains("audited") && text.contains("TASK [") && !text.contains("Sunday"))
+    }
+
     @Test func `the settings above the playbook and the variables beside it count`() throws {
         var site = try site(hosts: "a")
         site.inputs["INVENTORY"] = nil
