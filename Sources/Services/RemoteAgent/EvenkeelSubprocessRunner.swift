@@ -113,6 +113,7 @@ extension EvenkeelSubprocessRunner {
         var run: String
         var state: String
         var reason: String?
+        var process: Int32?
         /// The reason why an unfinished run has stopped, such as `crash`. Nil if the run is still active or has ended.
         var stoppedBy: String?
         var terms: RunStartSettings?
@@ -124,7 +125,7 @@ extension EvenkeelSubprocessRunner {
         var marker: RunIDAndStartCount { RunIDAndStartCount(run: run, sessionCount: sessions.count) }
 
         private enum CodingKeys: String, CodingKey {
-            case run, state, reason, stoppedBy, terms, nodesDone, nodesTotal, nodes
+            case run, state, reason, process, stoppedBy, terms, nodesDone, nodesTotal, nodes
             case sessions = "hands"
         }
     }

@@ -144,6 +144,22 @@ extension EndToEndTests {
             }
         }
 
+        @Test func `a paused entry stops a run that has outlived its service`() async throws {
+            try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
+                try site.maintainAlways("selector: role!=bystander, paused: true")
+                let gate = try StepGate(site.scratch)
+                _ = try await site.tool.run(["run", "plan.json", "--maintenance", "count"]) { line in
+                    if line.contains("stopping safely") { try gate.open() }
+                    if line.contains(": drained") {
+                        try await site.run("maintain --once").says("as its entry is paused")
+                    }
+                    return false
+                }
+                #expect(try await site.status().at("stoppedBy") == "service")
+                #expect(site.maintainedNodes.count <= 1)
+            }
+        }
+
         @Test func `a new pod leaves a failed run to the user, who can abort it from the cluster`()
             async throws
         {

@@ -1,3 +1,4 @@
+import Config
 import Execution
 import Rollout
 import Support
@@ -38,6 +39,7 @@ extension MaintenanceScheduler {
 
     mutating func handle(_ run: UnattendedRunSummary) async throws -> UnfinishedRunDecision {
         guard case .stopped(var stop) = run.state else {
+            try await stopIfUnwanted(run)
             return blockDueEntries(because: "another run is at work: \(run.id)")
         }
         if stop == .person, record.wasRunning == true { stop = .service }
@@ -65,6 +67,15 @@ extension MaintenanceScheduler {
         guard isCurrent == false else { return .mayBeReplaced }
         record.maintainedNodes?[name] = nil
         return try await tryDiscard(run, as: "its entry has changed or is gone")
+    }
+
+    /// A run can outlive the scheduler that has started it. A change of its entry must stop it all the same.
+    private func stopIfUnwanted(_ run: UnattendedRunSummary) async throws {
+        guard let name = run.startSettings?.maintenance, !areEntriesStale else { return }
+        let entry = entries.first { $0.name == name }
+        let isPaused = entry?.entry.isPaused == true
+        guard await isCurrent(run, for: entry) == false || isPaused, try await actions.stop(run) else { return }
+        actions.log("\(name): the run is stopped, as its entry \(isPaused ? "is paused" : "has changed or is gone")")
     }
 
     /// Whether the run still matches the settings of its scheduled maintenance. Nil if the settings or the playbook

@@ -118,6 +118,10 @@ package protocol MaintenanceSchedulerDependencies: HookNotificationSender {
     ///   - entry: nil if the run's scheduled maintenance no longer exists.
     ///   - startsWaves: if false, only finishes the nodes that are out of service.
     func resume(_ run: UnattendedRunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws
+    /// Asks a run that has outlived an earlier scheduler to stop safely. Does not wait, and is safe to repeat.
+    ///
+    /// - Returns: false if the run is stopping already, or is executed on another computer.
+    func stop(_ run: UnattendedRunSummary) async throws -> Bool
     /// Aborts a stopped run that has no node out of service.
     func discard(_ run: UnattendedRunSummary) async throws
 }

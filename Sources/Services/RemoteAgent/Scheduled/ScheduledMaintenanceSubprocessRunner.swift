@@ -132,6 +132,17 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         try await runCommand(arguments)
     }
 
+    package func stop(_ summary: UnattendedRunSummary) async throws -> Bool {
+        guard let status = try await program.status(), status.run == summary.id, status.state == "running",
+            let process = status.process
+        else { return false }
+        // This signal tells the run that its service stops it, so that it may continue without a person.
+        guard kill(process, SIGUSR1) == 0 else {
+            throw UserError("cannot signal process \(process): \(String(cString: strerror(errno)))")
+        }
+        return true
+    }
+
     /// Aborts a stopped run. The run must have no node out of service.
     ///
     /// A run that is stored only in the cluster blocks nothing, so it is left alone.

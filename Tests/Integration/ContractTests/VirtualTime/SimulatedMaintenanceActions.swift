@@ -173,6 +173,9 @@ final class SimulatedMaintenanceActions: MaintenanceSchedulerDependencies, WallC
         try await execute(.init(aim: .abort, terms: stopped.terms, window: stopped.window))
     }
 
+    /// In this simulation, a run ends together with its service.
+    func stop(_ run: UnattendedRunSummary) -> Bool { false }
+
     private static func terms(of entry: ScheduledMaintenance) -> RunStartSettings {
         RunStartSettings(
             windows: entry.entry.windows.map(\.text),
