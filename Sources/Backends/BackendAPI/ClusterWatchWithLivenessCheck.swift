@@ -50,8 +50,7 @@ package struct ClusterWatchWithLivenessCheck: Sendable {
             do {
                 try await watchUntilTimeout(lastResponse, emit)
                 try Task.checkCancellation()
-                let silence = lastResponse.knownUntil.map { " for \(DurationFormatter.text(time.now.since($0)))" } ?? ""
-                emit(.interrupted(reason: "nothing was heard of the cluster\(silence)", since: lastResponse.knownUntil))
+                emit(.interrupted(reason: "nothing was heard of the cluster", since: lastResponse.knownUntil))
                 DebugLog.retry("watch", reason: "the watch timed out")
                 (isLost, rejections) = (true, 0)
                 timeout =

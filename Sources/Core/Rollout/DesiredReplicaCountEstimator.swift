@@ -85,7 +85,7 @@ extension RunStateMachine {
         switch change {
         case .pod(let pod): trackPod(pod, isNew: pod.uid != before?.uid)
         case .podGone: if let before { trackLostPod(before) }
-        case .workload(let workload): lastKnownReplicas.forget(workload.id)
+        case .workload(let workload): session.lastKnownReplicas.forget(workload.id)
         default: break
         }
         return true
@@ -94,9 +94,9 @@ extension RunStateMachine {
     /// Discards the run's in-memory copy of the cluster when the watch is interrupted. The cluster's state is unknown
     /// until the next snapshot.
     mutating func dropCluster() {
-        if let cluster, !lastKnownReplicas.wanted.isEmpty {
-            lastKnownReplicas.podsBeforeWatchLoss = cluster.snapshot.pods.filter {
-                $0.workload.map { lastKnownReplicas.wanted[$0] != nil } ?? false
+        if let cluster, !session.lastKnownReplicas.wanted.isEmpty {
+            session.lastKnownReplicas.podsBeforeWatchLoss = cluster.snapshot.pods.filter {
+                $0.workload.map { session.lastKnownReplicas.wanted[$0] != nil } ?? false
             }
         }
         cluster = nil
@@ -104,20 +104,22 @@ extension RunStateMachine {
 
     /// Replaces the run's in-memory copy of the cluster with a new snapshot.
     mutating func applySnapshot(_ snapshot: Cluster) {
-        let earlier = cluster?.snapshot.pods ?? lastKnownReplicas.podsBeforeWatchLoss
-        lastKnownReplicas.podsBeforeWatchLoss = []
+        let earlier = cluster?.snapshot.pods ?? session.lastKnownReplicas.podsBeforeWatchLoss
+        session.lastKnownReplicas.podsBeforeWatchLoss = []
         cluster = WatchedClusterCache(snapshot)
-        for id in lastKnownReplicas.wanted.keys where snapshot.workloads[id] != nil { lastKnownReplicas.forget(id) }
+        for id in session.lastKnownReplicas.wanted.keys where snapshot.workloads[id] != nil {
+            session.lastKnownReplicas.forget(id)
+        }
         let unread = snapshot.pods.lazy.filter { $0.mayBeReplica && !$0.isFinished }.compactMap(\.workload)
         let present = Set(unread).filter { snapshot.workloads[$0] == nil }
         for id in present {
             let staying = cluster?.nonTerminatingPods(of: id) ?? 0
-            if lastKnownReplicas.wanted[id] == nil { restorePodCount(of: id, present: staying) }
-            lastKnownReplicas.recordCount(staying, of: id)
+            if session.lastKnownReplicas.wanted[id] == nil { restorePodCount(of: id, present: staying) }
+            session.lastKnownReplicas.recordCount(staying, of: id)
         }
-        if lastKnownReplicas.wanted.isEmpty { return }
+        if session.lastKnownReplicas.wanted.isEmpty { return }
         for pod in earlier where hasGone(pod) { trackLostPod(pod) }
-        for id in lastKnownReplicas.wanted.keys { storeEstimatedReplicas(id) }
+        for id in session.lastKnownReplicas.wanted.keys { storeEstimatedReplicas(id) }
     }
 
     /// After a resume, evicted pods might still be missing. So the estimate is restored from the healthy pods at the
@@ -125,10 +127,12 @@ extension RunStateMachine {
     ///
     /// It expires after `timeouts.recover`, because an autoscaler might have removed those pods.
     private mutating func restorePodCount(of workload: WorkloadID, present: Int) {
-        guard let lastNodeEventAt, now.since(lastNodeEventAt) < spec.timeouts.recover else { return }
+        guard let lastNodeEventAt = recorded.lastNodeEventAt, now.since(lastNodeEventAt) < spec.timeouts.recover else {
+            return
+        }
         let end = lastNodeEventAt + spec.timeouts.recover
-        lastKnownReplicas.restoreCount(
-            healthyPodsAtWaveStart[workload, default: 0],
+        session.lastKnownReplicas.restoreCount(
+            recorded.healthyPodsAtWaveStart[workload, default: 0],
             of: workload,
             present: present,
             until: end
@@ -136,7 +140,7 @@ extension RunStateMachine {
     }
 
     private func hasGone(_ pod: Pod) -> Bool {
-        guard let id = pod.workload, lastKnownReplicas.wanted[id] != nil else { return false }
+        guard let id = pod.workload, session.lastKnownReplicas.wanted[id] != nil else { return false }
         return cluster?.pod(pod.id)?.uid != pod.uid
     }
 
@@ -144,9 +148,9 @@ extension RunStateMachine {
     /// waits for these pods.
     mutating func expireLostPods() {
         if cluster == nil { return }
-        for id in lastKnownReplicas.expireLosses(until: now) {
+        for id in session.lastKnownReplicas.expireLosses(until: now) {
             // If the workload has no pod left, assume that it was deleted, and forget its estimated replicas.
-            if cluster?.unfinishedPods[id] == nil { lastKnownReplicas.forget(id) }
+            if cluster?.unfinishedPods[id] == nil { session.lastKnownReplicas.forget(id) }
             storeEstimatedReplicas(id)
         }
     }
@@ -154,19 +158,25 @@ extension RunStateMachine {
     private mutating func trackPod(_ pod: Pod, isNew: Bool) {
         guard pod.mayBeReplica, let id = pod.workload else { return }
         let hasNewPod = isNew && !pod.isFinished
-        guard lastKnownReplicas.wanted[id] != nil || hasNewPod && cluster?.workloads[id] == nil else { return }
+        guard session.lastKnownReplicas.wanted[id] != nil || hasNewPod && cluster?.workloads[id] == nil else { return }
         let staying = cluster?.nonTerminatingPods(of: id) ?? 0
-        lastKnownReplicas.recordCount(staying, of: id, hasNewPod: hasNewPod)
+        session.lastKnownReplicas.recordCount(staying, of: id, hasNewPod: hasNewPod)
         if pod.isFinished, !id.keepsReplicas {
-            lastKnownReplicas.recordLoss(podOf: id, of: lastKnownReplicas.wanted[id, default: 0] - staying, at: now)
+            session.lastKnownReplicas.recordLoss(
+                podOf: id,
+                of: session.lastKnownReplicas.wanted[id, default: 0] - staying,
+                at: now
+            )
         }
         storeEstimatedReplicas(id)
     }
 
     private mutating func trackLostPod(_ pod: Pod) {
-        guard let id = pod.workload, let wanted = lastKnownReplicas.wanted[id], !pod.isFinished else { return }
+        guard let id = pod.workload, let wanted = session.lastKnownReplicas.wanted[id], !pod.isFinished else { return }
         let missing = wanted - (cluster?.nonTerminatingPods(of: id) ?? 0)
-        if !id.keepsReplicas || !hasEvicted(pod) { lastKnownReplicas.recordLoss(podOf: id, of: missing, at: now) }
+        if !id.keepsReplicas || !hasEvicted(pod) {
+            session.lastKnownReplicas.recordLoss(podOf: id, of: missing, at: now)
+        }
         storeEstimatedReplicas(id)
     }
 
@@ -174,13 +184,13 @@ extension RunStateMachine {
     private func hasEvicted(_ pod: Pod) -> Bool {
         guard let node = pod.node else { return false }
         return nodes[node]?.leaving[pod.uid] != nil || isRelocating(pod.uid)
-            || inFlight.effects(on: node).contains { $0.removes(pod) }
+            || session.inFlight.effects(on: node).contains { $0.removes(pod) }
     }
 
     /// Stores the estimated replica count as a `Workload` in the run's in-memory copy of the cluster. Removes that
     /// `Workload` once no pod is missing.
     private mutating func storeEstimatedReplicas(_ id: WorkloadID) {
-        let wanted = lastKnownReplicas.wanted[id, default: 0]
+        let wanted = session.lastKnownReplicas.wanted[id, default: 0]
         if wanted > cluster?.unfinishedPods[id] ?? 0 {
             cluster?.apply(.workload(Workload(id: id, replicas: wanted)))
         } else if cluster?.workloads[id] != nil {

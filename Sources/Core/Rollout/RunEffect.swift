@@ -40,6 +40,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case rebalance(mayMove: Bool)
     /// Run the remaining steps of a task between two waves.
     case runTask(task: BetweenWavesTask)
+    /// Wait for a script of the task that an earlier process has left running. A skip of the task ends it.
+    case awaitScript(task: BetweenWavesTask)
     /// Write the event to the journal, and pass it back to the state machine.
     case record(RunEvent)
     /// Call the state machine again at this time, unless something else happens first.
@@ -57,7 +59,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case runProbePod = "probe"
         case uncordon
         case copyNodeMetadata = "inherit"
-        case evacuate, deleteNode, steer, rebalance, runTask, record, wake, conclude
+        case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, wake, conclude
     }
 
     private enum CheckGateCodingKeys: String, CodingKey {
@@ -86,7 +88,8 @@ extension RunEffect {
             .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
             .deleteNode(let node), .runProbePod(let node):
             node
-        case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .record, .wake, .conclude:
+        case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record, .wake,
+            .conclude:
             nil
         }
     }

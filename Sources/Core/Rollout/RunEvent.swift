@@ -265,11 +265,13 @@ package enum HealthGateTrigger: Hashable, Sendable, Codable {
     case wave(Int)
     /// The check runs after this node's maintenance, and must pass before the uncordon.
     case node(String)
+    /// The gates of waves are also checked before the task with this name.
+    case task(String)
     case end
 
     private enum CodingKeys: String, CodingKey {
         case start = "campaign"
-        case wave, node, end
+        case wave, node, task, end
     }
 }
 
@@ -294,6 +296,9 @@ package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {
     /// The nodes that a user cannot skip permanently, such as the control plane in an upgrade. Nil in journals of older
     /// releases, and if a maintenance has no such node.
     package var requiredNodes: [String]?
+    /// The folders for the locks of scripts on the operator's computer. Nil if the playbook has no such scripts, and in
+    /// journals of older releases.
+    package var lockFolders: [String]?
 
     package init(
         user: String,
@@ -315,7 +320,7 @@ package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {
 
     private enum CodingKeys: String, CodingKey {
         case user = "who"
-        case process, release, plan, steps, inputs, files, requiredNodes
+        case process, release, plan, steps, inputs, files, requiredNodes, lockFolders
         case conditions = "terms"
     }
 }
@@ -401,6 +406,8 @@ package struct PlaybookStepResult: Hashable, Sendable, Codable {
     package var bootID: String?
     /// The ID of the node's machine, see machine-id(5). Nil if the machine does not report it.
     package var machineID: String?
+    /// The file with the step's whole output, relative to the run's log folder. Nil if no such file was kept.
+    package var logFile: String?
 
     package init(name: String, outcome: Outcome, attempts: Int = 1, output: String = "", failure: String? = nil) {
         self.name = name
@@ -412,14 +419,17 @@ package struct PlaybookStepResult: Hashable, Sendable, Codable {
 }
 
 extension PlaybookStepResult {
-    private static let maxLineLength = 300
+    /// Removes the middle of a very long line. Its start says what has failed, and its end says why.
+    package static func shortened(_ line: Substring) -> String {
+        line.count <= 600 ? String(line) : "\(line.prefix(200)) … \(line.suffix(397))"
+    }
 
     /// The failure in one line: the step's name, the reason, and the error output of its script.
     package var failureMessage: String { "step \u{201C}\(name)\u{201D}: \(cause)" }
 
     /// The failure in one line, without the step's name.
     package var cause: String {
-        let end = errorLines.map { ": \($0.drop(while: \.isWhitespace).prefix(Self.maxLineLength))" }.joined()
+        let end = errorLines.map { ": \(Self.shortened($0.drop(while: \.isWhitespace)))" }.joined()
         // Other messages continue after this text, so the full stop of the script's own sentence is removed.
         return "\(failure ?? "failed")\(end.hasSuffix(".") && !end.hasSuffix("..") ? String(end.dropLast()) : end)"
     }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Planning
 
 /// The reason why a node cannot be uncordoned yet after its maintenance.
 enum UncordonBlocker {
@@ -60,8 +61,19 @@ extension RunStateMachine {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .outdatedAPIServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
         }
-        if needsProbe(progress) { return .probePodNotStarted(reason: podStartTracker.probes[node]?.reason) }
+        if needsProbe(progress) { return .probePodNotStarted(reason: session.probes[node]?.reason) }
         return endOfStaleReady(liveNode, progress).map { .staleReady(until: $0) }
+    }
+
+    /// What must be ready again after the node's maintenance, such as DaemonSet pods. Startup taints such as
+    /// `node.cilium.io/agent-not-ready` must always be gone too.
+    func requiredReadiness(of node: String) -> NodeReadiness { nodes[node]?.readiness ?? NodeReadiness() }
+
+    /// The kubelet version that the nodes of the current wave must have after their maintenance.
+    var wantedVersion: Version? { currentWave?.version ?? spec.targetVersion }
+
+    func verificationDeadline(_ progress: NodeProgress) -> Instant {
+        session.watchGaps.deadline(for: spec.timeouts.nodeReady, since: progress.phaseStartedAt)
     }
 
     /// True if the kubelet has reported its status since the reboot. Until then, the cluster shows the node's status
@@ -70,7 +82,7 @@ extension RunStateMachine {
         if liveNode.bootID == boot.bootID { return true }
         // Some node agents report neither a heartbeat nor a boot ID. Then there is nothing to wait for, so return true.
         if liveNode.heartbeat == nil { return liveNode.bootID.isEmpty }
-        return hasHeartbeat(liveNode, after: boot.at, newerThan: boot.heartbeat)
+        return hasHeartbeat(liveNode, after: boot.at, newerThan: session.heartbeatsAtReboot[liveNode.name])
     }
 
     /// True if the node has sent a heartbeat after `moment`.
@@ -86,17 +98,19 @@ extension RunStateMachine {
     ///
     /// A broken node turns NotReady within `notReadyDelay`. Waiting for a new status takes longer: a healthy kubelet
     /// writes one every five minutes.
-    func endOfStaleReady(_ liveNode: Node, _ progress: NodeProgress) -> Instant? {
-        guard let check = spec.podCheck, progress.podStartCheck == .awaitsFirstPod, let step = progress.lastStepEnd
+    private func endOfStaleReady(_ liveNode: Node, _ progress: NodeProgress) -> Instant? {
+        guard let check = spec.podCheck, progress.podStartCheck == .awaitsFirstPod, let stepEnd = progress.lastStepEnd
         else {
             return nil
         }
         let isFromReboot = progress.lastReboot.map { $0.requestedAt != nil && $0.bootID == liveNode.bootID } ?? false
-        let isFresh = isFromReboot || hasHeartbeat(liveNode, after: step.at, newerThan: step.heartbeat)
+        let isFresh =
+            isFromReboot
+            || hasHeartbeat(liveNode, after: stepEnd, newerThan: session.heartbeatsAtStepEnd[liveNode.name])
         // Trust a new node status, unless its container runtime version is `Unknown`. A kubelet that has lost its
         // runtime reports that version at once, but reports NotReady only 30 seconds later.
         if isFresh, !liveNode.containerRuntime.hasSuffix("://Unknown") { return nil }
-        let end = watchGaps.deadline(for: check.notReadyDelay, since: step.at)
+        let end = session.watchGaps.deadline(for: check.notReadyDelay, since: stepEnd)
         return now < end ? end : nil
     }
 }

@@ -26,7 +26,10 @@ struct UnfinishedRunActions: Sendable {
     }
 
     mutating func remove(_ effect: RunEffect) {
-        if let node = effect.node { onNodes[node]?.remove(effect) } else { others.remove(effect) }
+        others.remove(effect)
+        guard let node = effect.node else { return }
+        onNodes[node]?.remove(effect)
+        if onNodes[node]?.isEmpty == true { onNodes[node] = nil }
     }
 
     mutating func remove(where isOver: (RunEffect) -> Bool) { others = others.filter { !isOver($0) } }

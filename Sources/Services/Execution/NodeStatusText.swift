@@ -17,7 +17,7 @@ package struct NodeStatusText {
         self.stateMachine = stateMachine
         self.reason = reason
         self.isRunning = isRunning
-        laterWaves = stateMachine.laterWaves
+        laterWaves = stateMachine.recorded.laterWaves
     }
 
     package func text(of node: String) -> String {
@@ -42,7 +42,7 @@ package struct NodeStatusText {
     }
 
     private func waiting(_ node: String) -> String {
-        if stateMachine.isSkipPermanent(node) { return "is about to be skipped" }
+        if stateMachine.recorded.isSkipPermanent(node) { return "is about to be skipped" }
         if stateMachine.currentWave?.nodes.contains(node) == true {
             return reason ?? (isRunning ? "its wave's proof is next" : "its wave has not begun")
         }
@@ -70,7 +70,7 @@ package struct NodeStatusText {
         }
         if progress.rebootedFrom != nil { return withProcessNote("\(name): the machine reboots") }
         if isRunning { return "drained; at \(name)" }
-        if stateMachine.isBetweenSteps(node) { return "cordoned and drained; \(name) is next" }
+        if stateMachine.recorded.isBetweenSteps(node) { return "cordoned and drained; \(name) is next" }
         return "cordoned and drained; \(name) is next, and may have begun"
     }
 

@@ -27,7 +27,7 @@ package enum RunWaitReason: Hashable, Sendable {
     /// run halts.
     case gate(name: String, reason: String, until: Instant)
     /// The run cannot see the cluster's state.
-    case watchLost(reason: String)
+    case watchLost(reason: String, since: Instant? = nil)
     /// The next wave waits for a maintenance window, or for the observation period after the canary nodes to end.
     case window(reason: String)
     /// This run's maintenance window has opened, but another run holds the Lease. This run waits until the Lease is
@@ -47,7 +47,7 @@ package enum RunWaitReason: Hashable, Sendable {
         switch self {
         case .unsafeWave(let wave, let reason, _, _): "wave \(wave) cannot start yet: \(reason)"
         case .gate(let name, let reason, _): "gate \u{201C}\(name)\u{201D} is closed: \(reason)"
-        case .watchLost(let reason): "the cluster cannot be seen: \(reason)"
+        case .watchLost(let reason, _): "the cluster cannot be seen: \(reason)"
         case .window(let reason), .run(let reason, _): reason
         case .leaseHeld(let holder): "the cluster is taken by \(holder)"
         case .step(let node, let reason): "the next step on \(node) waits: \(reason)"

@@ -95,8 +95,8 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
         copy.isReplanned = waves != planned.map(PlannedWave.init)
         // The run is observing the canary nodes. It compares the healthy pod counts with those from before the canary
         // wave. So store those earlier counts.
-        if stateMachine.soakEnd != nil {
-            copy.baseline = stateMachine.healthyPodsAtWaveStart.sorted { $0.key < $1.key }
+        if stateMachine.recorded.soakEnd != nil {
+            copy.baseline = stateMachine.recorded.healthyPodsAtWaveStart.sorted { $0.key < $1.key }
                 .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
         }
         return copy

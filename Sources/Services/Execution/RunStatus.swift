@@ -26,7 +26,8 @@ package struct RunStatus: Hashable, Sendable, Codable {
 
     /// True if the end of the run cannot be estimated, because the run stops or some work may hang.
     package func isDelayed(at now: Instant) -> Bool {
-        isStopping == true || nodes.contains { $0.mayHang(at: now) } || task?.runningStep?.mayHang(at: now) == true
+        isStopping == true || nodes.contains { $0.runningStep?.isDelayed(at: now) ?? $0.mayHang(at: now) }
+            || task?.runningStep?.isDelayed(at: now) == true
     }
 
     package struct ProgressAtStartOrResume: Hashable, Sendable, Codable {
@@ -93,6 +94,8 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
     package var wait: WaitDescription?
     /// The playbook step that is executing on the node now.
     package var runningStep: RunningStepStatus?
+    /// True if the run cannot finish without this node, so that a skip does not help. Otherwise nil.
+    package var isRequired: Bool?
 
     package init(
         node: String,
@@ -122,7 +125,7 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
     }
 
     private enum CodingKeys: String, CodingKey {
-        case node, phase, step, isCordoned, podsLeft, since, wait
+        case node, phase, step, isCordoned, podsLeft, since, wait, isRequired
         case runningStep = "work"
     }
 }
@@ -139,6 +142,13 @@ package struct RunningStepStatus: Hashable, Sendable, Codable {
     package var output: [String]
     /// True if the step cannot start until another Evenkeel script on the node has ended.
     package var isBlocked: Bool
+    /// When the step last printed something. Nil if it has printed nothing.
+    package var lastOutputAt: Instant?
+    /// The last line of the output that names a part of the work, such as a task of Ansible.
+    package var heading: String?
+
+    /// The line of the output that says best what the step does now.
+    package var headline: String? { heading ?? output.last }
 
     package init(
         name: String,
@@ -152,18 +162,29 @@ package struct RunningStepStatus: Hashable, Sendable, Codable {
         (self.output, self.isBlocked) = (output, isBlocked)
     }
 
-    package func mayHang(at now: Instant) -> Bool { isBlocked || isSlow(at: now) }
+    package func isDelayed(at now: Instant) -> Bool { isBlocked || isSlow(at: now) }
+
+    /// True if the step is slow, and has also printed nothing for a long time.
+    package func mayHang(at now: Instant) -> Bool {
+        isSlow(at: now) && isSilent(for: min(slowDuration, Self.defaultSlowDuration), at: now)
+    }
+
+    /// The output of an earlier process's script cannot be seen, so a blocked step never counts as silent.
+    package func isSilent(for time: Duration = .seconds(10), at now: Instant) -> Bool {
+        !isBlocked && lastOutputAt.map { now.since($0) >= time } ?? true
+    }
 
     /// True if the step takes far longer than it did on other nodes.
-    package func isSlow(at now: Instant) -> Bool {
-        let time = now.since(since)
-        return time >= .seconds(10) && time >= medianDuration.map { $0 * 4 } ?? .seconds(300)
-    }
+    package func isSlow(at now: Instant) -> Bool { now.since(since) >= slowDuration }
+
+    private var slowDuration: Duration { medianDuration.map { max(.seconds(10), $0 * 4) } ?? Self.defaultSlowDuration }
+
+    private static let defaultSlowDuration: Duration = .seconds(300)
 
     private enum CodingKeys: String, CodingKey {
         case name, since, until
         case medianDuration = "usual"
-        case output, isBlocked
+        case output, isBlocked, lastOutputAt, heading
     }
 }
 

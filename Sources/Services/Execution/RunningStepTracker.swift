@@ -9,6 +9,7 @@ final class RunningStepTracker: Sendable {
         var since: Instant
         var until: Instant?
         var isBlocked = false
+        var lastOutputAt: Instant?
         var output: (@Sendable () -> String)?
     }
 
@@ -22,6 +23,8 @@ final class RunningStepTracker: Sendable {
 
     /// The number of output lines that are shown for a running step.
     private static let maxOutputLines = 5
+    /// How programs begin a line that names the next part of their work. These are Ansible's.
+    private static let headingPrefixes = ["TASK [", "RUNNING HANDLER [", "PLAY RECAP "]
     /// The number of durations that are kept for each step. More would not improve the median.
     private static let maxSamples = 50
 
@@ -47,7 +50,9 @@ final class RunningStepTracker: Sendable {
             switch activity {
             case .script(let limit, let output):
                 (step.until, step.output, step.isBlocked) = (now + limit, output, false)
-            case .busyMachine: (step.until, step.isBlocked) = (nil, true)
+            case .printed: step.lastOutputAt = now
+            // Each new attempt to start the script ends the block for a moment, and must not look like a silent step.
+            case .busyMachine: (step.until, step.isBlocked, step.lastOutputAt) = (nil, true, now)
             case .reboot(let limit): (step.until, step.isBlocked) = (now + limit, false)
             case .notice, .retry, .output: break
             }
@@ -72,7 +77,7 @@ final class RunningStepTracker: Sendable {
         guard let step else { return nil }
         let usual = times[step.name].map { $0.sorted()[$0.count / 2] }
         let lines = step.output?().split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) } ?? []
-        return RunningStepStatus(
+        var status = RunningStepStatus(
             name: step.name,
             since: step.since,
             until: step.until,
@@ -80,6 +85,10 @@ final class RunningStepTracker: Sendable {
             output: lines.suffix(Self.maxOutputLines).map { String($0.prefix(300)) },
             isBlocked: step.isBlocked
         )
+        status.lastOutputAt = step.lastOutputAt
+        let heading = lines.last { line in Self.headingPrefixes.contains(where: line.hasPrefix) }
+        status.heading = heading.map { String($0.prefix(300).reversed().drop { "* ".contains($0) }.reversed()) }
+        return status
     }
 }
 
@@ -102,6 +111,6 @@ extension RunningStepStatus {
         if let medianDuration { text += " (\(DurationFormatter.text(medianDuration)) on other nodes)" }
         if isBlocked { return "\(text): another script that Evenkeel started is still at work there" }
         if let until, until > now { text += ", and fails in \(DurationFormatter.text(until.since(now)))" }
-        return text + (output.last.map { "; it says: \($0)" } ?? "")
+        return text + (headline.map { "; it says: \($0)" } ?? "")
     }
 }

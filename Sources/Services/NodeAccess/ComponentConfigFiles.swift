@@ -97,14 +97,13 @@ extension SSHNodeShell {
         of node: NodeSSHTarget,
         timeout: Duration = .seconds(30)
     ) async throws -> ComponentConfigFiles {
-        let result = try await run(
-            "sh -s",
+        let answer = try await sendAndDisconnect(
+            ComponentConfigFiles.script,
             purpose: "read component files",
-            standardInput: Array(ComponentConfigFiles.script.utf8),
-            on: node,
+            to: node,
             timeout: timeout
         )
-        guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }
-        return ComponentConfigFiles(result.standardOutput.text)
+        guard answer.exitCode == 0 else { throw SSHError.commandRefused(node.endpoint) }
+        return ComponentConfigFiles(answer.output)
     }
 }

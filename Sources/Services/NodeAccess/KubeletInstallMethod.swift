@@ -1,5 +1,4 @@
 package import Execution
-import SSH
 
 /// How the kubelet's program came to a machine.
 package enum KubeletInstallMethod: Hashable, Sendable {
@@ -20,7 +19,7 @@ package enum KubeletInstallMethod: Hashable, Sendable {
 
         """#
 
-    /// Parses the output of ``script``. The login shell might print other lines before it.
+    /// Parses the output of ``script``.
     init?(output: String) {
         switch output.split(whereSeparator: \.isNewline).last {
         case "package": self = .systemPackage
@@ -33,13 +32,12 @@ package enum KubeletInstallMethod: Hashable, Sendable {
 extension SSHNodeShell {
     /// Finds out whether the node's kubelet was installed from a package. Nil if that cannot be determined.
     package func kubeletOrigin(on node: NodeSSHTarget) async throws -> KubeletInstallMethod? {
-        let result = try await run(
-            "sh -s",
+        let answer = try await sendAndDisconnect(
+            KubeletInstallMethod.script,
             purpose: "find the kubelet's package",
-            standardInput: Array(KubeletInstallMethod.script.utf8),
-            on: node,
+            to: node,
             timeout: Self.shortCommandTimeout
         )
-        return KubeletInstallMethod(output: result.standardOutput.text)
+        return KubeletInstallMethod(output: answer.output)
     }
 }

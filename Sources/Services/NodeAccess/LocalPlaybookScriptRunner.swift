@@ -32,10 +32,11 @@ package struct LocalPlaybookScriptRunner: Sendable {
     func run(
         _ text: String,
         timeout: Duration,
-        onOutput: @escaping @Sendable ([UInt8]) -> Void
-    ) async throws -> (exit: SSHExitStatus, errorText: String)? {
-        try await withThrowingTaskGroup(of: (exit: SSHExitStatus, errorText: String)?.self) { group in
-            group.addTask { try await runShell(text, onOutput: onOutput) }
+        onOutput: (@Sendable ([UInt8]) -> Void)? = nil
+    ) async throws -> ScriptAnswer? {
+        let reader = ScriptAnswerReader(onOutput: onOutput)
+        return try await withThrowingTaskGroup(of: ScriptAnswer?.self) { group in
+            group.addTask { try await reader.answer { try await runShell(text, reader) } }
             group.addTask {
                 try await ContinuousClock().sleep(for: timeout)
                 return nil
@@ -47,10 +48,7 @@ package struct LocalPlaybookScriptRunner: Sendable {
         }
     }
 
-    private func runShell(
-        _ text: String,
-        onOutput: @escaping @Sendable ([UInt8]) -> Void
-    ) async throws -> (exit: SSHExitStatus, errorText: String) {
+    private func runShell(_ text: String, _ reader: ScriptAnswerReader) async throws -> SSHExitStatus {
         var options = PlatformOptions()
         options.createSession = true
         let start = ContinuousClock.now
@@ -59,11 +57,13 @@ package struct LocalPlaybookScriptRunner: Sendable {
             arguments: ["-s"],
             workingDirectory: FilePath(folder),
             platformOptions: options,
-            input: .string(text),
+            input: .string(reader.mark.enclosing(text)),
             output: .sequence,
             error: .string(limit: Self.maxErrorBytes)
         ) { execution in
-            for try await buffer in execution.standardOutput { onOutput(buffer.withUnsafeBytes { Array($0) }) }
+            for try await buffer in execution.standardOutput {
+                reader.append(.standardOutput(buffer.withUnsafeBytes { Array($0) }))
+            }
         }
         let exit: SSHExitStatus =
             switch result.terminationStatus {
@@ -71,6 +71,7 @@ package struct LocalPlaybookScriptRunner: Sendable {
             case .signaled(let signal): .signal("\(signal)")
             }
         DebugLog.record("local", "step", ["exit": "\(exit)"], duration: start.duration(to: .now))
-        return (exit, result.standardError)
+        reader.append(.standardError(Array(result.standardError.utf8)))
+        return exit
     }
 }

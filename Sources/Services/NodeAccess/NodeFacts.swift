@@ -128,8 +128,8 @@ extension SSHNodeShell {
         // make the measurement less exact.
         _ = try await connection(to: node)
         let sentAt = time.now
-        let result = try await run("sh -s", standardInput: Array(NodeFacts.script.utf8), on: node, timeout: timeout)
-        guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }
-        return NodeFacts(result.standardOutput.text, sentAt: sentAt, receivedAt: time.now)
+        let answer = try await sendAndDisconnect(NodeFacts.script, purpose: "read facts", to: node, timeout: timeout)
+        guard answer.exitCode == 0 else { throw SSHError.commandRefused(node.endpoint) }
+        return NodeFacts(answer.output, sentAt: sentAt, receivedAt: time.now)
     }
 }

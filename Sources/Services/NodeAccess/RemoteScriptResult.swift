@@ -4,7 +4,9 @@ import SSH
 
 /// How a script on a node ended, as far as Evenkeel knows.
 enum RemoteScriptResult: Equatable {
-    case exited(SSHExitStatus, elapsed: Duration)
+    case exited(code: Int, elapsed: Duration)
+    /// The session has ended without the script's exit code. For example, sudo has refused, or a gateway runs nothing.
+    case unknown(session: SSHExitStatus?, hasBegun: Bool)
     /// The script had not ended when Evenkeel stopped waiting. Evenkeel waits a little longer than the script's
     /// timeout.
     case timedOut
@@ -13,21 +15,34 @@ enum RemoteScriptResult: Equatable {
     case refused(ScriptFencingToken.RejectionReason)
     case connectionLost(SSHError)
 
+    init(_ answer: ScriptAnswer, elapsed: Duration) {
+        self =
+            answer.rejection.map { .refused($0) } ?? answer.exitCode.map { .exited(code: $0, elapsed: elapsed) }
+            ?? .unknown(session: answer.sessionExit, hasBegun: answer.hasBegun)
+    }
+
+    /// True if the answer got lost, although the script might have succeeded.
+    var mayHaveSucceeded: Bool {
+        switch self {
+        case .connectionLost: true
+        case .unknown(let session, let hasBegun): hasBegun || session == .status(0)
+        case .exited, .timedOut, .refused: false
+        }
+    }
+
     /// The reason for the failure, in one line. Nil on success.
     func failure(limit: Duration) -> String? {
         switch self {
-        case .exited(.status(let status), let elapsed):
+        case .exited(let status, let elapsed):
             let code = Int32(truncatingIfNeeded: status)
             switch ScriptExitResult(exitCode: code, elapsed: elapsed, timeout: limit) {
             case .succeeded: return nil
             case .failed(let code): return "exit status \(code)"
             case .timedOut: return Self.timeoutMessage(limit)
             }
-        case .exited(.signal(let name), let elapsed):
-            // `timeout -k` kills itself together with the script, so it gives no exit status. A TERM or KILL signal
-            // after the time limit therefore means a timeout.
-            let isTimeout = ["TERM", "KILL"].contains(name) && elapsed >= limit
-            return isTimeout ? Self.timeoutMessage(limit) : "killed by signal \(name)"
+        case .unknown(.status(let status), hasBegun: false) where status != 0: return "exit status \(status)"
+        case .unknown(.signal(let name), _): return "killed by signal \(name)"
+        case .unknown: return ScriptAnswer.unknownResultText
         case .timedOut: return Self.timeoutMessage(limit)
         case .refused(.ended): return nil
         case .refused(.overtaken): return "\(SupersededByNewerRunError())"

@@ -5,14 +5,11 @@ package import SSH
 
 /// Runs single commands, outside of playbooks.
 extension SSHNodeShell {
-    /// Runs a command once as the login user, and then closes the connection. Throws if the connection breaks.
+    /// Runs a user's command in the login shell, and then closes the connection. Throws if the connection breaks.
     ///
-    /// - Parameters:
-    ///   - purpose: logged in place of the command, which can contain secrets.
-    ///   - outputLimit: the bytes to keep of each output stream.
+    /// - Parameter outputLimit: the bytes to keep of each output stream.
     package func run(
         _ command: String,
-        purpose: String = "run command",
         standardInput: [UInt8] = [],
         on node: NodeSSHTarget,
         timeout: Duration,
@@ -21,7 +18,7 @@ extension SSHNodeShell {
         do {
             let result = try await connection(to: node).execute(
                 command,
-                purpose: purpose,
+                purpose: "run command",
                 standardInput: ByteBuffer(bytes: standardInput),
                 timeout: timeout,
                 outputLimit: outputLimit

@@ -103,23 +103,13 @@ extension SSHNodeShell {
         _ become: RemoteScriptRenderer.SudoMode,
         on node: NodeSSHTarget
     ) async throws -> FileReadResult {
-        let (command, preamble) = RemoteScriptRenderer.shellCommand(become)
-        let result = try await reconnectingOnce(node) { connection in
-            try await connection.execute(
-                command,
-                purpose: "read file",
-                standardInput: preamble + script,
-                timeout: Self.readTimeout
-            )
-        }
-        let output = result.standardOutput.text
-        let path = String(output.prefix { !$0.isNewline })
-        switch result.exit {
-        case .status(0): return .text(path: path, String(output.dropFirst(path.count + 1)))
-        case .status(Self.unreadableExitCode): return .unreadable(path: path)
-        case .status(Self.missingExitCode): return .missing
-        default:
-            return .failed(result.standardError.text.split(whereSeparator: \.isNewline).last.map(String.init) ?? "")
+        let answer = try await query(script, as: become, purpose: "read file", on: node, timeout: Self.readTimeout)
+        let path = String(answer.output.prefix { !$0.isNewline })
+        switch answer.exitCode {
+        case 0: return .text(path: path, String(answer.output.dropFirst(path.count + 1)))
+        case Self.unreadableExitCode: return .unreadable(path: path)
+        case Self.missingExitCode: return .missing
+        default: return .failed(answer.loginMessage ?? "")
         }
     }
 }

@@ -1,7 +1,6 @@
 package import ClusterModel
 import Config
 package import Execution
-import SSH
 
 /// Pulls container images on a node with `crictl`.
 extension SSHNodeShell: ImagePuller {
@@ -40,22 +39,20 @@ extension SSHNodeShell: ImagePuller {
         let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullTimeout)
         let environment = ["IMAGE": image.name, "POLICY": image.pullPolicy.rawValue]
         let text = try RemoteScriptRenderer.render(Self.pull, environment: environment, timeout: Self.pullTimeout)
-        let (command, preamble) = RemoteScriptRenderer.shellCommand(options.sudoMode(for: step, user: node.ssh.user))
-        let tail = ScriptOutputTail(secrets: options.allSecrets)
-        let result = try await connection(to: node).execute(
-            command,
+        let become = options.sudoMode(for: step, user: node.ssh.user)
+        let answer = try await send(
+            text,
+            as: become,
             purpose: "pull image",
-            standardInput: preamble + text,
-            timeout: Self.pullTimeout + RemoteScriptRenderer.killDelay + .seconds(5),
-            outputLimit: 128,
-            onOutput: { tail.append($0) }
+            to: node,
+            timeout: Self.pullTimeout + Self.timeoutMargin
         )
-        let lastLine = tail.text.split(whereSeparator: \.isNewline).last.map(String.init)
-        switch result.exit {
-        case .status(0): return .pulled
-        case .status(Self.alreadyPresentExitCode): return .alreadyPresent
-        case .status(Self.failedExitCode): return .failed(reason: lastLine ?? "crictl has failed")
-        case .status, .signal: return .cannotTell
+        let lastLine = redacted(answer.output).split(whereSeparator: \.isNewline).last.map(String.init)
+        switch answer.exitCode {
+        case 0: return .pulled
+        case Self.alreadyPresentExitCode: return .alreadyPresent
+        case Self.failedExitCode: return .failed(reason: lastLine ?? "crictl has failed")
+        default: return .cannotTell
         }
     }
 }

@@ -21,6 +21,8 @@ extension SSHNodeShell {
         package var nodeRoutes: [String: NodeSSHRoute] = [:]
         /// The base folder for relative paths of files to upload.
         package var uploadFolder = "."
+        /// The folder for the whole output of steps. Nil to keep only the end of each output.
+        package var logFolder: String?
         package var operatorComputer = LocalPlaybookScriptRunner()
         /// Where the playbook's `needed` script runs. The programs listed under `requires` must be installed there too.
         package var mainLocation = PlaybookStep.ExecutionHost.node
@@ -109,14 +111,6 @@ extension SSHNodeShell {
         func sudoMode(for step: PlaybookStep, user: String) -> RemoteScriptRenderer.SudoMode {
             guard step.become, usesSudo, user != rootName else { return .no }
             return sudoPassword.map { .sudoWithPassword($0) } ?? .sudo
-        }
-
-        /// The reboot command and its standard input. The reboot needs root, even if the step's scripts do not.
-        func rebootCommand(user: String) -> (command: String, input: String) {
-            let script = RemoteScriptRenderer.quoted(rebootCommand)
-            guard usesSudo, user != rootName else { return ("sh -c \(script)", "") }
-            guard let sudoPassword else { return ("sudo -n sh -c \(script)", "") }
-            return ("sudo -S -p '' sh -c \(script)", sudoPassword + "\n")
         }
 
         /// All secret values that must be masked in output and reports, including the sudo password.

@@ -9,25 +9,6 @@ extension SSHNodeShell {
     /// Connects to the node, unless a connection is already open.
     package func connect(_ node: NodeSSHTarget) async throws { _ = try await connection(to: node) }
 
-    /// Runs a read-only command.
-    ///
-    /// - Parameter standardInput: the command's input.
-    package func runProbe(
-        _ command: String,
-        purpose: String,
-        standardInput: String = "",
-        on node: NodeSSHTarget,
-        timeout: Duration
-    ) async throws -> SSHCommandResult {
-        try await connection(to: node).execute(
-            command,
-            purpose: purpose,
-            standardInput: standardInput,
-            timeout: timeout,
-            outputLimit: 4096
-        )
-    }
-
     /// Checks that the node can connect to this address. Throws the errors of
     /// ``SSH/SSHConnection/checkForwarding(to:port:limit:)``.
     package func checkForwarding(to host: String, port: Int, from node: NodeSSHTarget, limit: Duration) async throws {
@@ -41,12 +22,8 @@ extension SSHNodeShell {
 
     /// True if the node answers within `limit`. Otherwise closes the connection, so that the next call reconnects.
     package func isReachable(_ node: NodeSSHTarget, within limit: Duration) async -> Bool {
-        if let result = await tryOrLog({
-            try await runProbe("true", purpose: "check connection", on: node, timeout: limit)
-        }
-        ), result.succeeded {
-            return true
-        }
+        let answer = await tryOrLog { try await send("true", purpose: "check connection", to: node, timeout: limit) }
+        if answer?.exitCode == 0 { return true }
         await closeConnection(node)
         return false
     }

@@ -79,16 +79,19 @@ extension SSHNodeShell {
     ///
     /// - Returns: how the command ended. Nil if the node went down before it answered.
     private func runRebootCommand(_ node: NodeSSHTarget, _ output: ScriptOutputTail) async throws -> SSHExitStatus? {
-        let (command, input) = options.rebootCommand(user: node.ssh.user)
+        // The reboot needs root, even if the step's scripts do not.
+        let become = options.sudoMode(for: PlaybookStep(name: "reboot"), user: node.ssh.user)
+        let script = "exec 2>&1\n\(options.rebootCommand)"
         do {
-            return try await connection(to: node).execute(
-                command,
+            let answer = try await send(
+                script,
+                as: become,
                 purpose: "reboot",
-                standardInput: input,
-                timeout: Self.shortCommandTimeout,
-                outputLimit: 0,
-                onOutput: { output.append($0) }
-            ).exit
+                to: node,
+                timeout: Self.shortCommandTimeout
+            )
+            output.append(Array((answer.hasBegun ? answer.output : answer.banner + answer.errors).utf8))
+            return answer.hasBegun ? answer.exitCode.map { .status($0) } : answer.sessionExit
         } catch let error as SSHError where error.isExpectedDuringReboot {
             DebugLog.dropped(error)
             return nil
@@ -153,22 +156,15 @@ extension SSHNodeShell {
     /// Reads the node's boot ID and machine ID over SSH. Uses the same files from which the kubelet fills `bootID` and
     /// `machineID` in the Node status.
     package func identity(of node: NodeSSHTarget) async throws -> MachineIdentity {
-        let files = [options.bootIDFile, Options.linuxMachineIDFile]
-        let script = files.map { "cat \(RemoteScriptRenderer.quoted($0)) 2>/dev/null; echo" }.joined(separator: "; ")
-        let result = try await reconnectingOnce(node) { connection in
-            try await connection.execute(
-                "sh -c \(RemoteScriptRenderer.quoted(script))",
-                purpose: "read boot ID",
-                timeout: Self.shortCommandTimeout
-            )
+        let files = [options.bootIDFile, Options.linuxMachineIDFile].map(RemoteScriptRenderer.quoted)
+        let shell = (command: "sh -s \(files.joined(separator: " "))", preamble: "")
+        let script = #"for file; do echo "$(cat "$file" 2>/dev/null)"; done"#
+        let answer = try await reconnectingOnce(node) { connection in
+            try await connection.run(script, in: shell, purpose: "read boot ID", timeout: Self.shortCommandTimeout)
         }
-        if !result.succeeded { throw SSHError.commandRefused(node.endpoint) }
-        let parts = result.standardOutput.text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-        // The output has the boot ID and then the machine ID. There might be empty lines between the two, because each
-        // file ends with a newline or is empty.
-        guard let first = parts.first else { return MachineIdentity() }
-        let second = parts.dropFirst().first { !$0.isEmpty } ?? ""
-        return MachineIdentity(bootID: first, machineID: second)
+        let lines = answer.output.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(String.init)
+        guard answer.exitCode == 0, lines.count >= 2 else { throw SSHError.commandRefused(node.endpoint) }
+        return MachineIdentity(bootID: lines[0], machineID: lines[1])
     }
 }
 

@@ -22,6 +22,20 @@ extension SSHNodeShell {
         work.fencingToken = stepGuard.fencingToken
         work.reportActivity = stepGuard.onActivity
         if step.reboot { work.bootID = rebootedFrom }
+        let log = options.logFolder.map {
+            StepLogFile(in: $0, node: node.node, step: step.name, at: time.now, secrets: options.allSecrets)
+        }
+        var result = try await checkAndRun(&work, stepGuard, log)
+        result.logFile = log?.finish(with: result)
+        return result
+    }
+
+    private func checkAndRun(
+        _ work: inout PlaybookStepExecution,
+        _ stepGuard: PlaybookStepPermissionCallbacks,
+        _ log: StepLogFile?
+    ) async throws -> PlaybookStepResult {
+        let step = work.step
         do {
             if work.bootID == nil, try await isDone(work) {
                 return PlaybookStepResult(name: step.name, outcome: .alreadyDone)
@@ -33,7 +47,7 @@ extension SSHNodeShell {
             }
             var attempt = 1
             while true {
-                let tail = ScriptOutputTail(secrets: options.allSecrets, notices: notices)
+                let tail = ScriptOutputTail(secrets: options.allSecrets, notices: notices, log: log)
                 let failure = try await runAttempt(&work, tail, stepGuard)
                 guard let failure else {
                     return PlaybookStepResult(work, attempts: attempt, output: tail.text, failure: nil)
@@ -50,6 +64,8 @@ extension SSHNodeShell {
                 try await time.sleep(until: time.now + delay)
                 attempt += 1
             }
+        } catch let error as UnansweredCheckError {
+            return PlaybookStepResult(work, attempts: 1, output: error.output, failure: "check: \(error)")
         } catch let error as PlaybookScriptError {
             return PlaybookStepResult(work, attempts: 1, output: "", failure: error.description)
         }
@@ -75,11 +91,11 @@ extension SSHNodeShell {
     ) async throws -> PlaybookStepResult {
         let step = PlaybookStep(name: "needed", check: script, location: options.mainLocation)
         var work = PlaybookStepExecution(step: step, node: node, variables: variables, rebootTimeout: .zero)
-        (work.isYesNoScript, work.takesLock) = (true, takesLock)
+        work.takesLock = takesLock
         let tail = ScriptOutputTail(secrets: options.allSecrets)
         let end = try await executeRetryingOnce(script, work, tail)
         if case .connectionLost(let error) = end { throw error }
-        if case .exited(.status(RemoteScriptRenderer.answerNoExitCode), _) = end {
+        if case .exited(code: 1, _) = end {
             return PlaybookStepResult(name: step.name, outcome: .alreadyDone)
         }
         return PlaybookStepResult(work, attempts: 1, output: tail.text, failure: end.failure(limit: step.timeout))
@@ -109,7 +125,7 @@ extension SSHNodeShell {
             // a retry run the script again.
             work.hasRun = true
             if let failure = end.failure(limit: work.step.timeout) {
-                guard case .connectionLost = end else { return failure }
+                guard end.mayHaveSucceeded else { return failure }
                 if let failure = try await failureUnlessDone(work, failure) { return failure }
             }
         }
@@ -159,12 +175,17 @@ extension SSHNodeShell {
 
     private func isDone(_ work: PlaybookStepExecution) async throws -> Bool {
         guard let check = work.step.check else { return false }
-        let end = try await executeRetryingOnce(check, work, ScriptOutputTail(secrets: options.allSecrets))
-        if case .connectionLost(let error) = end { throw error }
-        return end.failure(limit: work.step.timeout) == nil
+        let tail = ScriptOutputTail(secrets: options.allSecrets)
+        let end = try await executeRetryingOnce(check, work, tail)
+        guard let failure = end.failure(limit: work.step.timeout) else { return true }
+        switch end {
+        case .connectionLost(let error): throw error
+        case .unknown, .timedOut: throw UnansweredCheckError(description: failure, output: tail.text)
+        case .exited, .refused: return false
+        }
     }
 
-    /// Checks whether a script succeeded, after its SSH connection was lost.
+    /// Checks whether a script succeeded, after its answer was lost.
     ///
     /// - Returns: the reason for the failure. Nil on success.
     private func failureUnlessDone(_ work: PlaybookStepExecution, _ failure: String) async throws -> String? {
@@ -212,7 +233,12 @@ extension SSHNodeShell {
         if work.hasRun { ticket?.skipsIfSucceeded = false }
         while true {
             try await stepGuard?.waitForPermission(clock: time)
-            let end = try await executeUnlessBusy(script, work, tail, ticket)
+            let run: @Sendable () async throws -> RemoteScriptResult = { [ticket] in
+                try await self.executeUnlessBusy(script, work, tail, ticket)
+            }
+            // Only checks run without a lock. They start for many nodes at once, so their number here is limited.
+            let isLocalCheck = work.step.location == .operator && !work.takesLock
+            let end = isLocalCheck ? try await operatorCheckSemaphore.withSlot(run) : try await run()
             if end == .refused(.overtaken) { throw SupersededByNewerRunError() }
             guard end == .refused(.busy), time.now < deadline else { return end }
             if await stepGuard?.mayRetry() == false { return end }
@@ -233,38 +259,42 @@ extension SSHNodeShell {
         _ tail: ScriptOutputTail,
         _ ticket: ScriptFencingToken?
     ) async throws -> RemoteScriptResult {
-        if work.step.location == .operator { return try await executeOnOperatorComputer(script, work, tail, ticket) }
-        let limit = work.step.timeout
+        let (limit, isLocal) = (work.step.timeout, work.step.location == .operator)
         let text = try RemoteScriptRenderer.render(
             script,
-            environment: work.variables,
+            environment: isLocal ? options.operatorComputer.variables.merging(work.variables) { $1 } : work.variables,
             timeout: limit,
-            lock: work.takesLock ? OneScriptPerNodeLock(node: work.node.node) : nil,
-            fencingToken: ticket,
-            isYesNoScript: work.isYesNoScript
+            lock: work.takesLock ? lock(for: work.step, on: work.node) : nil,
+            fencingToken: ticket
         )
-        let become = options.sudoMode(for: work.step, user: work.node.ssh.user)
-        let (command, preamble) = RemoteScriptRenderer.shellCommand(become)
-        let connection = try await connection(to: work.node)
-        let elapsed = Self.stopwatch(options.clock)
+        let connection = isLocal ? nil : try await connection(to: work.node)
+        let (elapsed, timeout) = (Self.stopwatch(options.clock), limit + Self.timeoutMargin)
         work.reportActivity(.script(limit: limit) { tail.text })
-        defer { tail.notices?.endScript() }
+        defer { tail.endScript() }
+        let onOutput: @Sendable ([UInt8]) -> Void = { bytes in
+            tail.append(.standardOutput(bytes))
+            work.reportActivity(.printed)
+        }
         do {
-            let result = try await connection.execute(
-                command,
-                purpose: "step \(work.step.name)",
-                standardInput: preamble + text,
-                timeout: limit + Self.timeoutMargin,
-                outputLimit: 128,
-                onOutput: { if !$0.isFencingRejection { tail.append($0) } }
-            )
-            if let rejection = ScriptFencingToken.RejectionReason(
-                exit: result.exit,
-                errorText: result.standardError.text
-            ) {
-                return .refused(rejection)
+            let answer: ScriptAnswer?
+            if let connection {
+                let shell = RemoteScriptRenderer.shellCommand(
+                    options.sudoMode(for: work.step, user: work.node.ssh.user)
+                )
+                answer = try await connection.run(
+                    text,
+                    in: shell,
+                    purpose: "step \(work.step.name)",
+                    timeout: timeout,
+                    onOutput: onOutput
+                )
+            } else {
+                answer = try await options.operatorComputer.run(text, timeout: timeout, onOutput: onOutput)
             }
-            return .exited(result.exit, elapsed: elapsed())
+            guard let answer else { return .timedOut }
+            // What the login has printed matters only if the script has not answered.
+            if answer.exitCode == nil { tail.append(.standardError(Array((answer.banner + answer.errors).utf8))) }
+            return RemoteScriptResult(answer, elapsed: elapsed())
         } catch SSHError.commandTimedOut {
             await closeConnection(work.node)
             return .timedOut
@@ -274,13 +304,24 @@ extension SSHNodeShell {
         }
     }
 
+    func lock(for step: PlaybookStep, on node: NodeSSHTarget) -> OneScriptPerNodeLock {
+        step.location == .operator
+            ? options.operatorComputer.lock(for: node.node) : OneScriptPerNodeLock(node: node.node)
+    }
+
     /// How much longer than a script's timeout Evenkeel waits for its end.
     static let timeoutMargin = RemoteScriptRenderer.killDelay + .seconds(5)
 
-    static func stopwatch(_ clock: some Clock<Duration>) -> () -> Duration {
+    private static func stopwatch(_ clock: some Clock<Duration>) -> () -> Duration {
         let start = clock.now
         return { start.duration(to: clock.now) }
     }
+}
+
+/// A step's `check` has said neither yes nor no, so the step must not run.
+private struct UnansweredCheckError: Error, CustomStringConvertible {
+    let description: String
+    let output: String
 }
 
 /// The inputs and the state of one playbook step on one node.
@@ -296,30 +337,12 @@ struct PlaybookStepExecution {
     /// True to take the lock that allows only one Evenkeel script on the node. False for `evenkeel plan`, which must
     /// leave no lock file and never delay a run.
     var takesLock = true
-    /// True if the script answers a yes/no question, so that exit code 1 means "no" and is not a failure.
-    var isYesNoScript = false
     /// True once this process has executed the step's `run` script.
     var hasRun = false
     /// Called when the step starts a script, starts a reboot, or begins to wait for something.
     var reportActivity: @Sendable (PlaybookStepProgress) -> Void = { _ in }
     /// Called with the local path and the progress of each upload.
     var progress: (@Sendable (String, SSHUploadProgress) -> Void)?
-}
-
-extension SSHOutputChunk {
-    fileprivate var isFencingRejection: Bool {
-        guard case .standardError(let bytes) = self else { return false }
-        return ScriptFencingToken.RejectionReason.allCases.contains { bytes.starts(with: $0.marker.utf8) }
-    }
-}
-
-extension ScriptFencingToken.RejectionReason {
-    /// Finds out why a script was rejected, from its exit status and error output. Nil if the script ran.
-    init?(exit: SSHExitStatus, errorText: String) {
-        let reason = Self.allCases.first { exit == .status($0.exitCode) && errorText == "\($0.marker)\n" }
-        guard let reason else { return nil }
-        self = reason
-    }
 }
 
 extension PlaybookStepResult {

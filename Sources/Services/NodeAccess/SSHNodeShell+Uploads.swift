@@ -67,8 +67,8 @@ extension SSHNodeShell {
     ) async throws {
         let installContext = work.forInstalling(file, at: target, mode: mode)
         switch try await status(of: Self.installStagedScript, installContext) {
-        case .exited(.status(0), _): return
-        case .exited(.status(Self.notStagedExitCode), _): break
+        case .exited(0, _): return
+        case .exited(Self.notStagedExitCode, _): break
         case let end: throw UploadError("\(target): \(end.failure(limit: work.step.timeout) ?? "")")
         }
         guard options.sudoMode(for: work.step, user: work.node.ssh.user) != .no else {

@@ -29,15 +29,14 @@ package actor SSHNodeShell: NodeShell {
         loginSemaphore = SSHLoginSemaphore(slots: options.maxConcurrentLogins)
     }
 
-    /// Tests SSH access to the node: connects, logs in, and runs a command that does nothing.
+    /// Tests SSH access to the node: connects, logs in, and runs a script that does nothing.
     ///
-    /// - Throws: ``SSHError``. The error is `.commandRefused` if the user's shell or an SSH forced command does not
-    ///   allow commands.
+    /// - Throws: ``SSHError``. If the login runs no script, `.commandRefused`, or a `UserError` with its words.
     package func checkConnection(_ node: NodeSSHTarget) async throws {
-        let result = try await reconnectingOnce(node) { connection in
-            try await connection.execute("true", purpose: "check login", timeout: Self.shortCommandTimeout)
-        }
-        if !result.succeeded { throw SSHError.commandRefused(node.endpoint) }
+        let answer = try await query("true", purpose: "check login", on: node)
+        if answer.exitCode == 0 { return }
+        guard let message = answer.loginMessage else { throw SSHError.commandRefused(node.endpoint) }
+        throw UserError("\(SSHError.commandRefused(node.endpoint)); it says: \(message)")
     }
 
     /// Closes all connections permanently. Running commands fail, and no new connection is opened.

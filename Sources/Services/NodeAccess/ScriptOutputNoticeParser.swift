@@ -23,8 +23,7 @@ final class ScriptOutputNoticeParser: Sendable {
 
     /// - Parameter onLine: receives all output lines except notices and empty lines. Secrets are masked.
     init(secrets: [String], onLine: (@Sendable (String) -> Void)? = nil, notify: @escaping @Sendable (String) -> Void) {
-        // Treat each line of a multi-line secret as its own secret, because the output is masked line by line.
-        mask = SecretRedactor(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
+        mask = SecretRedactor(linesOf: secrets)
         (self.notify, self.onLine) = (notify, onLine)
     }
 

@@ -14,13 +14,25 @@ final class ScriptOutputTail: Sendable {
     private let limit: Int
     private let mask: SecretRedactor
     /// Finds the `evenkeel-notice: ` lines before the output is truncated. Nil for scripts that cannot send notices.
-    let notices: ScriptOutputNoticeParser?
+    private let notices: ScriptOutputNoticeParser?
+    private let log: StepLogFile?
     private let buffer = Mutex(Buffer())
 
-    init(secrets: [String], notices: ScriptOutputNoticeParser? = nil, limit: Int = ScriptOutputTail.limit) {
+    init(
+        secrets: [String],
+        notices: ScriptOutputNoticeParser? = nil,
+        log: StepLogFile? = nil,
+        limit: Int = ScriptOutputTail.limit
+    ) {
         self.limit = limit
         mask = SecretRedactor(secrets)
-        self.notices = notices
+        (self.notices, self.log) = (notices, log)
+    }
+
+    /// Completes the last line of a script's output.
+    func endScript() {
+        notices?.endScript()
+        log?.flush()
     }
 
     func append(_ output: SSHOutputChunk) {
@@ -32,6 +44,7 @@ final class ScriptOutputTail: Sendable {
 
     /// Appends output. Keeps some extra bytes, so that a secret that crosses `limit` is still recognized and masked.
     func append(_ bytes: [UInt8]) {
+        log?.append(bytes)
         let capacity = limit + mask.maxSecretBytes
         buffer.withLock { kept in
             kept.bytes.append(contentsOf: bytes)

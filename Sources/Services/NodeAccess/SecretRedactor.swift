@@ -10,6 +10,11 @@ struct SecretRedactor: Sendable {
         maxSecretBytes = self.secrets.map(\.count).max() ?? 0
     }
 
+    /// For output that is masked line by line: each line of a secret counts as a secret of its own.
+    init(linesOf secrets: [String]) {
+        self.init(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
+    }
+
     /// The secret itself, and the forms in which `set -x` prints it in bash and in BusyBox.
     private static func printedForms(of secret: String) -> [String] {
         let escaped = secret.replacing("\\", with: "\\\\").replacing("'", with: "\\'").replacing("\t", with: "\\t")
@@ -28,6 +33,7 @@ struct SecretRedactor: Sendable {
     }
 
     private func masked(_ bytes: [UInt8], in range: Range<Int>) -> String {
+        if secrets.isEmpty { return String(decoding: bytes[range], as: UTF8.self) }
         let isSecret = secretPositions(bytes)
         var shown: [UInt8] = []
         for index in range {

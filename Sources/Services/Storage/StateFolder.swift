@@ -177,10 +177,18 @@ package enum StateFolder {
         return " (there is a record in \(other)/\(name))"
     }
 
-    /// Returns the lock folders for scripts on this computer. All journals share the first folder. So a run finds its
+    /// Returns the lock folders for scripts on this computer. All journals share the usual folder. So a run finds its
     /// locks even if its state folder changes in a takeover.
-    package static func scriptLockFolders(beside journal: String) -> [String] {
-        [base + "/evenkeel-locks", folder(of: journal) + "/locks"].map { URL(fileURLWithPath: $0).path }
+    ///
+    /// - Parameter earlier: the folders of the run's earlier processes, whose `HOME` or `XDG_STATE_HOME` might differ.
+    ///   They come first, if they belong to this user.
+    package static func scriptLockFolders(beside journal: String, earlier: [String]) -> [String] {
+        let usual = [base + "/evenkeel-locks", folder(of: journal) + "/locks"].map { URL(fileURLWithPath: $0).path }
+        let used = earlier.first { path in
+            var status = stat()
+            return path.hasSuffix("locks") && stat(path, &status) == 0 && status.st_uid == geteuid()
+        }
+        return (used.map { [$0] } ?? []) + usual.filter { $0 != used }
     }
 
     private static var root: String { base + "/evenkeel" }

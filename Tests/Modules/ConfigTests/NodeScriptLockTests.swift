@@ -41,10 +41,12 @@ import Testing
         hasFlock: Bool
     ) throws {
         let (node, busy) = (try FakeNode(shell, hasFlock), ScriptFencingToken.RejectionReason.busy)
-        try node.machine.write(node.text("echo same"), to: "same")
+        try node.machine.write(ScriptMark(random: 7).enclosing(node.text("echo same")), to: "same")
         try node.machine.write(node.text("echo other", node: "n/2"), to: "other")
-        #expect(try node.run("sh -s <~/other; sh -s <~/same 2>~/errors") == "other\n\(busy.exitCode)")
-        #expect(try node.machine.text("errors") == busy.marker + "\n")
+        #expect(try node.run("sh -s <~/other; sh -s <~/same >~/answer") == "other\n\(busy.exitCode)")
+        #expect(
+            try node.machine.text("answer") == "@evenkeel-7 begin -\n@evenkeel-7 refused busy\n@evenkeel-7 end 75\n"
+        )
         #expect(try node.run("sleep 20 >/dev/null 2>&1 & echo $! >~/id") == "0")
         #expect(try node.run("kill $(cat ~/id); echo next; exit 3") == "next\n3")
     }

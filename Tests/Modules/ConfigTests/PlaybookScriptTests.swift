@@ -44,7 +44,8 @@ import Testing
 
     @Test(arguments: ShellSandbox.shells)
     func `a truncated script runs nothing`(shell: [String]) throws {
-        let text = try RemoteScriptRenderer.render("echo ran", environment: ["A": "x'y"], timeout: .seconds(5))
+        let script = try RemoteScriptRenderer.render("echo ran", environment: ["A": "x'y"], timeout: .seconds(5))
+        let text = ScriptMark(random: 7).enclosing(script)
         let ends = stride(from: 0, to: text.utf8.count - 1, by: 7).map { $0 } + [text.utf8.count - 2]
         for end in ends {
             let cut = String(decoding: Array(text.utf8.prefix(end)), as: UTF8.self)

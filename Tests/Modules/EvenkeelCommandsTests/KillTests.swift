@@ -15,8 +15,9 @@ extension EndToEndTests {
         /// Each case kills the process right after the `count`-th progress line that contains `text`.
         static let moments: [(text: String, count: Int)] = [
             (" leaves", 3), ("count: done", 1), (": uncordoned", 1), ("checked on the live cluster", 1),
-            (": cordoned", 1), (" is gone", 2), ("drained", 1), (": verified", 1), ("wave 1: done", 1), ("drained", 4),
-            ("wave 4: done", 1),
+            (": cordoned", 1), (" is gone", 2), ("drained", 1), (": verified", 1), ("all workloads are healthy", 1),
+            ("drained", 4),
+            (": uncordoned", 4),
         ]
 
         @Test(arguments: moments.prefix(TestThoroughness.cases(2, of: moments.count)))

@@ -1,4 +1,5 @@
 import Foundation
+import Subprocess
 import TestSupport
 import Testing
 
@@ -36,6 +37,56 @@ extension EndToEndTests {
                 }
                 #expect(site.scratch.lines("begun").sorted() == SSHClusterFixture.workers)
                 await site.expectDoneOnce()
+            }
+        }
+
+        @Test func `a takeover with another state home waits for the script of the same account`() async throws {
+            try await SSHClusterFixture.with(script: "echo started\n\(SSHClusterFixture.waiting)") { site in
+                try site.configure("allowOperatorSteps: true")
+                try await planWithoutSSH(site)
+                let gate = try StepGate(site.scratch)
+                var cron = site.tool
+                cron.variables["XDG_STATE_HOME"] = site.scratch.path("other-home")
+                try await cron.run(["run", "plan.json"]) { $0.contains("| started") }.ends(.signaled(9))
+                await site.releaseLease()
+                try await site.intervene(with: "resume --from-cluster", at: "is still at work there") { _ in
+                    try gate.open()
+                }
+                #expect(site.scratch.lines("begun").sorted() == SSHClusterFixture.workers)
+            }
+        }
+
+        @Test func `while the script of a killed task runs, no other run begins, and an abort waits`() async throws {
+            let script = "echo has begun; until test -e go -o ! -e count.yaml; do sleep 0.05; done; touch ended"
+            try await SSHClusterFixture.with { site in
+                try await planWithoutSSH(
+                    site,
+                    adding: "once: [{name: chart, when: beforeFirstNode, on: operator, run: '\(script)'}]"
+                )
+                try await site.kill("run plan.json", at: "has begun")
+                await site.releaseLease()
+                try await site.run("run plan.json --state-dir other", exits: 1).says(
+                    "may still be running in the unfinished run-"
+                )
+                try await site.intervene(with: "abort", at: "its script still runs") { _ in
+                    try site.scratch.write("", to: "go")
+                }
+                #expect(site.scratch.has("ended"))
+            }
+        }
+
+        @Test func `a step does not run in another folder, and logs has its whole output`() async throws {
+            try await SSHClusterFixture.with { site in
+                try site.scratch.write(
+                    "{name: p, steps: [{name: long, on: operator, run: 'seq -f line-%g. 3000'}]}",
+                    to: "book/p.yaml"
+                )
+                try await site.run("plan maintenance --playbook book/p.yaml --node worker-1 --save plan.json")
+                try site.scratch.move("book", to: "moved")
+                try await site.run("run plan.json", exits: 1).says("/book does not exist")
+                try site.scratch.move("moved", to: "book")
+                try await site.run("run plan.json --quiet")
+                try await site.run("logs worker-1").prints("long | line-1.").prints("long | line-3000.")
             }
         }
 

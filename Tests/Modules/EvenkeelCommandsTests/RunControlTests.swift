@@ -109,7 +109,8 @@ extension EndToEndTests {
         /// Runs `body` with twelve nodes. On one node, the step hangs.
         private func withHangingNode(_ body: (SSHClusterFixture) async throws -> Void) async throws {
             let script = #"""
-                while [ "$NODE" = worker-3 ]; do echo still waiting; sleep 1; done
+                echo still waiting
+                while [ "$NODE" = worker-3 ]; do sleep 1; done
                 echo "$NODE" >> "$SERVICED"
                 """#
             let more = (5...12).map { FakeAPIObject.node(name: "extra-\($0)", zone: "b", address: "127.0.78.\($0)") }
@@ -141,8 +142,7 @@ extension EndToEndTests {
             try await withHangingNode { site in
                 var isPaused = false
                 try await site.follow("run plan.json", exits: 130) { line in
-                    guard !isPaused, line.contains("worker-3: ") else { return }
-                    guard try await site.status().text.contains("still waiting") else { return }
+                    guard !isPaused, line.contains("`evenkeel skip worker-3`") else { return }
                     isPaused = true
                     try await site.run("pause")
                         .prints("waits for worker-3: \u{201C}count\u{201D} has run for", "evenkeel skip worker-3\n")

@@ -9,6 +9,7 @@ import Testing
 
 /// Simulates runs on many nodes with random faults. Connections reset, steps fail, machines stay down, other nodes are
 /// lost, and PDBs get stricter. Other users delete and cordon nodes, webhooks deny requests, and the process crashes.
+/// The API server refuses the Lease for minutes.
 ///
 /// `EVENKEEL_SOAK` selects 200 runs of 200 nodes each. `EVENKEEL_CAMPAIGNS` sets the number of runs.
 struct ChaosTests {
@@ -43,6 +44,9 @@ struct ChaosTests {
         }
         for attempt in 1...200 {
             let death = random.chance(30) ? simulation.crashPoints + 1 + random.below(400) : nil
+            let refusalStart = simulation.stage.now + .seconds(60 + random.below(1800))
+            let refusal = random.chance(30) ? refusalStart...(refusalStart + .seconds(300)) : nil
+            simulation.change { $0.links[CrashableBackend.firstMachine] = ConnectionFaults(refusesLease: refusal) }
             let conclusion = try simulation.runProcess(dyingAt: death)
             expectConsistentStatus(simulation, conclusion, "seed \(seed), attempt \(attempt)")
             if conclusion == .finished { break }
@@ -81,7 +85,7 @@ struct ChaosTests {
         let words = NodeStatusText(rollout, reason: rollout.stopReason, isRunning: false)
         for name in simulation.waves.joined() { #expect(!words.text(of: name).isEmpty, comment) }
         let cordoned = Set(simulation.state.nodes.values.filter { $0.cordonOwner == "run-1" }.map(\.name))
-        let known = Set(rollout.cordonedNodes)
+        let known = Set(rollout.recorded.cordonedNodes)
         // A crashed process may have cordoned or uncordoned a node without recording that.
         if conclusion != nil { #expect(cordoned == known, comment) }
     }

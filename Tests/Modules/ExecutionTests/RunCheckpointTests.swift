@@ -93,13 +93,17 @@ struct RunCheckpointTests {
     private static func expect(_ taken: RunStateMachine, toBeAs whole: RunStateMachine, _ comment: Comment) {
         #expect(taken.waveIndex == whole.waveIndex, comment)
         #expect(taken.spec.waves.map(\.nodes) == whole.spec.waves.map(\.nodes), comment)
-        #expect(taken.isAdmitted == whole.isAdmitted, comment)
+        #expect(taken.recorded.isAdmitted == whole.recorded.isAdmitted, comment)
         #expect(
-            taken.healthyPodsAtWaveStart == whole.healthyPodsAtWaveStart || !whole.isAdmitted && whole.soakEnd == nil,
+            taken.recorded.healthyPodsAtWaveStart == whole.recorded.healthyPodsAtWaveStart
+                || !whole.recorded.isAdmitted && whole.recorded.soakEnd == nil,
             comment
         )
-        #expect(taken.soakEnd == whole.soakEnd, comment)
-        #expect(taken.taintedNodes == whole.taintedNodes && taken.stopReason == whole.stopReason, comment)
+        #expect(taken.recorded.soakEnd == whole.recorded.soakEnd, comment)
+        #expect(
+            taken.recorded.taintedNodes == whole.recorded.taintedNodes && taken.stopReason == whole.stopReason,
+            comment
+        )
         #expect(taken.conclusion == whole.conclusion && taken.isAborting == whole.isAborting, comment)
         for (name, progress) in whole.nodes {
             let other = taken.nodes[name]
@@ -121,8 +125,8 @@ struct RunCheckpointTests {
         ]
         let kept = try Self.kept(events.map { TimestampedRunEvent(at: RunSimulation.start, event: $0) }, of: outline)
         let taken = Self.fold(kept.replayEvents, outline)
-        #expect(taken.soakEnd == RunSimulation.start + .seconds(60))
-        #expect(taken.healthyPodsAtWaveStart == [web: 3])
+        #expect(taken.recorded.soakEnd == RunSimulation.start + .seconds(60))
+        #expect(taken.recorded.healthyPodsAtWaveStart == [web: 3])
     }
 
     @Test(arguments: [false, true])

@@ -19,6 +19,7 @@ struct SplitBrainTests {
             let end = rivalry.play()
             let state = rivalry.simulation.state
             #expect(state.safetyViolations.isEmpty, "seed \(seed): \(state.safetyViolations)")
+            #expect(state.brokenRules.isEmpty, "seed \(seed): \(state.brokenRules)")
             #expect(end == .finished, "seed \(seed): \(rivalry.errors.withLock(\.self).suffix(3))")
         }
     }

@@ -7,14 +7,15 @@ import Testing
 
 @Suite struct RemoteScriptResultTests {
     @Test(arguments: [
-        (RemoteScriptResult.exited(.status(0), elapsed: .seconds(700)), nil),
-        (.exited(.status(3), elapsed: .seconds(700)), "exit status 3"),
-        (.exited(.status(124), elapsed: .seconds(599)), "exit status 124"),
-        (.exited(.status(124), elapsed: .seconds(600)), "ran out of time after 10m"),
-        (.exited(.status(137), elapsed: .seconds(611)), "ran out of time after 10m"),
-        (.exited(.signal("KILL"), elapsed: .seconds(5)), "killed by signal KILL"),
-        (.exited(.signal("KILL"), elapsed: .seconds(610)), "ran out of time after 10m"),
-        (.exited(.signal("SEGV"), elapsed: .seconds(610)), "killed by signal SEGV"),
+        (RemoteScriptResult.exited(code: 0, elapsed: .seconds(700)), nil),
+        (.exited(code: 3, elapsed: .seconds(700)), "exit status 3"),
+        (.exited(code: 124, elapsed: .seconds(599)), "exit status 124"),
+        (.exited(code: 124, elapsed: .seconds(600)), "ran out of time after 10m"),
+        (.exited(code: 137, elapsed: .seconds(611)), "ran out of time after 10m"),
+        (.unknown(session: .signal("KILL"), hasBegun: true), "killed by signal KILL"),
+        (.unknown(session: .status(1), hasBegun: false), "exit status 1"),
+        (.unknown(session: .status(0), hasBegun: false), ScriptAnswer.unknownResultText),
+        (.unknown(session: .status(1), hasBegun: true), ScriptAnswer.unknownResultText),
         (.timedOut, "ran out of time after 10m"),
     ])
     func `a script result gives a failure message, or nil on success`(end: RemoteScriptResult, line: String?) {

@@ -217,20 +217,16 @@ import Testing
     }
 
     @Test func `sudo is used for non-root users if both the step and the settings ask for it`() throws {
-        var options = SSHNodeShell.Options(credentials: [], hostKeys: .strict(.init(text: "")), rebootCommand: "it's")
+        var options = SSHNodeShell.Options(credentials: [], hostKeys: .strict(.init(text: "")))
         let root = PlaybookStep(name: "s", run: "true")
         let plain = PlaybookStep(name: "s", run: "true", become: false)
         #expect(options.sudoMode(for: root, user: "ops") == .sudo)
         #expect(options.sudoMode(for: root, user: "root") == .no)
         #expect(options.sudoMode(for: plain, user: "ops") == .no)
-        #expect(options.rebootCommand(user: "ops") == (#"sudo -n sh -c 'it'\''s'"#, ""))
-        #expect(options.rebootCommand(user: "root") == (#"sh -c 'it'\''s'"#, ""))
         options.sudoPassword = "hunter2"
         #expect(options.sudoMode(for: root, user: "ops") == .sudoWithPassword("hunter2"))
-        #expect(options.rebootCommand(user: "ops") == (#"sudo -S -p '' sh -c 'it'\''s'"#, "hunter2\n"))
         #expect(options.allSecrets == ["hunter2"])
         options.usesSudo = false
         #expect(options.sudoMode(for: root, user: "ops") == .no)
-        #expect(options.rebootCommand(user: "ops") == (#"sh -c 'it'\''s'"#, ""))
     }
 }

@@ -74,7 +74,7 @@ struct PodStartCheckTests {
         #expect(machine.record(.failed(.verifying, reason)).isEmpty)
         #expect(!machine.stateMachine.wantsProbe(on: "a"))
         #expect(machine.handle(.dropped(.runProbePod(node: "a"))) == [.halt("a: \(reason)")])
-        #expect(machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `no other node starts early while a probe pod is slow`() {
@@ -111,7 +111,7 @@ struct PodStartCheckTests {
         let undone = RunEvent.undone(node: "a", step: 0, report: PlaybookStepResult(name: "undo", outcome: .done))
         #expect(machine.record(undone) == [.runProbePod(node: "a")])
         #expect(machine.record(.leftCordoned(node: "a", reason: "no pod starts there")) == [.halt("a: no pod")])
-        #expect(machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `a node with the taint unreachable stays cordoned`() {
@@ -214,7 +214,7 @@ struct PodStartCheckTests {
         #expect(machine.record(event) == [.uncordon(node: "b"), .cordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "b"), .cordoned(node: "a")) == [.eviction(of: "new")])
         #expect(machine.record(.evicted("new")) == [.halt("a: \(reason)")])
-        #expect(machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
         machine.replay([.halted(reason: reason), .resumed])
         #expect(machine.observe() == [.runProbePod(node: "a")])
     }

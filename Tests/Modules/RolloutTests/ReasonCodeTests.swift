@@ -45,20 +45,20 @@ struct ReasonCodeTests {
     ) {
         var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([.halted(reason: reason, code: code)])
-        #expect(machine.stateMachine.isDoneForNow == isPlanned)
+        #expect(machine.stateMachine.recorded.isDoneForNow == isPlanned)
     }
 
     @Test func `a failure whose text is that of an interruption is no request to stop`() {
         var failed = StateMachineHarness([["a"], ["b"]])
         failed.replay([.drifted(reason: "interrupted"), .interrupted])
-        #expect(!failed.stateMachine.stopsOnRequest)
+        #expect(!failed.stateMachine.recorded.stopsOnRequest)
         var paused = StateMachineHarness([["a"], ["b"]])
         paused.replay([.interrupted, .drifted(reason: "a is gone")])
-        #expect(paused.stateMachine.stopsOnRequest)
+        #expect(paused.stateMachine.recorded.stopsOnRequest)
         paused.replay([.halted(reason: "interrupted", code: nil)])
-        #expect(paused.stateMachine.haltCode == .interrupted)
+        #expect(paused.stateMachine.recorded.haltCode == .interrupted)
         paused.replay([.resumed])
-        #expect(!paused.stateMachine.stopsOnRequest)
+        #expect(!paused.stateMachine.recorded.stopsOnRequest)
     }
 
     @Test func `the journal stores the codes by these names`() throws {

@@ -76,7 +76,7 @@ struct RunPolicyTests {
             ($0.waves[0].version, $0.waves[1].version) = (Version("1.29"), Version("v1.30.2"))
         }.begun(.maintained())
         #expect(machine.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
-        #expect(machine.stateMachine.waveToValidate?.nodes == ["a"])
+        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["a"])
         #expect(machine.admit(2) == [.cordon(node: "a")])
         #expect(machine.record(.emptied()) == [.step(0)])
     }
@@ -114,7 +114,7 @@ struct RunPolicyTests {
         #expect(machine.record(.drained(node: "a")) == [.record(.verified(node: "a"))])
         #expect(machine.record(.verified(node: "a")) == [.record(.retired(node: "a"))])
         #expect(machine.record(.retired(node: "a")) == [.record(.waveFinished(wave: 1))])
-        #expect(machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
     // MARK: Jobs

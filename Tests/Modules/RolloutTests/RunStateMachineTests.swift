@@ -56,14 +56,14 @@ struct RunStateMachineTests {
         let report = PlaybookStepResult(name: "patch", outcome: .failed, failure: "exit status 3")
         machine.record(.stepFinished(node: "a", step: 0, report: report))
         #expect(machine.record(.failed(.inMaintenance, "exit status 3")) == [.halt("a: exit status 3")])
-        #expect(machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `an interrupted run uncordons the nodes whose maintenance has not begun`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         #expect(machine.record(.interrupted) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.haltOnRequest])
-        #expect(machine.stateMachine.cordonedNodes.isEmpty)
+        #expect(machine.stateMachine.recorded.cordonedNodes.isEmpty)
     }
 
     @Test func `a run ends when its last wave has recovered`() {
@@ -100,7 +100,7 @@ struct RunStateMachineTests {
         var machine = replayed([["a", "b"]], halfBegun + [.patched(), .verified(node: "a"), .uncordoned(node: "a")])
         machine.replay([.halted(reason: "interrupted"), .resumed])
         #expect(machine.observe() == [.validateWave(wave: 1)])
-        #expect(machine.stateMachine.waveToValidate?.nodes == ["b"])
+        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["b"])
         #expect(machine.admit(1) == [.cordon(node: "b")])
     }
 
@@ -119,7 +119,7 @@ struct RunStateMachineTests {
     @Test func `a replan does not repeat a finished node`() {
         var machine = replayed([["a", "b"], ["c"]], .maintained())
         machine.replay([.recovered(node: "a"), .interrupted, .resumed, newPlan])
-        #expect(machine.stateMachine.waveToValidate?.nodes == ["c"])
+        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["c"])
         #expect(machine.stateMachine.nodes["a"]?.phase == .recovered)
     }
 
@@ -128,6 +128,6 @@ struct RunStateMachineTests {
         machine.replay([.retired(node: "a"), .nodeFailed(node: "b", phase: .inMaintenance, reason: "exit status 3")])
         machine.replay([.finished, .uncordoned(node: "a"), .uncordoned(node: "b")])
         #expect(machine.stateMachine.nodes.mapValues(\.phase) == ["a": .returned, "b": .failed])
-        #expect(machine.stateMachine.cordonedNodes.isEmpty)
+        #expect(machine.stateMachine.recorded.cordonedNodes.isEmpty)
     }
 }

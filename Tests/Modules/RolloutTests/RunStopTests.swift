@@ -16,7 +16,7 @@ struct RunStopTests {
         var machine = maintained(.interrupted)
         #expect(machine.record(.verified(node: "a")) == [gateCheck])
         #expect(machine.record(closed) == [.haltOnRequest])
-        #expect(machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `a hurried stop halts without checking the node's gate`() {

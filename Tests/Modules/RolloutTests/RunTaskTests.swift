@@ -52,6 +52,29 @@ struct RunTaskTests {
         #expect(run.record(.gatePassed(gate: "approval", point: .start)) == [.runTask(task: Self.first)])
     }
 
+    @Test func `the gates of waves come before each task, and again after its preparation`() {
+        var run = harness(Self.first) { $0.gates.waves = ["alerts"] }
+        let check = RunEffect.checkGate(gate: "alerts", point: .task("facts"))
+        let passed = RunEvent.gatePassed(gate: "alerts", point: .task("facts"))
+        #expect(run.observe() == [check])
+        #expect(run.record(passed) == [.runTask(task: Self.first)])
+        run.handle(.taskPrepared)
+        #expect(run.handle(.dropped(.runTask(task: Self.first))) == [check])
+        #expect(run.record(passed, .taskFinished(task: Self.first)) == [.checkGate(gate: "alerts", point: .wave(1))])
+    }
+
+    @Test func `a started task pauses when its window closes, if nodes do`() {
+        var run = harness(Self.first) { spec in
+            spec.windows = MaintenanceWindowSchedule([
+                MaintenanceWindow(days: Set(0...6), start: 60, end: 120, zone: .utc)
+            ])
+            spec.onWindowClose = .pause
+        }
+        run.replay([.taskStarted(task: Self.first)])
+        #expect(!run.observe().contains(.runTask(task: Self.first)))
+        #expect(run.observe(after: .seconds(3600)) == [.runTask(task: Self.first)])
+    }
+
     @Test func `outside a window no task starts, but an interrupted one is finished`() {
         let closed: (inout RunStateMachineConfiguration) -> Void = { $0.onlyFinishesStartedNodes = true }
         var waiting = harness(Self.first, change: closed)

@@ -31,7 +31,7 @@ struct SkipNodeTests {
         #expect(run.observe() == [.record(leftCordoned(after: 1))])
         run.record(leftCordoned(after: 1), .waveFinished(wave: 1))
         #expect(run.play(wave: 2, on: "b") == .end)
-        #expect(run.stateMachine.cordonedNodes == ["a"] && run.stateMachine.nodes["a"]?.phase == .skipped)
+        #expect(run.stateMachine.recorded.cordonedNodes == ["a"] && run.stateMachine.nodes["a"]?.phase == .skipped)
     }
 
     @Test func `a skip lasts over a pause, and does not delay the halt`() {
@@ -55,12 +55,12 @@ struct SkipNodeTests {
         run.showsCordons = false
         #expect(run.observe() == [.record(.uncordoned(node: "a"))])
         run.record(.uncordoned(node: "a"))
-        #expect(run.stateMachine.nodes["a"]?.phase == .skipped && run.stateMachine.cordonedNodes.isEmpty)
+        #expect(run.stateMachine.nodes["a"]?.phase == .skipped && run.stateMachine.recorded.cordonedNodes.isEmpty)
     }
 
     @Test func `a node that is skipped after one version does not get the next`() {
         var run = StateMachineHarness([["a"], ["b"], ["a"]]).begun(.maintained() + [.waveFinished(wave: 1)])
-        #expect(run.stateMachine.maySkip("a"))
+        #expect(run.stateMachine.recorded.maySkip("a"))
         run.record(request)
         #expect(run.play(wave: 2, on: "b") == [.record(inService)])
     }
@@ -78,8 +78,8 @@ struct SkipNodeTests {
         session.requiredNodes = ["a"]
         var run = StateMachineHarness([["a"], ["b"]])
         run.replay([.sessionStarted(by: session)])
-        #expect(run.stateMachine.skipRequest(for: "a", by: "ops") == .skipRequested(node: "a", by: "ops"))
+        #expect(run.stateMachine.recorded.skipRequest(for: "a", by: "ops") == .skipRequested(node: "a", by: "ops"))
         let other = RunEvent.skipRequested(node: "b", by: "ops", isPermanent: true)
-        #expect(run.stateMachine.skipRequest(for: "b", by: "ops") == other)
+        #expect(run.stateMachine.recorded.skipRequest(for: "b", by: "ops") == other)
     }
 }

@@ -33,13 +33,13 @@ struct StepUndoTests {
         #expect(
             machine.record(undone(0, .failed), .leftCordoned(node: "a", reason: "no")) == [.halt("a: exit status 3")]
         )
-        #expect(machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `a failed node is uncordoned only by the undo policy or by an abort`() {
         var machine = failing(isUndone: true, undoesFailures: false)
         #expect(machine.record(failure) == [.halt("a: exit status 3")])
-        #expect(machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
         #expect(machine.record(.aborting(by: "kim")) == [.uncordon(node: "a")])
     }
 

@@ -42,7 +42,7 @@ struct UnattendedRunTests {
         let reason = "the maintenance window has closed: what is left of wave 1 waits until \(Self.nextWindow)"
         #expect(machine.record(.patched()) == waits(reason))
         machine.record(.halted(reason: reason, code: .awaitsWindow))
-        #expect(machine.stateMachine.awaitsWindow && machine.stateMachine.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.recorded.awaitsWindow && machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
     @Test(arguments: [600, 7200])

@@ -39,7 +39,7 @@ struct JournalFormatTests {
 
     private static var report: PlaybookStepResult {
         var report = PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, output: "out", failure: "exit 1")
-        (report.isUndone, report.bootID, report.machineID) = (true, "b", "m")
+        (report.isUndone, report.bootID, report.machineID, report.logFile) = (true, "b", "m", "l")
         return report
     }
 
@@ -60,6 +60,7 @@ struct JournalFormatTests {
             maintenance: "os-patch",
             order: 3
         )
+        session.lockFolders = ["/locks"]
         return session
     }
 
@@ -151,7 +152,7 @@ struct JournalFormatTests {
             #"{"joined":{"healthy":[{"healthy":3,"waiting":1,"workload":"Deployment shop/web"}],"node":"w-1"}}"#
         case .prepared:
             #"{"prepared":{"node":"w-1","steps":[{"attempts":3,"bootID":"b","failure":"exit 1","#
-                + #""isUndone":true,"machineID":"m","name":"kernel","outcome":"failed","output":"out"}]}}"#
+                + #""isUndone":true,"logFile":"l","machineID":"m","name":"kernel","outcome":"failed","output":"out"}]}}"#
         case .readinessRecorded:
             #"{"measured":{"fitness":{"agents":["Deployment shop/web"],"devices":{"gpu":2},"drivers":["csi"],"#
                 + #""staticPods":["shop/web-0"]},"node":"w-1"}}"#
@@ -166,7 +167,7 @@ struct JournalFormatTests {
         case .rebooting: #"{"rebooting":{"bootID":"b","node":"w-1","step":1}}"#
         case .stepFinished:
             #"{"stepFinished":{"node":"w-1","report":{"attempts":3,"bootID":"b","failure":"exit 1","#
-                + #""isUndone":true,"machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1}}"#
+                + #""isUndone":true,"logFile":"l","machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1}}"#
         case .podStarted: #"{"podStarted":{"node":"w-1","pod":"shop/web-0"}}"#
         case .probeUnavailable: #"{"probeUnavailable":{"node":"w-1","reason":"why"}}"#
         case .stepNotice: #"{"stepNotice":{"node":"w-1","step":"kernel","text":"note"}}"#
@@ -195,7 +196,7 @@ struct JournalFormatTests {
         case .resumed: #"{"resumed":{}}"#
         case .finished: #"{"finished":{}}"#
         case .sessionStarted:
-            #"{"takenUp":{"by":{"files":{"f":"def"},"inputs":{"A":"b"},"plan":"abc","process":7,"#
+            #"{"takenUp":{"by":{"files":{"f":"def"},"inputs":{"A":"b"},"lockFolders":["/locks"],"plan":"abc","process":7,"#
                 + #""release":"0.1.0","steps":[{"nodes":["w-1"],"steps":["kernel"]}],"#
                 + #""terms":{"followsSettings":true,"maintenance":"os-patch","order":3,"windows":["daily"]},"#
                 + #""who":"ops"}}}"#
@@ -205,7 +206,7 @@ struct JournalFormatTests {
         case .undoing: #"{"undoing":{"node":"w-1","step":1}}"#
         case .undone:
             #"{"undone":{"node":"w-1","report":{"attempts":3,"bootID":"b","failure":"exit 1","isUndone":true,"#
-                + #""machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1}}"#
+                + #""logFile":"l","machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1}}"#
         case .leftCordoned: #"{"left":{"node":"w-1","reason":"why"}}"#
         case .aborted: #"{"aborted":{}}"#
         case .gatePassed: #"{"gateOpened":{"gate":"errors","place":{"end":{}}}}"#
@@ -222,7 +223,7 @@ struct JournalFormatTests {
         case .taskRebooting: #"{"taskRebooting":{"bootID":"b",\#(taskJSON)}}"#
         case .taskStepFinished:
             #"{"taskStepFinished":{"report":{"attempts":3,"bootID":"b","failure":"exit 1","isUndone":true,"#
-                + #""machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1,\#(taskJSON)}}"#
+                + #""logFile":"l","machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1,\#(taskJSON)}}"#
         case .taskFinished: #"{"taskFinished":{\#(taskJSON)}}"#
         case .taskFailed: #"{"taskFailed":{"reason":"why",\#(taskJSON)}}"#
         case .taskSkipped: #"{"taskSkipped":{"reason":"why",\#(taskJSON)}}"#
@@ -247,6 +248,7 @@ struct JournalFormatTests {
         .steer(nodes: ["w-1"], taint: ["w-2"], untaint: ["w-3"]),
         .rebalance(mayMove: true),
         .runTask(task: task),
+        .awaitScript(task: task),
         .record(.resumed),
         .wake(at: Instant(milliseconds: 5000)),
         .conclude(.aborted),
@@ -271,6 +273,7 @@ struct JournalFormatTests {
         case .steer: #"{"steer":{"mark":["w-2"],"nodes":["w-1"],"unmark":["w-3"]}}"#
         case .rebalance: #"{"rebalance":{"mayMove":true}}"#
         case .runTask: #"{"runTask":{\#(taskJSON)}}"#
+        case .awaitScript: #"{"awaitScript":{\#(taskJSON)}}"#
         case .record: #"{"record":{"_0":{"resumed":{}}}}"#
         case .wake: #"{"wake":{"at":5000}}"#
         case .conclude: #"{"conclude":{"_0":{"aborted":{}}}}"#

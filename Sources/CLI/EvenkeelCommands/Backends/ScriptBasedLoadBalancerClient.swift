@@ -84,9 +84,14 @@ struct ScriptBasedLoadBalancerClient: NodeLoadBalancer {
             return try await ShellCommandRunner.failure(of: script, variables: ["HOST": host], timeout: Self.timeout)
         }
         let command = "HOST=\(ShellCommandFormatter.quoted(host)) sh -c \(ShellCommandFormatter.quoted(script))"
-        let result = try await shell.run(command, purpose: "load balancer command", on: machine, timeout: Self.timeout)
-        if result.succeeded { return nil }
-        let output = result.standardOutput.text + result.standardError.text
+        let answer = try await shell.sendAndDisconnect(
+            command,
+            purpose: "load balancer command",
+            to: machine,
+            timeout: Self.timeout
+        )
+        if answer.exitCode == 0 { return nil }
+        let output = answer.exitCode == nil ? ScriptAnswer.unknownResultText : answer.output + answer.errors
         return "\(machine.node): \(output.split(whereSeparator: \.isNewline).last.map(String.init) ?? "it failed")"
     }
 }

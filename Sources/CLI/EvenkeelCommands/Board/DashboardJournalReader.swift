@@ -29,6 +29,7 @@ actor DashboardJournalReader {
         var health: [RunHealthSample.SampledObjectID: RunHealthSample] = [:]
         var log: [DashboardState.LogLine] = []
         var lines = 0
+        var formatter = RunLogFormatter(scope: .nodes)
         var refusals = EvictionErrorDeduplicator()
         var samples = 0
     }
@@ -142,9 +143,10 @@ actor DashboardJournalReader {
     }
 
     private static func appendLog(_ events: [TimestampedRunEvent], in following: inout DisplayedRun) {
-        let lines = RunLogFormatter(scope: .nodes)
+        if following.history.events.count == events.count { following.formatter.follow(following.history.plan) }
         for entry in events.withoutStartsOfAborts where !following.refusals.repeats(entry.event) {
-            for text in lines.shortTexts(for: entry.event) {
+            following.formatter.record(entry)
+            for text in following.formatter.shortTexts(for: entry.event) {
                 following.lines += 1
                 following.log.append(
                     DashboardState.LogLine(

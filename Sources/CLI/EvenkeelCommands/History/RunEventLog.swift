@@ -26,9 +26,12 @@ struct RunEventLog: Encodable, Sendable {
 
     /// - Parameter node: the node or task whose events are listed. Nil for the whole run.
     init(_ history: RunHistory, of node: String?) {
+        var formatter = RunLogFormatter(isVerbose: true)
+        formatter.follow(history.plan)
         entries = history.events.withoutStartsOfAborts.flatMap { entry -> [Entry] in
+            formatter.record(entry)
             guard node == nil || entry.event.concerns(node ?? "", in: history) else { return [] }
-            return RunLogFormatter(isVerbose: true).texts(for: entry.event).map {
+            return formatter.texts(for: entry.event).map {
                 Entry(at: "\(entry.at)", node: entry.event.node, text: TerminalText.sanitized($0))
             }
         }

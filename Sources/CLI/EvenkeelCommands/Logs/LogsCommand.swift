@@ -11,8 +11,8 @@ struct LogsCommand: AsyncParsableCommand {
         commandName: "logs",
         abstract: "Prints the output of the playbook steps on a node, also while a step is running.",
         discussion: """
-            It shows the last run that has this node. Reads only the state folder on this machine, which keeps the \
-            last 16 KiB of each step, without secrets.
+            It shows the last run that has this node. Reads only the state folder on this machine, which keeps up \
+            to 16 MiB of each step of the last 20 runs, without secrets.
 
               evenkeel logs worker-3
               evenkeel logs worker-3 -f          until the node is done, or the run stops
@@ -62,7 +62,8 @@ struct LogsCommand: AsyncParsableCommand {
 
     private func printLog(of start: RunHistory, from journal: SQLiteJournal, isLast: Bool) async throws {
         var history = start
-        var log = NodeStepLog(of: node, clock: .system(from: history.record.startedAt))
+        let folder = StepLogFolder(of: history.record.id, beside: journal.file)
+        var log = NodeStepLog(of: node, clock: .system(from: history.record.startedAt), folder: folder)
         var position = JournalReaderPosition()
         var isEmpty = true
         while true {
@@ -79,13 +80,16 @@ struct LogsCommand: AsyncParsableCommand {
             guard follow, process != nil, hasWorkLeft(in: history.stateMachine) else { break }
             try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + Self.pollInterval)
         }
-        if isEmpty { Console.printNote("evenkeel: no step has printed anything for \(node) in \(history.record.id)") }
+        for file in log.otherFiles { Console.printNote("evenkeel: the whole output of a step is in \(file)") }
+        if isEmpty, log.otherFiles.isEmpty {
+            Console.printNote("evenkeel: no step has printed anything for \(node) in \(history.record.id)")
+        }
     }
 
     private func hasWorkLeft(in stateMachine: RunStateMachine) -> Bool {
         guard let progress = stateMachine.nodes[node] else {
-            return stateMachine.remainingTasks.contains { $0.name == node }
+            return stateMachine.recorded.remainingTasks.contains { $0.name == node }
         }
-        return progress.phase != .skipped && stateMachine.maySkip(node)
+        return progress.phase != .skipped && stateMachine.recorded.maySkip(node)
     }
 }

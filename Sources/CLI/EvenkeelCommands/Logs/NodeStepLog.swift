@@ -3,6 +3,7 @@ import Execution
 import Planning
 import Reporting
 import Rollout
+import Storage
 
 /// Turns the events of a run into the output of one node's playbook steps. No line is returned twice, so the log can be
 /// followed while a step is running.
@@ -13,8 +14,18 @@ struct NodeStepLog {
     /// For each step that has not ended: the last lines that were returned.
     private var returnedLines: [String: [String]] = [:]
     private var lastStepEnd = Instant(milliseconds: 0)
+    private let folder: StepLogFolder?
+    private var shownFiles: Set<String> = []
 
-    init(of name: String, clock: ZonedTimeFormatter) { (self.name, self.clock) = (name, clock) }
+    init(of name: String, clock: ZonedTimeFormatter, folder: StepLogFolder? = nil) {
+        (self.name, self.clock, self.folder) = (name, clock, folder)
+    }
+
+    /// The paths of the node's logs that were not returned whole, such as that of a step which still runs.
+    var otherFiles: [String] {
+        guard let folder else { return [] }
+        return folder.files(of: name).filter { !shownFiles.contains($0) }.map { "\(folder.path)/\($0)" }
+    }
 
     /// Returns the lines for the next event of the run.
     mutating func lines(for entry: TimestampedRunEvent) -> [String] {
@@ -39,7 +50,12 @@ struct NodeStepLog {
     }
 
     private mutating func lines(for result: PlaybookStepResult, at instant: Instant) -> [String] {
-        let output = newLines(of: result.name, in: result.output)
+        var text = result.output
+        if returnedLines[result.name] == nil, let file = result.logFile, let whole = folder?.text(of: file) {
+            text = whole
+            shownFiles.insert(file)
+        }
+        let output = newLines(of: result.name, in: text)
         (returnedLines[result.name], lastStepEnd) = (nil, instant)
         let outcome =
             switch result.outcome {
@@ -51,7 +67,7 @@ struct NodeStepLog {
         return output + [line("\(result.name): \(outcome)", at: instant)]
     }
 
-    /// A run keeps only the end of a long output. So `text` might begin in the middle of the lines that were returned.
+    /// The journal keeps only the end of a long output. So `text` might begin in the middle of the returned lines.
     private mutating func newLines(of step: String, in text: String) -> [String] {
         let (old, new) = (returnedLines[step, default: []], text.split(whereSeparator: \.isNewline).map(String.init))
         if new.isEmpty { return [] }

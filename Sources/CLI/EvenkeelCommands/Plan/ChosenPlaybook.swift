@@ -99,6 +99,19 @@ extension PlaybookStoredInPlan {
         return folders[found ?? folders.firstIndex(where: FileManager.default.fileExists) ?? 0]
     }
 
+    /// The playbook's folder at the time of planning, if it is gone and the playbook is not found elsewhere.
+    ///
+    /// `wasHere` is true if the plan's working folder exists, so that the plan was probably made on this computer.
+    var missingFolder: (path: String, wasHere: Bool)? {
+        let (files, path) = (FileManager.default, plannedFile.deletingLastPathComponent().path)
+        if files.fileExists(atPath: path)
+            || files.fileExists(atPath: "\(uploadFolder)/\(plannedFile.lastPathComponent)")
+        {
+            return nil
+        }
+        return (path, folder.map(files.fileExists) == true)
+    }
+
     /// The location of the playbook file at the time of planning.
     private var plannedFile: URL {
         URL(fileURLWithPath: file, relativeTo: folder.map { URL(fileURLWithPath: $0, isDirectory: true) })

@@ -170,10 +170,12 @@ struct RehearseCommand: AsyncParsableCommand {
         )
         let report = RunReportBuilder(entry, now: end)
         if output == .text {
-            let lines = RunLogFormatter(scope: .nodes)
+            var lines = RunLogFormatter(scope: .nodes)
+            lines.follow(plan)
             var refusals = EvictionErrorDeduplicator()
             for entry in record.events where !refusals.repeats(entry.event) {
                 let time = DurationFormatter.text(.seconds(entry.at.since(record.run.startedAt).components.seconds))
+                lines.record(entry)
                 for text in lines.shortTexts(for: entry.event) { Console.printResult("\(time)  \(text)") }
             }
             Console.printResult("")

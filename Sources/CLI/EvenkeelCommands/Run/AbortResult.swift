@@ -27,7 +27,7 @@ struct AbortResult: Encodable {
         switch format {
         case .json: Console.printResult(try Console.json(self))
         case .text where cordonedNodes.isEmpty:
-            Console.printResult("\(run) is aborted: all of its nodes are back in service")
+            Console.printResult("\(run) is aborted: it leaves no node cordoned")
         case .text:
             for left in cordonedNodes { Console.printResult("\(left.node) stays cordoned: \(left.reason)") }
         }

@@ -59,7 +59,14 @@ struct PreparedRun {
             skipsMissing: !choice.isNew
         )
         machines.options.operatorComputer.cluster = context.clusterIdentity
-        machines.options.operatorComputer.lockFolders = StateFolder.scriptLockFolders(beside: context.journal.file)
+        let earlier = events.compactMap(\.event.session).last { $0.user == CurrentUser.name }?.lockFolders ?? []
+        machines.options.operatorComputer.lockFolders = StateFolder.scriptLockFolders(
+            beside: context.journal.file,
+            earlier: earlier
+        )
+        let logs = StepLogFolder(of: choice.record.id, beside: context.journal.file)
+        logs.removeOldRuns()
+        machines.options.logFolder = logs.path
         self.machines = machines
         let measured = await DurationHistoryLoader(playbook: plan.playbook).load { context.journal }
         var outline = RunStateMachineConfiguration(
@@ -165,6 +172,7 @@ struct PreparedRun {
         )
         session.conditions = conditions
         session.requiredNodes = requiredNodes(in: context.cluster)
+        if !playbook.operatorSteps.isEmpty { session.lockFolders = machines.options.operatorComputer.lockFolders }
         var setup = RunExecutorConfiguration(
             run: run,
             spec: spec,

@@ -91,8 +91,8 @@ struct RunBackendAndJournal {
                     from: "the run in the cluster"
                 )
                 try approval.require(playbook)
-                try await TakeoverScriptOverlapCheck(plan: plan, state: state)
-                    .requireEndOfOldScripts(on: backend, at: MonotonicWallClock().now)
+                try await ScriptOverlapCheck(plan: plan, state: state)
+                    .requireEndBeforeTakeover(on: backend, at: MonotonicWallClock().now)
             }
         }
         var last = try await LatestLocalRunRecord.read(from: journal)
@@ -112,7 +112,10 @@ struct RunBackendAndJournal {
             new: { RunMetadata(of: source, cluster: clusterName, at: MonotonicWallClock().now) },
             note: note
         )
-        if choice.isNew { try await RunTakeover.requireNoAbandonedRun(in: cluster, backend) }
+        if choice.isNew {
+            try await RunTakeover.requireNoAbandonedRun(in: cluster, backend)
+            try await ScriptOverlapCheck.requireEndBeforeNewRun(on: backend, at: MonotonicWallClock().now)
+        }
         return choice
     }
 }

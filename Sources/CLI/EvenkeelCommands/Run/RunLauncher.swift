@@ -66,7 +66,7 @@ struct RunLauncher: Sendable {
         let choice = try await context.selectRun(action)
         if choice.isOver { return try await RunResultPrinter(choice, context, self).printReport() }
         try await context.followStartFirst(of: choice, over: settings)
-        try announceOperatorSteps(of: choice.plan)
+        try announceOperatorSteps(of: choice)
         let abortCommand = choice.isNew || action.abortsRuns ? nil : commands.abort
         if let note = choice.plan.playbook?.changeWarning(abortCommand: abortCommand) {
             Console.printNote("evenkeel: \(note)")
@@ -92,11 +92,25 @@ struct RunLauncher: Sendable {
 
     /// Tells the user which playbook steps run on this computer. If `evenkeel agent` started the run, throws unless the
     /// settings allow such steps.
-    private func announceOperatorSteps(of plan: Plan) throws {
-        guard let steps = try LocallyExecutedPlaybookSteps(of: plan.playbook) else { return }
+    private func announceOperatorSteps(of run: NewOrResumedRun) throws {
+        guard let steps = try LocallyExecutedPlaybookSteps(of: run.plan.playbook) else { return }
         if followsOrder { try steps.requirePermission(settings.allowOperatorSteps, from: "the run") }
+        try checkFolderOfOperatorSteps(of: run)
         if verbosity == .quiet { return }
         Console.printNote("evenkeel: the playbook runs code on this computer, with your keys: \(steps.text)")
+    }
+
+    /// In another folder, the relative paths of a step would lead to other files. A plan from another computer never
+    /// had its folder here, and an abort must stay possible, so these get only a warning.
+    private func checkFolderOfOperatorSteps(of run: NewOrResumedRun) throws {
+        guard let (path, wasHere) = run.plan.playbook?.missingFolder else { return }
+        let problem = "the playbook's folder \(path) does not exist"
+        if wasHere, run.record.startedBy == CurrentUser.name, !followsOrder, !action.takesOver, !action.abortsRuns {
+            throw UserError(
+                "\(problem), and its steps on this computer run there: bring it back, or run this command in the playbook's new folder"
+            )
+        }
+        Console.printNote("evenkeel: \(problem), so its steps on this computer start from the working folder")
     }
 
     /// Only a user may end an earlier `evenkeel pause`. So a manual start clears the pause, and an unattended start
@@ -130,13 +144,12 @@ struct RunLauncher: Sendable {
         for note in run.uploads.changes(in: files, abort: commands.abort) { Console.printNote("evenkeel: \(note)") }
         let gates = try await gates(at: context)
         let progress = RunProgressDisplay.forTerminal(verbosity, of: run.choice.plan, commands: commands)
+        let past = try await context.journal.events(of: run.run.id)
+        await progress.follow(run.choice.plan, after: past)
         let hooks = HookRunner(
             settings.hooks,
             run: run.run,
-            waves: WaveStartAndEndDetector(
-                run.choice.plan.waves,
-                after: try await context.journal.events(of: run.run.id)
-            ),
+            waves: WaveStartAndEndDetector(run.choice.plan.waves, after: past),
             time: MonotonicWallClock(),
             authorities: settings.caFile,
             ending: { isOver in await resultForHooks(of: run, at: context, isOver: isOver) },

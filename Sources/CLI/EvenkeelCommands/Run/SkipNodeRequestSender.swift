@@ -33,7 +33,7 @@ struct SkipNodeRequestSender {
         guard history.stateMachine.nodes[node] != nil else {
             throw CommandError("\(node): is not in the plan of \(record.id): see `evenkeel status --verbose`")
         }
-        guard history.stateMachine.maySkip(node) else {
+        guard history.stateMachine.recorded.maySkip(node) else {
             throw CommandError("\(node): is done or skipped already: see `evenkeel status`")
         }
         if history.processID == nil { return try await skipInHaltedRun(node, history, journal: journal.file) }
@@ -44,7 +44,7 @@ struct SkipNodeRequestSender {
     private func message(forSkipped node: String, in history: RunHistory, _ commands: SuggestedCommands) -> String {
         let work = history.status?.nodes.first { $0.node == node }?.runningStep
         let ended = work.map { "\(node): \u{201C}\($0.name)\u{201D} is told to end\n" } ?? ""
-        if history.stateMachine.isRequired(node) {
+        if history.stateMachine.recorded.isRequired(node) {
             return ended + "the run cannot finish without \(node): `\(commands.resume)` tries it again"
         }
         let next = history.state == .running ? "the run continues" : "`\(commands.resume)` continues the run"
@@ -58,19 +58,21 @@ struct SkipNodeRequestSender {
     private func skipInHaltedRun(_ node: String, _ history: RunHistory, journal: String) async throws -> String {
         var stateMachine = history.stateMachine
         // An older release has not recorded which nodes the upgrade needs.
-        let isUnknown = history.plan.request.targetVersion != nil && stateMachine.requiredNodes == nil
+        let isUnknown = history.plan.request.targetVersion != nil && stateMachine.recorded.requiredNodes == nil
         guard case .halted = stateMachine.conclusion, !isUnknown else { throw noActiveRun(journal: journal) }
         let commands = SuggestedCommands(location: location, journal: journal)
-        if stateMachine.isRequired(node) {
+        if stateMachine.recorded.isRequired(node) {
             throw CommandError(
                 "\(node): the run cannot finish without it: repair it and run `\(commands.resume)`, "
                     + "or end the run with `\(commands.abort)`"
             )
         }
-        var events = [stateMachine.skipRequest(for: node, by: CurrentUser.name)]
+        var events = [stateMachine.recorded.skipRequest(for: node, by: CurrentUser.name)]
         stateMachine.apply(events[0], at: MonotonicWallClock().now)
         // An uncordon needs the cluster, so the resumed run completes such a skip.
-        if stateMachine.nodes[node]?.needsUncordonBeforeSkip == false, let skipped = stateMachine.skipEvent(for: node) {
+        if stateMachine.nodes[node]?.needsUncordonBeforeSkip == false,
+            let skipped = stateMachine.recorded.skipEvent(for: node)
+        {
             events.append(skipped)
         }
         try await record(events, in: history, journal: journal)
@@ -91,13 +93,13 @@ struct SkipNodeRequestSender {
     /// Throws if the run was killed, because the task's script might still be running. Only a resumed run can stop that
     /// script.
     private func skipTask(named name: String, in history: RunHistory, journal: String) async throws -> String {
-        guard let task = history.stateMachine.remainingTasks.first(where: { $0.name == name }) else {
+        guard let task = history.stateMachine.recorded.remainingTasks.first(where: { $0.name == name }) else {
             throw CommandError("\(name): is done or skipped already: see `evenkeel status`")
         }
         if task.upgradesAPIServer {
             throw CommandError("\(name): an upgrade cannot skip a controller: repair it and resume, or abort the run")
         }
-        let hasStarted = history.stateMachine.progress(of: task).startedAt != nil
+        let hasStarted = history.stateMachine.recorded.progress(of: task).startedAt != nil
         let warning = hasStarted ? "; it has started, so check what it has changed" : ""
         if history.processID != nil {
             try await send(name, beside: journal)

@@ -11,6 +11,8 @@ final class WaveStartAndEndDetector: Sendable {
         var open: [(number: Int, nodes: Set<String>, hasStarted: Bool)]
         /// The nodes whose maintenance is complete. Their workloads might still be recovering.
         var verified: Set<String> = []
+        /// The waves in which a node has failed.
+        var failed: Set<Int> = []
     }
 
     private let state: Mutex<WaveProgress>
@@ -24,6 +26,8 @@ final class WaveStartAndEndDetector: Sendable {
         for entry in past { _ = translate(entry.event) }
     }
 
+    func hasFailedNode(inWave number: Int) -> Bool { state.withLock { $0.failed.contains(number) } }
+
     /// Replaces the run's own wave events with events for the planned waves, because the run might group the nodes
     /// differently.
     func translate(_ event: RunEvent) -> [RunEvent] {
@@ -32,7 +36,9 @@ final class WaveStartAndEndDetector: Sendable {
             case .waveAdmitted: return []
             case .waveFinished: return state.end(state.verified)
             case .recovered(let node), .skipped(let node, _, _): return [event] + state.end([node])
-            case .nodeFailed(let node, _, _): return [event] + state.end([node])
+            case .nodeFailed(let node, _, _):
+                if let wave = state.open.first(where: { $0.nodes.contains(node) }) { state.failed.insert(wave.number) }
+                return [event] + state.end([node])
             case .verified(let node): state.verified.insert(node)
             case .cordoned(let node): return state.begin(node) + [event]
             default: break

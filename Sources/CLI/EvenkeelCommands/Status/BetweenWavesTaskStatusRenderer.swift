@@ -44,8 +44,9 @@ struct BetweenWavesTaskStatusRenderer {
     private func actionItem(for task: RunStatusReport.TaskEntry) -> UserActionItem? {
         let summary = task.summary
         let skip = commands.skip(summary.name)
-        if let work = task.runningStep, work.isSlow || runState == .stopping {
-            return .hanging(summary.label, activity: task.explanation, output: work.output, skip: skip)
+        if let work = task.runningStep, work.mayHang || runState == .stopping {
+            let command = commands.forSlowWork(on: summary.name, maySkip: work.isSilent && !task.isRequired)
+            return .hanging(summary.label, activity: task.explanation, output: work.output, command: command)
         }
         guard summary.needsAttention else { return nil }
         let subject = summary.state == .failed ? "\(summary.label) needs you" : summary.label
@@ -57,7 +58,8 @@ struct BetweenWavesTaskStatusRenderer {
             text: "\(subject): \(task.explanation.removingQuotes(of: output))",
             output: output,
             commands: [UserActionItem.Command(purpose: "see its history", text: commands.history(of: summary.name))]
-                + (offersSkip ? [UserActionItem.Command(purpose: "to resume without it, first run", text: skip)] : [])
+                + (offersSkip ? [UserActionItem.Command(purpose: "to resume without it, first run", text: skip)] : []),
+            isFailure: summary.state == .failed
         )
     }
 }

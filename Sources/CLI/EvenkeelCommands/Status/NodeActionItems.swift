@@ -32,7 +32,10 @@ struct NodeActionItems {
             node.node,
             activity: node.explanation,
             output: output,
-            skip: commands.skip(node.node)
+            command: commands.forSlowWork(
+                on: node.node,
+                maySkip: !node.isRequired && node.runningStep?.isSilent != false
+            )
         )
         if !node.mayHang { item.summary = "\(node.node) is still at work" }
         return item
@@ -47,10 +50,11 @@ struct NodeActionItems {
         }
         return UserActionItem(
             summary: "\(node.node) failed",
-            cause: output.last ?? failure,
+            cause: output.last.flatMap { failure.contains($0) ? $0 : nil } ?? failure,
             text: "\(node.node) needs you: \(node.explanation.removingQuotes(of: output))",
             output: output,
-            commands: offers
+            commands: offers,
+            isFailure: true
         )
     }
 
@@ -81,7 +85,7 @@ extension String {
     /// Removes a step's output lines from its failure message, for a screen that prints these lines separately.
     func removingQuotes(of output: [String]) -> String {
         output.reduce(self) { text, line in
-            let quote = ": \(line.drop(while: \.isWhitespace))"
+            let quote = ": \(PlaybookStepResult.shortened(line.drop(while: \.isWhitespace)))"
             // A failure message lacks the full stop of its last line.
             return text.replacing(
                 text.contains(quote) || !quote.hasSuffix(".") ? quote : String(quote.dropLast()),

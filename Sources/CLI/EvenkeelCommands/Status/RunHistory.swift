@@ -98,7 +98,7 @@ struct RunHistory: Sendable {
         switch stateMachine.conclusion {
         case .finished: return .finished
         case .aborted: return .aborted
-        case .halted: return wasInterrupted || stateMachine.isDoneForNow ? .paused : .halted
+        case .halted: return wasInterrupted || stateMachine.recorded.isDoneForNow ? .paused : .halted
         case nil: break
         }
         guard processID != nil else { return .crashed }
@@ -114,7 +114,7 @@ struct RunHistory: Sendable {
         case nil: break
         }
         return stateMachine.stopReason ?? status?.wait?.reason
-            ?? (stateMachine.isAdmitted || status?.task != nil ? nil : stateMachine.pauseReason)
+            ?? (stateMachine.recorded.isAdmitted || status?.task != nil ? nil : stateMachine.recorded.pauseReason)
     }
 
     /// Describes the state of each node.
@@ -155,6 +155,13 @@ struct RunHistory: Sendable {
 extension RunHistory {
     /// Creates the history of a run without any events.
     init(_ record: RunMetadata, _ plan: Plan) {
+        self.init(record: record, plan: plan, events: [], stateMachine: RunStateMachine(replaying: plan))
+    }
+}
+
+extension RunStateMachine {
+    /// Creates a state machine that only replays events. The events also bring the names of the steps.
+    init(replaying plan: Plan) {
         var spec = RunStateMachineConfiguration(
             waves: plan.waves,
             steps: [:],
@@ -163,7 +170,7 @@ extension RunHistory {
             returnsNodes: plan.request.returnsNodes
         )
         (spec.tasks, spec.controlPlaneNodes) = (plan.tasks, plan.controlPlaneNodes)
-        self.init(record: record, plan: plan, events: [], stateMachine: RunStateMachine(spec))
+        self.init(spec)
     }
 }
 

@@ -40,7 +40,7 @@ struct RunStatusRenderer {
             8,
             style.height - head.count - style.rows(of: end) - 5 - (taskTable.isEmpty ? 0 : taskTable.count + 1)
         )
-        let needs = items.lines(style, maxRows: maxRows - 3)
+        let needs = items.lines(style, maxRows: maxRows - 3, showsEachCause: true)
         let tableRows = max(0, maxRows - style.rows(of: needs))
         let nodeTable = report.nodes.isEmpty && !tasks.isEmpty ? [] : table(rows: tableRows)
         let parts = [head, nodeTable, taskTable, needs + end]
@@ -153,7 +153,7 @@ struct RunStatusRenderer {
         case .aborted where tasks.contains(where: { $0.needsAttention && $0.startedAt != nil }):
             ["An abort does not undo a task: check what it has changed."] + cordonedNodeLines + hintsAfterAbortedFinish
         case .aborted:
-            (cordonedNodeLines.isEmpty ? ["Nothing to do: its nodes are back in service."] : cordonedNodeLines)
+            (cordonedNodeLines.isEmpty ? ["Nothing to do: it has left no node cordoned."] : cordonedNodeLines)
                 + hintsAfterAbortedFinish
         }
     }

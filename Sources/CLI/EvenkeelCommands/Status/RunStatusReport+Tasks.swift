@@ -14,6 +14,8 @@ extension RunStatusReport {
         var runningStep: RunningStepEntry?
         /// The last output lines of the task's failed step.
         var output: [String]?
+        /// True if the run cannot finish without this task.
+        var isRequired = false
 
         /// Encodes one flat object: the keys of `summary` are not nested.
         func encode(to encoder: any Encoder) throws {
@@ -36,6 +38,7 @@ extension RunStatusReport {
         BetweenWavesTaskExecutionHistory.all(of: history.plan, history.events, isRunning: history.processID != nil).map
         { timeline in
             var entry = TaskEntry(summary: timeline.summary, explanation: explanation(of: timeline, in: history))
+            entry.isRequired = timeline.task.upgradesAPIServer
             if entry.summary.state == .failed { entry.output = lastLines(of: timeline.failedOutput) }
             // The live status can be a second older than the journal.
             guard let status = history.status, let live = status.task, live.task == timeline.task,
@@ -54,7 +57,7 @@ extension RunStatusReport {
 
     private static func explanation(of timeline: BetweenWavesTaskExecutionHistory, in history: RunHistory) -> String {
         let summary = timeline.summary
-        let progress = history.stateMachine.progress(of: timeline.task)
+        let progress = history.stateMachine.recorded.progress(of: timeline.task)
         if let user = progress.skippedBy, !progress.hasEnded { return "\(user) wants the run to continue without it" }
         switch summary.state {
         case .failed, .skipped: return summary.reason ?? ""

@@ -61,10 +61,17 @@ struct RunStatusReport: Encodable {
         var isSlow: Bool
         /// The step's latest output lines.
         var output: [String]
+        var isSilent: Bool
+        var mayHang: Bool
+
+        private enum CodingKeys: String, CodingKey {
+            case step, since, until, usualSeconds, isSlow, output
+        }
 
         init(_ work: RunningStepStatus, at now: Instant) {
             (step, since, until) = (work.name, "\(work.since)", work.until.map { "\($0)" })
             (usualSeconds, isSlow, output) = (work.medianDuration?.seconds, work.isSlow(at: now), work.output)
+            (isSilent, mayHang) = (work.isSilent(at: now), work.mayHang(at: now))
         }
     }
 
@@ -150,9 +157,9 @@ struct RunStatusReport: Encodable {
         startedAt = "\(history.record.startedAt)"
         startedBy = history.record.startedBy
         plan = history.planDigest
-        (wave, waves) = stateMachine.waveNumbers
+        (wave, waves) = stateMachine.recorded.waveNumbers
         nodes = Self.entries(history, commands)
-        versionStep = stateMachine.versionStep
+        versionStep = stateMachine.recorded.versionStep
         isAborting = stateMachine.isAborting
         isDelayed = history.status.map { $0.isDelayed(at: $0.at) } ?? false
         let taskEntries = Self.taskEntries(history)
@@ -214,13 +221,13 @@ struct RunStatusReport: Encodable {
             )
             entry.mayHang = present?.mayHang(at: now) == true
             entry.wasUncordonedAfterSkip = progress.phase == .skipped && !progress.isUntouched && !progress.isCordoned
+            entry.isRequired = stateMachine.recorded.isRequired(node)
             if progress.phase == .failed {
-                entry.isRequired = stateMachine.isRequired(node)
                 entry.next = entry.output == nil ? commands.history(of: node) : commands.logs(of: node)
             } else if progress.isSkippedAndCordoned {
                 entry.next = commands.uncordon(node, of: history.record.id)
             } else if entry.mayHang {
-                entry.next = commands.skip(node)
+                entry.next = commands.forSlowWork(on: node, maySkip: !entry.isRequired).text
             }
             return entry
         }
@@ -230,7 +237,7 @@ struct RunStatusReport: Encodable {
     private static func shownWaves(
         of stateMachine: RunStateMachine
     ) -> [(node: String, wave: Int, awaitsNextVersion: Bool)] {
-        let later = stateMachine.laterWaves
+        let later = stateMachine.recorded.laterWaves
         let reached = stateMachine.spec.waves.prefix(stateMachine.waveIndex + 1).flatMap { wave in
             wave.nodes.map { ($0, wave.number) }
         }
@@ -247,7 +254,7 @@ struct RunStatusReport: Encodable {
                 if progress?.phase == .pending, !current.contains(node) { return (node, wave.number, false) }
             }
             let number = progress?.plannedWave ?? lastReached[node] ?? later[node]?.number
-            return (node, number ?? stateMachine.waveNumbers.last, false)
+            return (node, number ?? stateMachine.recorded.waveNumbers.last, false)
         }
         return entries.enumerated().sorted { ($0.element.wave, $0.offset) < ($1.element.wave, $1.offset) }.map(
             \.element

@@ -1,4 +1,5 @@
 import Reporting
+import Rollout
 
 /// Tells the user about a node or a task, with the commands that can help.
 struct UserActionItem {
@@ -17,6 +18,9 @@ struct UserActionItem {
     var output: [String] = []
     /// The most useful command first. An item without commands only informs.
     var commands: [Command] = []
+
+    /// True if `cause` is the reason for a failure.
+    var isFailure = false
 
     private static let minCauseWidth = 12
 
@@ -44,15 +48,24 @@ extension UserActionItem {
 
     /// An item for a node or a task whose work takes far too long.
     ///
-    /// - Parameter output: the last lines of its step. `activity` already has the very last one.
-    static func hanging(_ name: String, activity: String, output: [String], skip: String) -> UserActionItem {
+    /// - Parameter output: the last lines of its step. `activity` usually ends with the very last one.
+    static func hanging(_ name: String, activity: String, output: [String], command: Command) -> UserActionItem {
         UserActionItem(
             summary: "\(name) may hang",
             cause: activity,
             text: "\(name) is still at work: \(activity)",
-            output: Array(output.dropLast()),
-            commands: [Command(purpose: "end that, and continue without it", text: skip)]
+            output: output.last.map(activity.hasSuffix) == true ? output.dropLast() : output,
+            commands: [command]
         )
+    }
+}
+
+extension SuggestedCommands {
+    /// The command for work that takes long. A skip helps only if the run can do without the work, and it is silent.
+    func forSlowWork(on name: String, maySkip: Bool) -> UserActionItem.Command {
+        maySkip
+            ? UserActionItem.Command(purpose: "end that, and continue without it", text: skip(name))
+            : UserActionItem.Command(purpose: "read more", text: logs(of: name))
     }
 }
 
@@ -63,10 +76,19 @@ extension [UserActionItem] {
     ///
     /// Each item with a command always gets its own line. If rows are left, these items are shown in full, and then
     /// the items that only inform.
-    func lines(_ style: TextLayoutOptions, maxRows: Int) -> [String] {
+    ///
+    /// - Parameter showsEachCause: true to show the cause of each failure once in full, even beyond `maxRows`.
+    func lines(_ style: TextLayoutOptions, maxRows: Int, showsEachCause: Bool = false) -> [String] {
         let (notes, actions) = (filter(\.commands.isEmpty), filter { !$0.commands.isEmpty })
         if style.isVerbose { return (notes + actions).flatMap { $0.allLines(style) } }
-        var shown = actions.map { [$0.singleLine(style)] }
+        var causes: Set<String> = []
+        var shown = actions.map { item in
+            let line = item.singleLine(style)
+            guard showsEachCause, item.isFailure, causes.insert(item.cause).inserted, !line.contains(item.cause) else {
+                return [line]
+            }
+            return [line] + style.quoted([item.cause])
+        }
         var free = maxRows - style.rows(of: shown.flatMap { $0 }) - (notes.isEmpty ? 0 : 1)
         for (index, item) in actions.enumerated() {
             let full = item.allLines(style)
@@ -98,6 +120,10 @@ extension TextLayoutOptions {
 
     /// Formats the output lines of a playbook step as a quotation.
     fileprivate func quoted(_ output: [String]) -> [String] {
-        output.map { "    | \(TerminalText.truncated(TerminalText.sanitized($0), to: textWidth - 6))" }
+        output.flatMap { line -> [String] in
+            let text = PlaybookStepResult.shortened(TerminalText.sanitized(line)[...])
+            if TerminalText.width(text) <= textWidth - 6 { return ["    | \(text)"] }
+            return TextWrapper.lines(text, width: textWidth, first: "    | ", rest: "    |   ")
+        }
     }
 }

@@ -4,18 +4,12 @@ import Planning
 /// Handles canary waves: small waves that test the playbook first. No larger wave starts until enough canary nodes were
 /// maintained and then watched for problems.
 extension RunStateMachine {
-    /// Returns the nodes of the wave that have completed their maintenance. Skipped and failed nodes are left out,
-    /// because they do not show that the playbook works.
-    func maintainedNodes(of wave: Wave) -> [String] {
-        wave.nodes.filter { [.returned, .recovered].contains(nodes[$0]?.phase) }
-    }
-
     /// A canary wave tests the playbook on a few nodes. If too few were tested, for example after skips, this inserts
     /// another canary wave. Nil if `wave` may start.
     func insertCanaryIfNeeded(before wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
-        guard let size = canarySizes[wave.version], !hasBegun(wave) else { return nil }
+        guard let size = recorded.canarySizes[wave.version], !recorded.hasBegun(wave) else { return nil }
         let past = spec.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }
-        let missing = size - past.flatMap(maintainedNodes).count
+        let missing = size - past.flatMap(recorded.maintainedNodes).count
         var waves = Array(spec.waves.dropFirst(waveIndex))
         let coming = waves.prefix { $0.version == wave.version }
         guard missing > 0, !coming.contains(where: \.isCanary), !upgradesControlPlane(wave) else { return nil }
@@ -37,24 +31,8 @@ extension RunStateMachine {
         return [.record(.replanned(reason: "\(reason)\(canary.count == 1 ? "es" : "") first", waves: [first] + rest))]
     }
 
-    /// Watches the cluster for problems after a canary wave (a small test wave). Returns nil once `end` has passed and
-    /// the cluster is as healthy as before.
-    mutating func soak(until end: Instant, _ cluster: WatchedClusterCache) -> [RunEffect]? {
-        guard let problem = canaryProblem(in: cluster) else {
-            waitingSince = nil
-            if now >= end { return nil }
-            let reason = "the canary is watched for \(DurationFormatter.text(spec.soak)) before the others start"
-            return (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [.wake(at: end)]
-        }
-        let began = waitingSince ?? now
-        waitingSince = began
-        let limit = watchGaps.deadline(for: spec.timeouts.recover, since: began)
-        if now > limit { return [.record(.halted(reason: "the canary wave did not hold: \(problem)"))] }
-        return [.wake(at: limit + .milliseconds(1))]
-    }
-
     func canaryProblem(in cluster: WatchedClusterCache) -> String? {
-        let canary = spec.waves[..<waveIndex].last.map(maintainedNodes) ?? []
+        let canary = spec.waves[..<waveIndex].last.map(recorded.maintainedNodes) ?? []
         if spec.returnsNodes, let node = canary.first(where: { cluster.node($0)?.ready != true }) {
             return "\(node) is not Ready"
         }

@@ -11,18 +11,18 @@ extension RunStateMachine {
     mutating func checkCordonOwners() {
         // The journal shows that the run cordoned these nodes, so do not wait for the watch. A schedulable node was
         // uncordoned afterwards, possibly by the previous Evenkeel process.
-        confirmedCordons.formUnion(uncheckedCordons)
-        defer { uncheckedCordons = [] }
-        for node in uncheckedCordons {
+        session.confirmedCordons.formUnion(session.uncheckedCordons)
+        defer { session.uncheckedCordons = [] }
+        for node in session.uncheckedCordons {
             guard let progress = nodes[node], progress.isCordoned, !progress.isUntouched, spec.returnsNodes,
-                [.draining, .inMaintenance].contains(progress.failure?.phase ?? progress.phase),
+                [.draining, .inMaintenance].contains(progress.reachedPhase),
                 let liveNode = cluster?.node(node), liveNode.ready, !ownsCordon(liveNode),
                 !mayIgnoreExternalBlock(node),
                 !hasAcceptedCordon(liveNode)
             else { continue }
             let steps = spec.steps[node, default: []].count
             let owner = liveNode.unschedulable ? liveNode.cordonOwner ?? "" : nil
-            pendingSkips[node] = NodeSkipReason.uncordonedExternally(
+            session.lostCordons[node] = NodeSkipReason.uncordonedExternally(
                 newCordonOwner: owner,
                 completedSteps: progress.stepsDone,
                 of: steps
@@ -30,12 +30,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Returns the actions that write a `skipped` event to the journal for each node in `pendingSkips`. Nil if no node
-    /// is about to be skipped.
-    func pendingSkipEffects() -> [RunEffect]? {
-        pendingSkips.isEmpty
-            ? nil : pendingSkips.sorted { $0.key < $1.key }.map { .record(.skipped(node: $0.key, because: $0.value)) }
-    }
+    /// The nodes to skip next, with the reasons.
+    var pendingSkips: [String: NodeSkipReason] { recorded.requestedSkips.merging(session.lostCordons) { $1 } }
 
     /// True if this run has cordoned the node.
     package func ownsCordon(_ node: Node) -> Bool {
@@ -71,7 +67,9 @@ extension RunStateMachine {
     }
 
     mutating func watchCordon(_ node: String) {
-        if nodes[node]?.isCordoned == true, cluster?.node(node)?.unschedulable == true { confirmedCordons.insert(node) }
+        if nodes[node]?.isCordoned == true, cluster?.node(node)?.unschedulable == true {
+            session.confirmedCordons.insert(node)
+        }
     }
 
     /// Cordons a node again if a user or another tool has uncordoned it during its drain. No pods are evicted from the
@@ -79,7 +77,7 @@ extension RunStateMachine {
     ///
     /// - Returns: nil if the node is still cordoned.
     func cordonAgain(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect]? {
-        guard confirmedCordons.contains(node), cluster.node(node)?.unschedulable == false else { return nil }
+        guard session.confirmedCordons.contains(node), cluster.node(node)?.unschedulable == false else { return nil }
         if hasEffectInFlight(node) { return [] }
         if progress.externalUncordons == 0 { return [.cordon(node: node)] }
         let steps = spec.steps[node, default: []].count
@@ -99,7 +97,7 @@ extension RunStateMachine {
     /// - Parameter start: the pending actions that start the wave.
     func uncordonInterruptedDrains(while start: [RunEffect]) -> [RunEffect] {
         let present = Set(currentWave?.nodes ?? [])
-        let isBeingProven = (start + inFlight.globalEffects).contains(where: \.leadsToProof)
+        let isBeingProven = (start + session.inFlight.globalEffects).contains(where: \.leadsToProof)
         return nodes.filter { $0.value.needsDrainValidation && !(isBeingProven && present.contains($0.key)) }.map(\.key)
             .sorted()
             .filter { !hasEffectInFlight($0) }.map { .uncordon(node: $0) }

@@ -15,21 +15,22 @@ extension RunStateMachine {
     mutating func uncordonBlockedNode(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         let out = wave.nodes.filter { nodes[$0]?.isCordoned == true && nodes[$0]?.phase != .skipped }
         let isBlocked = !out.isEmpty && out.allSatisfy { waitsForBudgets($0) }
-        guard isBlocked, deadlockUncordons < Self.maxDeadlockUncordons, let pod = unschedulablePod(cluster) else {
-            deadlockedSince = nil
+        guard isBlocked, session.deadlockUncordons < Self.maxDeadlockUncordons, let pod = unschedulablePod(cluster)
+        else {
+            session.deadlockedSince = nil
             return []
         }
-        let began = deadlockedSince ?? now
-        deadlockedSince = began
-        let due = watchGaps.deadline(for: Self.deadlockTimeout, since: began)
+        let began = session.deadlockedSince ?? now
+        session.deadlockedSince = began
+        let due = session.watchGaps.deadline(for: Self.deadlockTimeout, since: began)
         if now < due { return [.wake(at: due)] }
         guard let node = out.last(where: { !hasEffectInFlight($0) && hasCapacity($0, for: pod, cluster) }) else {
             return []
         }
-        deadlockedSince = nil
-        deadlockUncordons += 1
+        session.deadlockedSince = nil
+        session.deadlockUncordons += 1
         // Give the scheduler time to place the pod before the node is cordoned again.
-        nextValidationAt = max(nextValidationAt, now + .seconds(10))
+        session.nextValidationAt = max(session.nextValidationAt, now + .seconds(10))
         return [.uncordon(node: node)]
     }
 

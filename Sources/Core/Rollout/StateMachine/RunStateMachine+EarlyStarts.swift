@@ -15,26 +15,29 @@ extension RunStateMachine {
     private static let maxEarlyStartCandidates = 100
 
     mutating func earlyStarts(during wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        guard spec.pace == .eager, !wave.isCanary, firstNode == nil, hasFreeNodeSlot(cluster),
-            !isWorkloadStuck(in: cluster), !inFlight.contains(where: \.isEarlyStartProof)
+        guard spec.pace == .eager, !wave.isCanary, session.firstNode == nil, hasFreeNodeSlot(cluster),
+            !isWorkloadStuck(in: cluster), !session.inFlight.contains(where: \.isEarlyStartProof)
         else {
             return []
         }
         let coming = wavesToJoin(wave)
-        guard let next = coming.first, now >= earlyStartSearchPausedUntil else { return [] }
-        let due = max(nextEarlyStartCheckAt, validationCooldownEnd, reopeningDeadline(cluster) ?? now)
+        guard let next = coming.first, now >= session.earlyStartSearchPausedUntil else { return [] }
+        let due = max(session.nextEarlyStartCheckAt, session.validationCooldownEnd, reopeningDeadline(cluster) ?? now)
         if now < due { return [.wake(at: due)] }
         let candidates: [String]
-        (candidates, blockingLimits) = earlyStartCandidates(coming, cluster)
+        (candidates, session.blockingLimits) = earlyStartCandidates(coming, cluster)
         if candidates.isEmpty || hasOverdueRecovery(cluster) {
-            (earlyStartSearchPausedUntil, nextEarlyStartCheckAt) = (
+            (session.earlyStartSearchPausedUntil, session.nextEarlyStartCheckAt) = (
                 now + Self.maxEarlyStartInterval, now + spec.earlyStartInterval
             )
             return []
         }
         guard let opening = nextWindowStart(for: spec.expected.maintenance + spec.expected.round) else { return [] }
         if opening > now { return [.wake(at: opening)] }
-        return awaitGates(before: next) ?? [.validateEarlyStart(nodes: candidates, wave: next.number)]
+        // A resumed run might not have asked the gates of the start yet.
+        return awaitGates(before: .wave(next.number))?.effects ?? [
+            .validateEarlyStart(nodes: candidates, wave: next.number)
+        ]
     }
 
     /// Lets slow nodes start before the wave ends. Otherwise the next wave would take their place under the limit.
@@ -44,7 +47,7 @@ extension RunStateMachine {
         // Until one worker has tested the playbook, no other worker runs it. A slow node must not be that first worker.
         if isPlaybookUntested(for: wave) { return [] }
         let slow = spec.expected.slowNodes
-        guard !slow.isEmpty, !spec.onlyFinishesStartedNodes, spec.gates.waves.isEmpty, now >= nextEarlyStartCheckAt,
+        guard !slow.isEmpty, !spec.onlyFinishesStartedNodes, now >= session.nextEarlyStartCheckAt,
             spec.maxOut.map({ MaintenancePolicy.limit($0, of: cluster.nodes.count) > 1 }) ?? true,
             nextWindowStart(for: spec.expected.maintenance + spec.expected.round) == now,
             wavesToJoin(wave).dropFirst().contains(where: { $0.nodes.contains { slow[$0] != nil } })
@@ -56,15 +59,15 @@ extension RunStateMachine {
     mutating func recoveryEffects(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
         let back = wave.nodes.filter { nodes[$0]?.phase == .returned }
         if spec.pace != .eager || back.isEmpty { return [] }
-        if now < nextRecoveryCheckAt { return [.wake(at: nextRecoveryCheckAt)] }
-        nextRecoveryCheckAt = now + .milliseconds(250)
+        if now < session.nextRecoveryCheckAt { return [.wake(at: session.nextRecoveryCheckAt)] }
+        session.nextRecoveryCheckAt = now + .milliseconds(250)
         for node in back {
-            let carried = workloadsToRecover[node] ?? Set(healthyPodsAtWaveStart.keys)
-            self.workloadsToRecover[node] = carried.filter {
+            let carried = session.workloadsToRecover[node] ?? Set(recorded.healthyPodsAtWaveStart.keys)
+            session.workloadsToRecover[node] = carried.filter {
                 shortfall(of: $0, in: cluster, nodesAreOut: !spec.returnsNodes) != nil
             }
         }
-        return back.filter { workloadsToRecover[$0]?.isEmpty == true }.map { .record(.recovered(node: $0)) }
+        return back.filter { session.workloadsToRecover[$0]?.isEmpty == true }.map { .record(.recovered(node: $0)) }
     }
 
     /// True if the limit on unavailable nodes allows the run to cordon one more node.
@@ -88,25 +91,25 @@ extension RunStateMachine {
     }
 
     func isPerforming(on node: String) -> Bool {
-        inFlight.effects(on: node).contains { if case .runStep = $0 { true } else { false } }
+        session.inFlight.effects(on: node).contains { if case .runStep = $0 { true } else { false } }
     }
 
-    /// The later waves whose nodes may start early, during `wave`. If the user has defined checks between waves, only
-    /// the next wave qualifies.
+    /// The later waves whose nodes may start early, during `wave`. No node starts across a gate.
     private func wavesToJoin(_ wave: Wave) -> ArraySlice<Wave> {
+        guard spec.gates.waves.isEmpty else { return [] }
         let last = spec.lastWave ?? .max
         let coming = spec.waves.dropFirst(waveIndex + 1).prefix {
             !$0.isCanary && $0.version == wave.version && $0.number <= last
         }
         // No node starts ahead of a task that comes before its wave.
-        let firstAfterTask = coming.indices.first { dueTask(before: spec.waves[$0...]) != nil }
-        return coming[..<(firstAfterTask ?? coming.endIndex)].prefix(spec.gates.waves.isEmpty ? coming.count : 1)
+        let firstAfterTask = coming.indices.first { recorded.dueTask(before: spec.waves[$0...]) != nil }
+        return coming[..<(firstAfterTask ?? coming.endIndex)]
     }
 
     /// Other nodes that could go first while the current wave is unsafe. Empty if the waves must keep their order, as
     /// in a control-plane upgrade.
     package func alternativeNodes(for wave: Wave) -> [String] {
-        guard spec.pace == .eager, stopReason == nil, !wave.isCanary, !hasBegun(wave), !spec.haltsOnDrift,
+        guard spec.pace == .eager, stopReason == nil, !wave.isCanary, !recorded.hasBegun(wave), !spec.haltsOnDrift,
             spec.gates.waves.isEmpty, spec.lastWave == nil, !upgradesControlPlane(wave), let cluster
         else { return [] }
         return waves(withVersionOf: wave).flatMap(\.nodes).filter {
@@ -142,7 +145,7 @@ extension RunStateMachine {
     ) -> (nodes: [String], holds: [String: QuickDrainBlockerCheck.DrainBlocker]) {
         let slow = spec.expected.slowNodes
         var precheck = spec.waivers.isEmpty ? makePrecheck(for: cluster) : nil
-        var holds = blockingLimits
+        var holds = session.blockingLimits
         func isHeld(_ node: String) -> Bool {
             if let hold = holds[node], precheck?.stillBlocks(hold) == true { return true }
             holds[node] = precheck?.blockingLimit(on: node)
@@ -166,17 +169,17 @@ extension RunStateMachine {
     /// Removes possibly outdated entries from the cache `blockingLimits` after a cluster change. Changes to a PDB's
     /// status are ignored.
     mutating func invalidateBlockingLimits(after change: ClusterChange) {
-        if blockingLimits.isEmpty { return }
+        if session.blockingLimits.isEmpty { return }
         switch change {
         case .pod(let pod):
-            if let node = pod.node { blockingLimits[node] = nil }
+            if let node = pod.node { session.blockingLimits[node] = nil }
         case .podGone(let id, _):
-            if let node = cluster?.pod(id)?.node { blockingLimits[node] = nil }
+            if let node = cluster?.pod(id)?.node { session.blockingLimits[node] = nil }
         case .budget(var budget):
             let known = cluster?.budget(budget.id)
             budget.status = known?.status
-            if budget != known { blockingLimits = [:] }
-        case .budgetGone: blockingLimits = [:]
+            if budget != known { session.blockingLimits = [:] }
+        case .budgetGone: session.blockingLimits = [:]
         default: break
         }
     }
@@ -186,7 +189,7 @@ extension RunStateMachine {
         return QuickDrainBlockerCheck(
             cluster,
             defaultBudget: spec.defaultBudget,
-            healthyBefore: healthyPodsAtWaveStart,
+            healthyBefore: recorded.healthyPodsAtWaveStart,
             draining: draining
         )
     }
@@ -202,58 +205,32 @@ extension RunStateMachine {
     /// planned wave.
     private mutating func hasOverdueRecovery(_ cluster: WatchedClusterCache) -> Bool {
         let missing = shortfalls(in: cluster, nodesAreOut: true).map(\.workload)
-        shortfallSince = missing.reduce(into: [:]) { since, workload in
-            since[workload] = shortfallSince[workload] ?? now
+        session.shortfallSince = missing.reduce(into: [:]) { since, workload in
+            since[workload] = session.shortfallSince[workload] ?? now
         }
-        return shortfallSince.values.contains { now > watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
+        return session.shortfallSince.values.contains {
+            now > session.watchGaps.deadline(for: spec.timeouts.recover, since: $0)
+        }
     }
 
     /// Doubles the delay before the next attempt to start a node ahead of its planned wave.
     mutating func backOffEarlyStarts() {
-        inFlight.remove(where: \.isEarlyStartProof)
-        nextEarlyStartCheckAt = now + earlyStartDelay
-        earlyStartDelay = min(earlyStartDelay * 2, Self.maxEarlyStartDelay)
+        session.inFlight.remove(where: \.isEarlyStartProof)
+        session.nextEarlyStartCheckAt = now + session.earlyStartDelay
+        session.earlyStartDelay = min(session.earlyStartDelay * 2, Self.maxEarlyStartDelay)
     }
 
     /// The run regularly checks whether a node can start before its planned wave. This makes the next check due now,
     /// for example after an uncordon.
     mutating func resetEarlyStartDelay() {
-        nextEarlyStartCheckAt = Instant(milliseconds: 0)
-        earlyStartDelay = Self.minEarlyStartDelay
+        session.nextEarlyStartCheckAt = Instant(milliseconds: 0)
+        session.earlyStartDelay = Self.minEarlyStartDelay
     }
 
     /// A pod has become healthy, so its PDB might allow more evictions. Check sooner whether a node can start ahead of
     /// its wave.
     mutating func shortenEarlyStartDelay() {
-        nextEarlyStartCheckAt = min(nextEarlyStartCheckAt, now + spec.earlyStartInterval)
-    }
-
-    /// Moves a node of a later wave into the current wave, and starts its maintenance. If the run is stopping, the node
-    /// is only moved.
-    mutating func startEarly(_ node: String, _ healthy: [WorkloadHealth], at instant: Instant) {
-        guard spec.waves.indices.contains(waveIndex) else { return }
-        startValidationCooldown()
-        if !spec.waves[waveIndex].nodes.contains(node) { moveToCurrentWave(node) }
-        guard stopReason == nil, nodes[node]?.phase == .pending else { return }
-        nodes[node]?.enter(.admitted, at: instant)
-        for health in healthy {
-            healthyPodsAtWaveStart[health.workload] = max(
-                healthyPodsAtWaveStart[health.workload, default: 0],
-                health.healthy
-            )
-            if let waiting = health.waiting { waitingForNode[health.workload, default: 0] += waiting }
-        }
-        resetEarlyStartDelay()
-    }
-
-    /// Moves the node from its own wave to the current wave.
-    private mutating func moveToCurrentWave(_ node: String) {
-        let later = spec.waves.indices.dropFirst(waveIndex + 1)
-        guard let index = later.first(where: { spec.waves[$0].nodes.contains(node) }) else { return }
-        nodes[node]?.plannedWave = spec.waves[index].number
-        spec.waves[index].nodes.removeAll { $0 == node }
-        if spec.waves[index].nodes.isEmpty { spec.waves.remove(at: index) }
-        spec.waves[waveIndex].nodes.append(node)
+        session.nextEarlyStartCheckAt = min(session.nextEarlyStartCheckAt, now + spec.earlyStartInterval)
     }
 }
 

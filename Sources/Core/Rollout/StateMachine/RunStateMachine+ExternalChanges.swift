@@ -28,7 +28,7 @@ extension RunStateMachine {
         }
         if !skips.isEmpty { return skips }
         let isOver = wave.nodes.allSatisfy { [.skipped, .failed].contains(nodes[$0]?.phase) && isFinished($0) }
-        return isOver && inFlight.isEmpty ? [.record(.waveFinished(wave: wave.number))] : nil
+        return isOver && session.inFlight.isEmpty ? [.record(.waveFinished(wave: wave.number))] : nil
     }
 
     private func reasonToSkip(_ node: String, _ cluster: WatchedClusterCache) -> NodeSkipReason? {
@@ -82,7 +82,7 @@ extension RunStateMachine {
             guard needsProbe(progress) else { return [.uncordon(node: node)] }
             return wantsProbe(on: node) ? [.runProbePod(node: node)] : []
         }
-        let steps = stepsToUndo(progress)
+        let steps = progress.stepsToUndo
         guard spec.undoesFailures, let step = steps.last else { return [] }
         // Every step needs an undo script. Otherwise the node would stay broken, but be recorded as restored and get
         // uncordoned.

@@ -24,40 +24,48 @@ extension RunStateMachine {
 
     /// A control-plane node cannot test the playbook for the workers, because it can have other steps and software.
     private func isReturnedWorker(_ node: String) -> Bool {
-        [.returned, .recovered].contains(nodes[node]?.phase) && !liveControlPlaneNodes.contains(node)
+        [.returned, .recovered].contains(nodes[node]?.phase) && !session.liveControlPlaneNodes.contains(node)
     }
 
     mutating func rememberControlPlane(of snapshot: Cluster) {
-        if spec.startsWithOneNode { liveControlPlaneNodes = Set(nodes.keys.filter(snapshot.controlPlane.contains)) }
+        if spec.startsWithOneNode {
+            session.liveControlPlaneNodes = Set(nodes.keys.filter(snapshot.controlPlane.contains))
+        }
     }
 
     /// Updates `firstNode` and `nodesKeepingPods`.
     mutating func trackFirstNode(in wave: Wave, _ cluster: WatchedClusterCache) {
-        let before = nodesKeepingPods
-        firstNode = isPlaybookUntested(for: wave) ? chooseFirstNode(in: wave, cluster) : nil
-        if let firstNode {
+        let before = session.nodesKeepingPods
+        session.firstNode = isPlaybookUntested(for: wave) ? chooseFirstNode(in: wave, cluster) : nil
+        if let firstNode = session.firstNode {
             let others = wave.nodes.filter { $0 != firstNode && isDraining($0) && !hasBegunEvictions(on: $0) }
-            let keepsPods = !others.isEmpty && isWorthWaiting(for: firstNode, cluster) && !hasUnchangedWorker(in: wave)
-            nodesKeepingPods = keepsPods ? Set(others) : []
+            let keepsPods = !others.isEmpty && isWorthWaiting(for: firstNode) && !hasUnchangedWorker(in: wave)
+            session.nodesKeepingPods = keepsPods ? Set(others) : []
         } else if reopeningDeadline(cluster) == nil {
-            nodesKeepingPods = []
+            session.nodesKeepingPods = []
         }
         // The wait for the first node must not count toward the timeouts of a drain. A drain can also wait for a pod
         // that comes back only with a held node.
         let isHolding = wave.nodes.contains(where: isStepHeldByFirstNode)
-        let waiting = before.union(nodesKeepingPods).union(isHolding ? wave.nodes.filter { $0 != firstNode } : [])
-        for node in waiting where isDraining(node) { nodes[node]?.phaseStartedAt = now }
+        let waiting = before.union(session.nodesKeepingPods).union(
+            isHolding ? wave.nodes.filter { $0 != session.firstNode } : []
+        )
+        for node in waiting where isDraining(node) { session.drainHeldAt[node] = now }
     }
 
     /// The time at which the other nodes stop waiting for the drain of the first node.
     var firstDrainDeadline: Instant? {
-        guard let firstNode, isDraining(firstNode), let progress = nodes[firstNode] else { return nil }
+        guard let firstNode = session.firstNode, isDraining(firstNode),
+            let progress = progressForTimeouts(of: firstNode)
+        else { return nil }
         return progress.phaseStartedAt + Self.firstDrainTimeout
     }
 
     /// True if the node is drained, and its first step must wait for the first node. This also holds while the run stops.
     func isStepHeldByFirstNode(_ node: String) -> Bool {
-        guard let firstNode, firstNode != node, nodes[node]?.awaitsFirstStep == true, !isPerforming(on: node) else {
+        guard let firstNode = session.firstNode, firstNode != node, nodes[node]?.awaitsFirstStep == true,
+            !isPerforming(on: node)
+        else {
             return false
         }
         return ![.pending, .returned, .recovered, .skipped].contains(nodes[firstNode]?.phase)
@@ -65,16 +73,20 @@ extension RunStateMachine {
 
     /// The drained nodes that cannot return before `node` does, because it is the first node.
     func nodesHeld(by node: String) -> [String] {
-        node == firstNode ? currentWave?.nodes.filter(isStepHeldByFirstNode) ?? [] : []
+        node == session.firstNode ? currentWave?.nodes.filter(isStepHeldByFirstNode) ?? [] : []
     }
 
-    /// Describes why the node waits for the first node. Nil if it does not wait for it.
-    func waitForFirstNode(of node: String, _ progress: NodeProgress) -> WaitDescription? {
-        guard let firstNode, progress.isCordoned, nodesKeepingPods.contains(node) || isStepHeldByFirstNode(node) else {
-            return nil
-        }
-        let since = nodes[firstNode]?.phaseStartedAt ?? progress.phaseStartedAt
-        return WaitDescription("\(firstNode) goes first, to test the playbook", since: since)
+    /// The wait of the other nodes. The first node's own waits have the deadlines.
+    var waitForFirstNode: Wait? {
+        guard let firstNode = session.firstNode, let since = nodes[firstNode]?.phaseStartedAt else { return nil }
+        return Wait("\(firstNode) goes first, to test the playbook", since: since, deadline: nil)
+    }
+
+    /// Returns the node's progress, as if its drain had begun when it last waited for the first node.
+    func progressForTimeouts(of node: String) -> NodeProgress? {
+        guard var progress = nodes[node] else { return nil }
+        if let held = session.drainHeldAt[node] { progress.phaseStartedAt = max(progress.phaseStartedAt, held) }
+        return progress
     }
 
     private func chooseFirstNode(in wave: Wave, _ cluster: WatchedClusterCache) -> String? {
@@ -84,10 +96,10 @@ extension RunStateMachine {
             let hasChanges = !progress.changedSteps.isEmpty || progress.rebootedFrom != nil
             return !isFinished(node) && (!isDraining(node) || hasChanges)
         }
-        if let firstNode, started.contains(firstNode) { return firstNode }
+        if let firstNode = session.firstNode, started.contains(firstNode) { return firstNode }
         // After a crash, the journal does not show on which node a step had begun. It was the node that was empty first.
-        if let node = started.min(by: { drainedAt[$0] ?? now < drainedAt[$1] ?? now }) { return node }
-        if let firstNode, isDraining(firstNode) { return firstNode }
+        if let node = started.min(by: { recorded.drainedAt[$0] ?? now < recorded.drainedAt[$1] ?? now }) { return node }
+        if let firstNode = session.firstNode, isDraining(firstNode) { return firstNode }
         // All other nodes wait for the first one, so it should be quick.
         let slow = spec.expected.slowNodes
         return withSteps.filter(isDraining).map { node in
@@ -96,9 +108,10 @@ extension RunStateMachine {
     }
 
     /// False if the drain of the first node is slow, or might need the drain of another node.
-    private func isWorthWaiting(for node: String, _ cluster: WatchedClusterCache) -> Bool {
-        guard let deadline = firstDrainDeadline, let progress = nodes[node] else { return true }
-        return now < deadline && sharedServiceWaitText(on: node, progress, cluster) == nil
+    private func isWorthWaiting(for node: String) -> Bool {
+        guard let deadline = firstDrainDeadline, let progress = progressForTimeouts(of: node) else { return true }
+        var servers: ServerPodsInWave?
+        return now < deadline && sharedServiceWaitText(on: node, progress, &servers) == nil
     }
 
     /// True if a worker has returned with all steps already done. The playbook may then change no node at all, so a
@@ -114,7 +127,7 @@ extension RunStateMachine {
 
     /// A drain that has begun must not wait, because a pod that it has evicted might be down until the node is back.
     private func hasBegunEvictions(on node: String) -> Bool {
-        evictedPods[node]?.contains { $0.uncordonedAt == nil } == true
-            || inFlight.effects(on: node).contains { if case .evict = $0 { true } else { false } }
+        recorded.evictedPods[node]?.contains { $0.uncordonedAt == nil } == true
+            || session.inFlight.effects(on: node).contains { if case .evict = $0 { true } else { false } }
     }
 }

@@ -22,7 +22,7 @@ extension RunStateMachine {
     package func wantsProbe(on node: String) -> Bool {
         guard let progress = nodes[node], progress.isCordoned, needsProbe(progress) else { return false }
         if isAborting { return true }
-        if stopsAfterCurrentStep || progress.skippedBy != nil { return false }
+        if recorded.stopsAfterCurrentStep || progress.skippedBy != nil { return false }
         return progress.phase == .verifying || progress.phase == .failed && progress.isUntouched
     }
 
@@ -47,7 +47,7 @@ extension RunStateMachine {
     /// Records the first regular pod that starts on a maintained node. If Evenkeel could not create its test pod, this
     /// shows that the node works.
     func firstPodStartEffects(_ cluster: WatchedClusterCache) -> [RunEffect] {
-        podStartTracker.nodesAwaitingFirstPod.sorted().compactMap { node in
+        recorded.podStartTracker.nodesAwaitingFirstPod.sorted().compactMap { node in
             // Until the kubelet has reported, the cluster can still show the pods from before the reboot.
             guard let progress = nodes[node], waitBesideProbe(on: node) != .kubelet,
                 let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
@@ -74,18 +74,18 @@ extension RunStateMachine {
     /// Starts a timeout when the first pod on a maintained node is Pending without a network. If the timeout expires,
     /// the node counts as broken.
     mutating func watchFirstPods(_ cluster: WatchedClusterCache) {
-        for node in podStartTracker.nodesAwaitingFirstPod {
+        for node in recorded.podStartTracker.nodesAwaitingFirstPod {
             guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
             if let pod = podsWithoutNetwork(on: node, cluster).first {
-                let since = podStartTracker.firstPods[node]?.since ?? now
-                podStartTracker.firstPods[node] = PodStartTracker.AwaitedFirstPodAfterMaintenance(
+                let since = session.firstPods[node]?.since ?? now
+                session.firstPods[node] = RunSession.AwaitedFirstPodAfterMaintenance(
                     pod: pod.id,
                     since: since
                 )
-            } else if podStartTracker.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
+            } else if session.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
                 // Cancel the timeout only when all workloads have their pods. A vanished Pending pod does not prove
                 // that the node works. Docker Swarm and ECS remove tasks that cannot start.
-                podStartTracker.firstPods[node] = nil
+                session.firstPods[node] = nil
             }
         }
     }
@@ -96,37 +96,16 @@ extension RunStateMachine {
         }
     }
 
-    func deadline(of first: PodStartTracker.AwaitedFirstPodAfterMaintenance) -> Instant {
-        watchGaps.deadline(for: spec.timeouts.nodeReady, since: first.since)
-    }
-
-    /// Marks a node as failed if the first pod that was scheduled to it after its maintenance has not started in time.
-    func firstPodTimeoutFailures() -> [RunEffect] {
-        podStartTracker.firstPods.sorted { $0.key < $1.key }.map { node, first in
-            if now < deadline(of: first) { return .wake(at: deadline(of: first)) }
-            let reason =
-                "was uncordoned, but no pod has started there in \(DurationFormatter.text(spec.timeouts.nodeReady)): "
-                + "\(first.pod) has no network: check the network plugin and the container runtime"
-            return .record(.nodeFailed(node: node, phase: .verifying, reason: reason))
-        }
-    }
-
-    /// Records that a node failed the checks after its maintenance.
-    ///
-    /// If the node is already uncordoned, it moves to the current wave. The run can cordon only nodes of that wave.
-    mutating func failVerification(of node: String) {
-        guard let progress = nodes[node] else { return }
-        nodes[node]?.hasFailedVerification = true
-        if progress.podStartCheck != .notNeeded { nodes[node]?.podStartCheck = .probeIsDue }
-        guard [.returned, .recovered].contains(progress.phase) else { return }
-        nodes[node]?.hasFailedInService = true
-        nodes[node]?.mayBeCordoned = true
-        if currentWave?.nodes.contains(node) == true { return }
-        if let past = spec.waves.prefix(waveIndex).lastIndex(where: { $0.nodes.contains(node) }) {
-            spec.waves[past].nodes.removeAll { $0 == node }
-        }
-        if currentWave == nil { spec.waves.append(Wave(number: waveNumbers.last + 1, rounds: 1, nodes: [], moves: [])) }
-        spec.waves[waveIndex].nodes.append(node)
+    /// The wait for the first pod that was scheduled to a maintained node. The node fails if that pod does not start.
+    var waitForFirstPod: Wait? {
+        guard let (node, first) = session.firstPods.min(by: { ($0.value.since, $0.key) < ($1.value.since, $1.key) })
+        else { return nil }
+        let failure =
+            "was uncordoned, but no pod has started there in \(DurationFormatter.text(spec.timeouts.nodeReady)): "
+            + "\(first.pod) has no network: check the network plugin and the container runtime"
+        let end = session.watchGaps.deadline(for: spec.timeouts.nodeReady, since: first.since)
+        let deadline = Wait.Deadline(before: end, then: .nodeFailed(node: node, phase: .verifying, reason: failure))
+        return Wait("\(first.pod) has to start on \(node) first", since: first.since, deadline: deadline)
     }
 
     /// Cordons a node that failed after its uncordon. Evicts the pods that are stuck in Pending on that node, so that
@@ -138,30 +117,33 @@ extension RunStateMachine {
             .map { .evict(node: node, pod: $0.id, uid: $0.uid) }
     }
 
-    /// True if an uncordoned node should soon get its first pod after maintenance. That pod will show whether the node
-    /// works.
-    func isFirstPodExpected(_ cluster: WatchedClusterCache) -> Bool {
-        guard hasUnprovenNodesInService else { return false }
-        if !podStartTracker.firstPods.isEmpty { return true }
-        return now < podStartTracker.lastEviction + Self.schedulingTimeout && hasUnscheduledReplacements(cluster)
+    /// The wait for a successor that could be the first pod on a maintained node, and would show whether it works.
+    var waitForUnscheduledPods: Wait? {
+        let since = recorded.podStartTracker.lastEviction
+        let end = since + Self.schedulingTimeout
+        guard hasUnprovenNodesInService, now < end, let cluster, hasUnscheduledReplacements(cluster) else { return nil }
+        return Wait("its pods have to get a node first", since: since, deadline: nil, recheckAt: [end])
     }
 
-    /// Evictions pause briefly after an uncordon. Returns when each of these pauses ends.
+    /// The short pause of evictions after an uncordon.
     ///
     /// Kubernetes needs some time to remove the node's `unschedulable` taint. After that, the next replacement pods can
     /// show that the node works.
-    func evictionPauseDeadlines(_ cluster: WatchedClusterCache) -> [Instant] {
-        podStartTracker.nodesAwaitingFirstPod.compactMap { name in
+    var waitForSchedulableNode: Wait? {
+        for name in recorded.podStartTracker.nodesAwaitingFirstPod.sorted() {
             guard let progress = nodes[name], [.returned, .recovered].contains(progress.phase),
-                let node = cluster.node(name)
-            else { return nil }
-            let deadline = progress.phaseStartedAt + Self.schedulingTimeout
-            return showsOwnCordon(node) && now < deadline ? deadline : nil
+                let node = cluster?.node(name), showsOwnCordon(node)
+            else { continue }
+            let (since, end) = (progress.phaseStartedAt, progress.phaseStartedAt + Self.schedulingTimeout)
+            if now < end {
+                return Wait("\(name) has to take pods again", since: since, deadline: nil, recheckAt: [end])
+            }
         }
+        return nil
     }
 
     var hasUnprovenNodesInService: Bool {
-        podStartTracker.nodesAwaitingFirstPod.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
+        recorded.podStartTracker.nodesAwaitingFirstPod.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
     /// True if a replacement pod is not scheduled yet. That pod could be the first test of a maintained node.
@@ -169,11 +151,11 @@ extension RunStateMachine {
     /// This includes pods that were predicted to stay Pending. A node might have been uncordoned since that prediction.
     private func hasUnscheduledReplacements(_ cluster: WatchedClusterCache) -> Bool {
         let unscheduled = Dictionary(grouping: cluster.pods(on: "").compactMap(\.workload), by: \.self)
-        let waitingPods = Dictionary(grouping: podStartTracker.waitingPods.values.joined(), by: \.workload)
+        let waitingPods = Dictionary(grouping: session.waitingPods.values.joined(), by: \.workload)
         return shortfalls(in: cluster, nodesAreOut: false).contains { workload, _, wanted in
             let scheduled = cluster.nonTerminatingPods(of: workload) - unscheduled[workload, default: []].count
             let excluded = waitingPods[workload, default: []].count { !mayTestMaintainedNode($0, cluster) }
-            return scheduled < wanted - min(excluded, waitingForNode[workload, default: 0])
+            return scheduled < wanted - min(excluded, recorded.waitingForNode[workload, default: 0])
         }
     }
 
@@ -186,7 +168,7 @@ extension RunStateMachine {
             images: ContainerImageRequirements(),
             volumes: cluster.snapshot.volumes(of: pod)
         )
-        return podStartTracker.nodesAwaitingFirstPod.lazy.compactMap(cluster.node).contains { node in
+        return recorded.podStartTracker.nodesAwaitingFirstPod.lazy.compactMap(cluster.node).contains { node in
             nodes[node.name]?.isCordoned == false && requirements.mismatch(with: node, afterMaintenance: true) == nil
         }
     }
@@ -194,19 +176,14 @@ extension RunStateMachine {
     /// Saves the pods of this node whose replacements may stay Pending until the uncordon. Their specs are needed
     /// later, to find the nodes that could run the replacements.
     mutating func rememberWaitingPods(on node: String) {
-        podStartTracker.waitingPods[node] = cluster?.pods(on: node).filter { pod in
-            pod.isEvictable && pod.workload.map { waitingForNode[$0] != nil } ?? false
+        session.waitingPods[node] = cluster?.pods(on: node).filter { pod in
+            pod.isEvictable && pod.workload.map { recorded.waitingForNode[$0] != nil } ?? false
         }
     }
 
-    /// The deadlines for pods to start on maintained nodes. The state machine must wake up at each of them.
-    var podCheckDeadlines: [Instant] {
-        let probes = podStartTracker.probes.values.map {
-            watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.since)
-        }
-        let reopenings = cluster.map(evictionPauseDeadlines) ?? []
-        return probes + reopenings
-            + (hasUnprovenNodesInService ? [podStartTracker.lastEviction + Self.schedulingTimeout] : [])
+    /// The time from which a probe pod that has not started makes its node a suspect.
+    func slowProbeTime(on node: String) -> Instant? {
+        session.probes[node].map { session.watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.since) }
     }
 }
 

@@ -47,52 +47,38 @@ extension RunStateMachine {
     mutating func trackReturnedPods(on node: String) {
         guard let progress = nodes[node], progress.isCordoned, [.draining, .inMaintenance].contains(progress.phase)
         else {
-            returnedPods[node] = nil
+            session.returnedPods[node] = nil
             return
         }
         // If the watch on the cluster is down, keep the recorded list of each node's pods unchanged. When the watch
         // works again, that list shows which pods have arrived in the meantime.
         guard let cluster else { return }
         let pods = cluster.pods(on: node).filter(\.isEvictable)
-        guard returnedPods[node] != nil else {
+        guard session.returnedPods[node] != nil else {
             // Before a resume, an evicted pod's replacement might have landed on this node again. It can do so if it
             // tolerates the cordon. The journal's evictions identify such pods.
             let staying = pods.filter { hasComeBack($0, to: node) }
-            returnedPods[node] = PodsRescheduledOntoCordonedNode(
+            session.returnedPods[node] = PodsRescheduledOntoCordonedNode(
                 seen: Set(pods.map(\.uid)),
                 staying: Set(staying.map(\.uid))
             )
             return
         }
-        for pod in pods where returnedPods[node]?.seen.insert(pod.uid).inserted == true && pod.toleratesCordon {
-            returnedPods[node]?.staying.insert(pod.uid)
+        for pod in pods where session.returnedPods[node]?.seen.insert(pod.uid).inserted == true && pod.toleratesCordon {
+            session.returnedPods[node]?.staying.insert(pod.uid)
         }
     }
 
     private func hasComeBack(_ pod: Pod, to node: String) -> Bool {
         pod.toleratesCordon && nodes[node]?.leaving[pod.uid] == nil
-            && evictedPods[node, default: []].contains { $0.isReplaced(by: pod) }
-    }
-
-    /// Remembers a node's evicted pods until the node is verified, to recognize replacements that come back to it.
-    mutating func trackEviction(_ event: RunEvent, at instant: Instant) {
-        switch event {
-        case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
-            evictedPods[node, default: []].append(EvictedPod(pod: pod, at: instant))
-        case .uncordoned(let node):
-            for index in evictedPods[node, default: []].indices where evictedPods[node]?[index].uncordonedAt == nil {
-                evictedPods[node]?[index].uncordonedAt = instant
-            }
-        case .verified(let node): evictedPods[node] = nil
-        default: break
-        }
+            && recorded.evictedPods[node, default: []].contains { $0.isReplaced(by: pod) }
     }
 
     /// True if the pod was scheduled to the cordoned node because it tolerates the cordon, or if a waiver keeps it
     /// there. The drain does not evict such a pod. False for a terminating pod, which the drain waits for.
     func staysWithNode(_ pod: Pod) -> Bool {
         guard !pod.terminating, let node = pod.node else { return false }
-        return returnedPods[node]?.staying.contains(pod.uid) == true || isKeptForItsImage(pod)
+        return session.returnedPods[node]?.staying.contains(pod.uid) == true || isKeptForItsImage(pod)
     }
 
     /// Returns how many pods still have to leave the node before its maintenance. Nil while the watch on the cluster is

@@ -48,35 +48,33 @@ struct RebalanceProgress: Sendable {
 /// Moves pods from full nodes to emptier nodes, after the maintenance of all nodes is finished.
 extension RunStateMachine {
     /// Returns the next effects of the rebalancing. Nil if no more pods have to move.
-    func rebalance() -> [RunEffect]? {
-        guard spec.rebalances, !rebalanceProgress.isOver else { return nil }
-        guard let cluster else { return [] }
-        guard let relocation = rebalanceProgress.relocation else {
+    func rebalance() -> Decision? {
+        guard spec.rebalances, !recorded.rebalanceProgress.isOver else { return nil }
+        guard let cluster else { return .idle }
+        guard let relocation = recorded.rebalanceProgress.relocation else {
             let isOpen = spec.windows.isAlwaysOpen || spec.windows.closingTime(after: now) != nil
-            return [
-                .rebalance(
-                    mayMove: isOpen && !spec.onlyFinishesStartedNodes && rebalanceProgress.moved < Rebalancer.maxMoves
-                )
-            ]
+            let mayMove =
+                isOpen && !spec.onlyFinishesStartedNodes && recorded.rebalanceProgress.moved < Rebalancer.maxMoves
+            return Decision(effects: [.rebalance(mayMove: mayMove)])
         }
         if let pod = cluster.pod(relocation.pod), pod.uid == relocation.uid {
-            if rebalanceProgress.isEvictionAccepted || pod.terminating { return awaitReplacementPod(of: relocation) }
-            return [.evict(node: relocation.node, pod: relocation.pod, uid: relocation.uid)]
+            if recorded.rebalanceProgress.isEvictionAccepted || pod.terminating {
+                return awaitReplacementPod(of: relocation)
+            }
+            return Decision(effects: [.evict(node: relocation.node, pod: relocation.pod, uid: relocation.uid)])
         }
         let wanted = min(relocation.healthy, cluster.workloads[relocation.workload]?.replicas ?? 0)
         if cluster.availablePods(of: relocation.workload) < wanted { return awaitReplacementPod(of: relocation) }
         let left = cluster.pods(on: relocation.node).count { $0.workload == relocation.workload && !$0.isFinished }
-        return [.record(.relocated(pod: relocation.pod, hasLeft: left < relocation.onNode))]
+        return .record(.relocated(pod: relocation.pod, hasLeft: left < relocation.onNode))
     }
 
-    private func awaitReplacementPod(of relocation: PodMoveForRebalancing) -> [RunEffect] {
-        let limit = max(spec.timeouts.drain, spec.timeouts.recover)
-        let deadline = watchGaps.deadline(for: limit, since: rebalanceProgress.moveStartedAt)
-        if now <= deadline {
-            return [.wake(at: min(deadline, nextAvailability ?? deadline) + .milliseconds(1))]
-        }
-        let reason = "\(relocation.pod) was to move to an emptier node, and \(relocation.workload) is not whole again"
-        return [.record(.halted(reason: "\(reason) after \(DurationFormatter.text(limit))"))]
+    private func awaitReplacementPod(of relocation: PodMoveForRebalancing) -> Decision {
+        let (limit, since) = (max(spec.timeouts.drain, spec.timeouts.recover), recorded.rebalanceProgress.moveStartedAt)
+        let failure = "\(relocation.pod) was to move to an emptier node, and \(relocation.workload) is not whole again"
+        let halt = RunEvent.halted(reason: "\(failure) after \(DurationFormatter.text(limit))")
+        let deadline = Wait.Deadline(session.watchGaps.deadline(for: limit, since: since), then: halt)
+        return .wait(Wait("\(relocation.pod) moves to an emptier node", since: since, deadline: deadline))
     }
 
     /// Chooses the next pod to move to an emptier node, or ends the rebalancing. This is the outcome of
@@ -86,13 +84,15 @@ extension RunStateMachine {
         var rebalancing = Rebalancer(
             cluster.snapshot,
             defaultBudget: spec.defaultBudget,
-            sparing: rebalanceProgress.excludedWorkloads
+            sparing: recorded.rebalanceProgress.excludedWorkloads
         )
         let fullness = rebalancing.utilization
         guard mayMove, let move = rebalancing.next(), let pod = cluster.pod(move.pod), let workload = pod.workload
         else {
-            let before = rebalanceProgress.initialUtilization ?? fullness
-            return .rebalanced(RebalanceSummary(pods: rebalanceProgress.moved, before: before, after: fullness))
+            let before = recorded.rebalanceProgress.initialUtilization ?? fullness
+            return .rebalanced(
+                RebalanceSummary(pods: recorded.rebalanceProgress.moved, before: before, after: fullness)
+            )
         }
         let relocation = PodMoveForRebalancing(
             pod: move.pod,
@@ -106,5 +106,5 @@ extension RunStateMachine {
     }
 
     /// True if the pod is being evicted for rebalancing, not for a drain.
-    package func isRelocating(_ uid: String) -> Bool { rebalanceProgress.relocation?.uid == uid }
+    package func isRelocating(_ uid: String) -> Bool { recorded.rebalanceProgress.relocation?.uid == uid }
 }

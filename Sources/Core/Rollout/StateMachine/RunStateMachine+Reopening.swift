@@ -4,13 +4,13 @@ import ClusterModel
 /// room, and evicted pods would go to nodes from which they must move again.
 extension RunStateMachine {
     mutating func expectReopening(of node: String, at instant: Instant) {
-        reopeningDeadlines = reopeningDeadlines.filter { $0.value > instant }
-        reopeningDeadlines[node] = instant + spec.reopeningTimeout
+        session.reopeningDeadlines = session.reopeningDeadlines.filter { $0.value > instant }
+        session.reopeningDeadlines[node] = instant + spec.reopeningTimeout
     }
 
     /// The latest time until which further drains wait for an uncordoned node. Nil if they need not wait.
     func reopeningDeadline(_ cluster: WatchedClusterCache) -> Instant? {
-        reopeningDeadlines.filter { node, deadline in
+        session.reopeningDeadlines.filter { node, deadline in
             now < deadline && nodes[node]?.isCordoned == false && cluster.node(node).map(showsOwnCordon) == true
         }.values.max()
     }

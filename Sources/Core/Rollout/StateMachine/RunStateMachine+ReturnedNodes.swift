@@ -19,72 +19,32 @@ extension RunStateMachine {
             let liveNode = cluster?.node(node),
             !liveNode.ready, !liveNode.unschedulable || ownsCordon(liveNode)
         else {
-            notReadySince[node] = nil
+            session.notReadySince[node] = nil
             return
         }
-        if notReadySince[node] == nil { notReadySince[node] = now }
+        if session.notReadySince[node] == nil { session.notReadySince[node] = now }
     }
 
-    /// Describes a maintained node that seems broken. Nil if there is none.
-    var reasonToPauseEvictions: WaitDescription? {
-        if let (node, since) = notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
-            let limit = watchGaps.deadline(for: Self.notReadyTimeout, since: since)
-            return WaitDescription("\(node) was back in service, and is not Ready now", since: since, until: limit)
+    /// The wait for a maintained node that seems broken. Nil if there is none.
+    var waitForSuspectNode: Wait? {
+        if let (node, since) = session.notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
+            let message = cluster?.node(node)?.notReadyMessage.map { ": \($0)" } ?? ""
+            let failure = "was back in service, and has not been Ready for \(DurationFormatter.text(now.since(since)))"
+            let end = session.watchGaps.deadline(for: Self.notReadyTimeout, since: since)
+            let deadline = Wait.Deadline(
+                before: end,
+                then: .nodeFailed(node: node, phase: .returned, reason: failure + message)
+            )
+            return Wait("\(node) was back in service, and is not Ready now", since: since, deadline: deadline)
         }
         guard spec.podCheck != nil else { return nil }
-        let slow = podStartTracker.probes.filter {
-            now >= watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.value.since)
-        }.keys
-        let suspects = podStartTracker.failedNodes.union(slow).filter { nodes[$0]?.phase == .verifying }
+        let slow = session.probes.keys.filter { slowProbeTime(on: $0).map { now >= $0 } == true }
+        // A node that is retried in a later wave cannot start a pod before that wave, so the run must not wait for it.
+        let suspects = recorded.podStartTracker.failedNodes.union(slow).filter {
+            nodes[$0]?.phase == .verifying && currentWave?.nodes.contains($0) == true
+        }
         guard let node = suspects.min(), let progress = nodes[node] else { return nil }
-        return WaitDescription(
-            "\(node) has to start a pod first",
-            since: progress.phaseStartedAt,
-            until: verificationDeadline(progress)
-        )
-    }
-
-    /// The reason why no further node may start its drain or its first playbook step now. Nil if there is none.
-    var reasonToPauseNodeStarts: WaitDescription? {
-        if let reasonToPauseEvictions { return reasonToPauseEvictions }
-        return podStartTracker.firstPods.min { ($0.value.since, $0.key) < ($1.value.since, $1.key) }.map {
-            node,
-            first in
-            WaitDescription(
-                "\(first.pod) has to start on \(node) first",
-                since: first.since,
-                until: deadline(of: first)
-            )
-        }
-    }
-
-    /// While a maintained node looks broken, no new node may start its maintenance. Returns what the run does in the
-    /// meantime. Nil if no node looks broken.
-    mutating func awaitReturnedNodes(_ cluster: WatchedClusterCache) -> [RunEffect]? {
-        let started = firstPodStartEffects(cluster)
-        if !started.isEmpty { return started }
-        watchFirstPods(cluster)
-        guard reasonToPauseNodeStarts != nil else { return nil }
-        // While the run waits for a maintenance window, it holds no lock. Users may then make nodes NotReady on
-        // purpose. So return before such nodes are marked as failed.
-        if let currentWave, !isAdmitted, !hasBegun(currentWave), let waiting = awaitWindow(for: currentWave, cluster) {
-            return waiting
-        }
-        if !isAdmitted { waitingSince = nil }
-        let failures = failNotReadyNodes() + firstPodTimeoutFailures()
-        guard var currentWave else { return failures }
-        currentWave.nodes = nodeCounts().unrecovered
-        return failures + uncordonInterruptedDrains(while: []) + work(on: currentWave, cluster)
-    }
-
-    /// Fails the uncordoned nodes that have been NotReady for too long.
-    private func failNotReadyNodes() -> [RunEffect] {
-        notReadySince.sorted { $0.key < $1.key }.map { node, since in
-            let due = watchGaps.deadline(for: Self.notReadyTimeout, since: since)
-            if now < due { return .wake(at: due) }
-            let reason = "was back in service, and has not been Ready for \(DurationFormatter.text(now.since(since)))"
-            let message = cluster?.node(node)?.notReadyMessage.map { ": \($0)" } ?? ""
-            return .record(.nodeFailed(node: node, phase: .returned, reason: reason + message))
-        }
+        let deadline = Wait.Deadline(verificationDeadline(progress), then: nil)
+        return Wait("\(node) has to start a pod first", since: progress.phaseStartedAt, deadline: deadline)
     }
 }

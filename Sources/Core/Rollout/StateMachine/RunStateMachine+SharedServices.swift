@@ -37,9 +37,9 @@ extension RunStateMachine {
     }
 
     /// Describes why the node's drain cannot continue. Nil if one of its pods may be evicted.
-    func sharedServiceWaitText(on node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String? {
-        guard cluster.snapshot.sharedServices.ordersEvictions else { return nil }
-        var servers: ServerPodsInWave?
+    func sharedServiceWaitText(on node: String, _ progress: NodeProgress, _ servers: inout ServerPodsInWave?) -> String?
+    {
+        guard let cluster, cluster.snapshot.sharedServices.ordersEvictions else { return nil }
         var waits: [(pod: Pod, wait: SharedServiceWait)] = []
         for pod in cluster.pods(on: node) where !pod.isFinished {
             if let wait = sharedServiceWait(of: pod, progress, cluster, &servers) {
@@ -62,7 +62,7 @@ extension RunStateMachine {
         }
     }
 
-    func firstToLeave(of pods: [Pod], _ cluster: WatchedClusterCache) -> Pod? {
+    private func firstToLeave(of pods: [Pod], _ cluster: WatchedClusterCache) -> Pod? {
         let services = cluster.snapshot.sharedServices
         return pods.min { services.evictionRank(of: $0.workload) < services.evictionRank(of: $1.workload) }
     }
@@ -82,7 +82,7 @@ extension RunStateMachine {
         let leaving = services.all.filter { service in
             service.ordersEvictions && !staysUp(service, servers, cluster)
                 && service.servers.contains {
-                    healthyPodsAtWaveStart[$0, default: 0] + servers.aboutToLeave[$0, default: 0] > 0
+                    recorded.healthyPodsAtWaveStart[$0, default: 0] + servers.aboutToLeave[$0, default: 0] > 0
                 }
         }
         if leaving.isEmpty { return candidates }
@@ -121,7 +121,7 @@ extension RunStateMachine {
     ) -> SharedServiceWait? {
         let services = cluster.snapshot.sharedServices
         let isOverdue = now >= endOfWaitForUsers(progress)
-        let returnsSoon = server.isEvictable && (server.workload.flatMap { waitingForNode[$0] } ?? 0) == 0
+        let returnsSoon = server.isEvictable && (server.workload.flatMap { recorded.waitingForNode[$0] } ?? 0) == 0
         for node in servers.drainingNodes {
             for pod in cluster.pods(on: node)
             where hasToLeave(pod, from: node, before: service) && services.leavesFirst(pod, before: service) {
@@ -149,15 +149,18 @@ extension RunStateMachine {
 
     /// Users that cannot leave must not fail the server's node too. So the server keeps half of the drain's time.
     private func endOfWaitForUsers(_ progress: NodeProgress) -> Instant {
-        watchGaps.deadline(for: spec.timeouts.drain / 2, since: jobDeadline(for: progress) ?? progress.phaseStartedAt)
+        session.watchGaps.deadline(
+            for: spec.timeouts.drain / 2,
+            since: jobDeadline(for: progress) ?? progress.phaseStartedAt
+        )
     }
 
-    private var endOfWaitForStarts: Instant { podStartTracker.lastEviction + Self.userStartTimeout }
+    private var endOfWaitForStarts: Instant { recorded.podStartTracker.lastEviction + Self.userStartTimeout }
 
     private func isDown(_ service: SharedService, _ servers: ServerPodsInWave, _ cluster: WatchedClusterCache) -> Bool {
         // A server that was removed on purpose does not come back.
         let isExpected = service.servers.contains {
-            cluster.expectedPods(of: $0) > 0 || healthyPodsAtWaveStart[$0, default: 0] > 0
+            cluster.expectedPods(of: $0) > 0 || recorded.healthyPodsAtWaveStart[$0, default: 0] > 0
         }
         return isExpected
             && service.servers.allSatisfy { cluster.healthyPods[$0, default: 0] <= servers.down[$0, default: 0] }
@@ -182,7 +185,8 @@ extension RunStateMachine {
             for pod in cluster.pods(on: node) where pod.isHealthy {
                 guard let workload = pod.workload, services.evictionRank(of: workload) > 0 else { continue }
                 let isEvicted =
-                    progress.leaving[pod.uid] != nil || inFlight.contains(.evict(node: node, pod: pod.id, uid: pod.uid))
+                    progress.leaving[pod.uid] != nil
+                    || session.inFlight.contains(.evict(node: node, pod: pod.id, uid: pod.uid))
                 if isDraining, !isEvicted {
                     found.aboutToLeave[workload, default: 0] += 1
                 } else {

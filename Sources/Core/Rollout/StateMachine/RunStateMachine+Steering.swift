@@ -9,7 +9,7 @@ extension RunStateMachine {
     /// maintenance window.
     func withTaintUpdates(before effects: [RunEffect]) -> [RunEffect] {
         let taintEffects: [RunEffect]?
-        if effects.contains(where: \.needsTaintsRemoved) || (awaitedWindowStart != nil && stopReason == nil) {
+        if effects.contains(where: \.needsTaintsRemoved) || (session.awaitedWindowStart != nil && stopReason == nil) {
             taintEffects = setTaints(on: [])
         } else if spec.steers, effects.contains(where: \.isProof) {
             taintEffects = setTaints(on: PreferNoScheduleTaintPlanner.nodes(of: spec.waves, at: waveIndex))
@@ -22,16 +22,16 @@ extension RunStateMachine {
     /// Puts the `PreferNoSchedule` taint on exactly these nodes. The journal records them first, so that a resumed run
     /// can find the taints after a crash.
     private func setTaints(on wanted: Set<String>) -> [RunEffect]? {
-        if areTaintsConfirmed, taintedNodes == wanted { return nil }
-        if inFlight.contains(where: \.isSteering) { return [] }
-        if !wanted.isSubset(of: taintedNodes) {
-            return [.record(.steering(nodes: taintedNodes.union(wanted).sorted()))]
+        if recorded.areTaintsConfirmed, recorded.taintedNodes == wanted { return nil }
+        if session.inFlight.contains(where: \.isSteering) { return [] }
+        if !wanted.isSubset(of: recorded.taintedNodes) {
+            return [.record(.steering(nodes: recorded.taintedNodes.union(wanted).sorted()))]
         }
         return [
             .steer(
                 nodes: wanted.sorted(),
-                taint: areTaintsConfirmed ? [] : wanted.sorted(),
-                untaint: taintedNodes.subtracting(wanted).sorted()
+                taint: recorded.areTaintsConfirmed ? [] : wanted.sorted(),
+                untaint: recorded.taintedNodes.subtracting(wanted).sorted()
             )
         ]
     }

@@ -33,22 +33,19 @@ extension RunStateMachine {
     }
 
     /// Describes a pod that cannot leave the node, because the pod that would serve in its place cannot pull an image.
-    func waitForFailedPull(
-        on node: String,
-        _ progress: NodeProgress,
-        _ cluster: WatchedClusterCache
-    ) -> WaitDescription? {
+    func waitForFailedPull(on node: NodeInWave, _ cluster: WatchedClusterCache) -> Wait? {
         guard cluster.hasPodsWithStartProblem else { return nil }
-        for pod in cluster.pods(on: node) where pod.isEvictable {
+        for pod in node.podsToLeave {
             guard let sibling = siblingWithoutImage(of: pod, cluster), let problem = sibling.startProblem else {
                 continue
             }
-            let since = progress.leavingSince[pod.uid] ?? max(progress.phaseStartedAt, podStartTracker.lastEviction)
-            return WaitDescription(
-                "\(pod.id) stays, because \(sibling.id) cannot get its image on \(sibling.node ?? ""): \(problem.text)",
-                since: since,
-                until: watchGaps.deadline(for: Self.failedPullTimeout, since: since)
-            )
+            let since =
+                node.progress.leavingSince[pod.uid]
+                ?? max(node.progress.phaseStartedAt, recorded.podStartTracker.lastEviction)
+            let reason =
+                "\(pod.id) stays, because \(sibling.id) cannot get its image on \(sibling.node ?? ""): \(problem.text)"
+            let end = session.watchGaps.deadline(for: Self.failedPullTimeout, since: since)
+            return Wait(reason, since: since, deadline: node.failure(at: end, "not drained: \(reason)"))
         }
         return nil
     }

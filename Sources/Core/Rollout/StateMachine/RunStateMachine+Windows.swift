@@ -3,64 +3,40 @@ import Planning
 
 /// Waits for maintenance windows.
 extension RunStateMachine {
-    /// Returns the actions that make the run wait for a maintenance window. Nil if the wave may start now.
-    mutating func awaitWindow(for wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
-        let duration = spec.windows.isAlwaysOpen ? .zero : estimatedMaxDuration(of: wave, cluster)
-        return awaitWindow(for: "wave \(wave.number)", nodes: wave.nodes, duration: duration)
-    }
-
-    /// - Parameter title: names the work in messages, for example "wave 3". That work must fit into a maintenance
-    ///   window.
-    mutating func awaitWindow(for title: String, nodes: [String], duration: Duration) -> [RunEffect]? {
-        awaitedWindowStart = nil
-        if spec.onlyFinishesStartedNodes { return haltUntilWindow(nodes, "\(title) does not start now") }
-        guard !spec.windows.isAlwaysOpen else { return nil }
-        guard let start = spec.windows.earliestStart(for: duration, from: now) else {
-            let reason =
-                "\(title) is expected to take \(DurationFormatter.text(duration)), longer than every maintenance window"
-            return [.record(.halted(reason: reason))]
-        }
-        if start <= now { return nil }
-        waitingSince = nil
-        awaitedWindowStart = start
-        let reason = "\(title) waits for the maintenance window that opens at \(spec.windows.text(start))"
-        if spec.isUnattended { return haltUntilWindow(nodes, reason) }
-        return (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [.wake(at: start)]
-    }
-
     /// Halts an automatically started run until the next maintenance window. The process exits instead of sleeping.
     /// Nodes in maintenance are finished first.
-    private func haltUntilWindow(_ waveNodes: [String], _ reason: String) -> [RunEffect] {
+    func haltUntilWindow(_ waveNodes: [String], _ reason: String) -> Decision {
         let isFinishing = waveNodes.contains { node in
             (nodes[node]?.needsUncordon == true || nodes[node]?.phase == .admitted) && !isFinished(node)
         }
-        return isFinishing || !hasOnlyCancellableEffects ? [] : [.record(.halted(reason: reason, code: .awaitsWindow))]
+        return isFinishing || !hasOnlyCancellableEffects ? .idle : .record(.halted(reason: reason, code: .awaitsWindow))
     }
 
     /// After a canary (test) wave, the run observes the nodes until `end`. Halts an unattended run if its maintenance
     /// window closes before then. Nil if the run may continue.
     ///
     /// A resumed run checks the canary nodes again.
-    func haltInSoak(until end: Instant, _ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
-        guard spec.isUnattended, now < end, canaryProblem(in: cluster) == nil else { return nil }
+    func haltInSoak(until end: Instant, _ wave: Wave) -> Decision? {
+        guard spec.isUnattended else { return nil }
         let endsInWindow = spec.windows.isAlwaysOpen || spec.windows.closingTime(after: now).map { end < $0 } == true
         if endsInWindow, !spec.onlyFinishesStartedNodes { return nil }
         return haltUntilWindow(wave.nodes, "wave \(wave.number) waits for the canary until \(spec.windows.text(end))")
     }
 
-    private var hasOnlyCancellableEffects: Bool { !inFlight.contains { !$0.isCancellable } }
-
     /// True if the run has nothing to do for longer than `time` after `instant`. It must be waiting for a maintenance
     /// window, with no nodes cordoned or tainted.
     package func isIdle(at instant: Instant, for time: Duration) -> Bool {
-        guard let awaitedWindowStart, instant + time < awaitedWindowStart, stopReason == nil, conclusion == nil else {
+        guard let awaitedWindowStart = session.awaitedWindowStart, instant + time < awaitedWindowStart,
+            stopReason == nil, conclusion == nil
+        else {
             return false
         }
-        return inFlight.isEmpty && taintedNodes.isEmpty && areTaintsConfirmed && !hasUnfinishedCordons
+        return session.inFlight.isEmpty && recorded.taintedNodes.isEmpty && recorded.areTaintsConfirmed
+            && !recorded.hasUnfinishedCordons
     }
 
     /// Estimates the maximum duration of the wave, from earlier runs and from the pods that are on its nodes now.
-    private func estimatedMaxDuration(of wave: Wave, _ cluster: WatchedClusterCache) -> Duration {
+    func estimatedMaxDuration(of wave: Wave, _ cluster: WatchedClusterCache) -> Duration {
         let pods = wave.nodes.flatMap { cluster.pods(on: $0) }
         let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
         var time = (maintenanceTimes.max() ?? spec.expected.maintenance) + spec.expected.round * max(1, wave.rounds)
@@ -82,30 +58,33 @@ extension RunStateMachine {
     }
 
     /// True if the maintenance window is closed, and the policy is to pause in that case.
-    var isPausedByWindow: Bool {
-        spec.onWindowClose == .pause && !spec.windows.isAlwaysOpen && spec.windows.closingTime(after: now) == nil
+    package func isPausedByWindow(at instant: Instant) -> Bool {
+        spec.onWindowClose == .pause && !spec.windows.isAlwaysOpen && spec.windows.closingTime(after: instant) == nil
     }
 
     /// Pauses the wave until the next maintenance window. Finished and unchanged nodes are uncordoned. The others stop
     /// after their current step.
-    func pause(_ wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        var context: ValuesSharedByWaveNodes? = ValuesSharedByWaveNodes(cluster)
-        let effects = wave.nodes.flatMap { nextEffects(for: $0, in: .pause, &context) }
-        guard isAdmitted || spec.isUnattended, !wave.nodes.allSatisfy({ isFinished($0) }),
-            let opening = nextWindowStart(for: .seconds(1))
-        else {
-            return effects
+    mutating func pause(_ wave: Wave) -> Decision {
+        let decisions = decide(for: wave.nodes, in: .pause)
+        guard recorded.isAdmitted || spec.isUnattended, !wave.nodes.allSatisfy({ isFinished($0) }) else {
+            return Decision(effects: decisions.effects)
         }
+        let window = awaitNextWindow(for: "wave \(wave.number)", mayHalt: decisions.isIdle)
+        return Decision(effects: decisions.effects + window.effects, wait: window.wait)
+    }
+
+    /// Lets the rest of a wave or a task wait, because its maintenance window has closed.
+    func awaitNextWindow(for title: String, mayHalt: Bool) -> Decision {
+        guard let opening = nextWindowStart(for: .seconds(1)) else { return .idle }
         let reason =
-            "the maintenance window has closed: what is left of wave \(wave.number) waits until "
-            + spec.windows.text(opening)
-        if spec.isUnattended {
-            let isChecking = wave.nodes.contains { [.verifying, .returning].contains(nodes[$0]?.phase) }
-            return effects.isEmpty && hasOnlyCancellableEffects && !isChecking
-                ? [.record(.halted(reason: reason, code: .awaitsWindow))] : effects
-        }
-        return effects + (pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))]) + [
-            .wake(at: opening)
-        ]
+            "the maintenance window has closed: what is left of \(title) waits until \(spec.windows.text(opening))"
+        guard spec.isUnattended else { return pauseStarts(until: opening, because: reason) }
+        return mayHalt ? haltUntilWindow([], reason) : .idle
+    }
+
+    /// Returns a wait with a known end. The journal gets its reason once.
+    func pauseStarts(until end: Instant, because reason: String) -> Decision {
+        let wait = Wait(reason, since: startOfWait(for: reason), deadline: nil, recheckAt: [end])
+        return .wait(wait, doing: recorded.pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))])
     }
 }

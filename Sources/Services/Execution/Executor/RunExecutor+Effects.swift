@@ -29,6 +29,7 @@ extension RunExecutor {
         case .rebalance(let mayMove):
             await inBackground { [stateMachine] in [stateMachine.nextRelocation(mayMove: mayMove)].compactMap(\.self) }
         case .runTask(let task): try await run(task)
+        case .awaitScript(let task): try await awaitEarlierScript(of: task)
         case .record, .wake, .conclude: []
         }
     }
@@ -38,13 +39,14 @@ extension RunExecutor {
     private func validateWave(_ number: Int) async throws -> [RunEvent] {
         validationFailureReason = nil
         if let events = try await awaitImages(ofWave: number) { return events }
-        guard let cluster = stateMachine.cluster, let wave = stateMachine.waveToValidate, wave.number == number else {
+        guard let cluster = stateMachine.cluster, let wave = stateMachine.recorded.waveToValidate, wave.number == number
+        else {
             return []
         }
         if wave.nodes.isEmpty { return [admission(of: number, in: cluster, [])] }
         let settled = Set(stateMachine.nodes.filter { $0.value.phase == .recovered }.map(\.key))
         let later = stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
-        let remaining = wave.nodes + later.filter { !stateMachine.isSkipPermanent($0) }
+        let remaining = wave.nodes + later.filter { !stateMachine.recorded.isSkipPermanent($0) }
         let question = LastFailedWaveSafetyCheck.CheckedWaveAndCluster(
             wave: wave,
             remaining: remaining,
@@ -64,7 +66,7 @@ extension RunExecutor {
                 return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason)
             }
             // A wave that was interrupted might itself be the cause of a worse health, so it must go on.
-            let starting = stateMachine.hasBegunWave ? [] : wave.nodes
+            let starting = stateMachine.recorded.hasBegunWave ? [] : wave.nodes
             if let reason = try await ownerHealthProblems(on: starting, in: cluster.snapshot).values.min() {
                 return try await startOtherNodes(insteadOf: wave, reason)
                     ?? reportUnproven(number, reason, fix: Self.ownerHealthFix)
@@ -114,7 +116,7 @@ extension RunExecutor {
         let waiting = podsWaitingForNode(on: stateMachine.currentWave?.nodes ?? [], in: cluster, waiting)
         // If nodes are already cordoned, this is a resumed run that might have evicted pods. Counting the healthy pods
         // now would give too few, so keep the earlier counts.
-        let before = stateMachine.hasUnfinishedCordons ? stateMachine.healthyPodsAtWaveStart : [:]
+        let before = stateMachine.recorded.hasUnfinishedCordons ? stateMachine.recorded.healthyPodsAtWaveStart : [:]
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
         }
@@ -334,21 +336,21 @@ extension RunExecutor {
     /// A token is the time when the Lease was acquired. A larger one means that another process took the Lease, or a
     /// clock was set back. If this run still holds the Lease, it continues with a new token.
     func handleLargerToken(on node: String) async throws -> [RunEvent] {
-        leaseConfirmedAt = Instant(milliseconds: 0)
+        lease.confirmedAt = Instant(milliseconds: 0)
         do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).requestPermission() } catch let
             refusedError
             as PlaybookStepRefusedError
         {
             return refusedError.events
         }
-        let last = fencingToken ?? 0
+        let last = lease.fencingToken ?? 0
         let next = max(last + 1, time.now.milliseconds)
         guard next - last > 1000 else {
             let reason =
                 "its machine has served a later run, by the record in .evenkeel-locks there: \(SupersededByNewerRunError())"
             return [failure(on: node, reason)]
         }
-        fencingToken = next
+        lease.fencingToken = next
         return []
     }
 

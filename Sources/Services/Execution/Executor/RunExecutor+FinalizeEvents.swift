@@ -12,26 +12,14 @@ extension RunExecutor {
         switch event {
         case .retired(let node): return try await prepareForRemoval(node)
         case .leftCordoned(let node, let reason) where stateMachine.isAborting:
-            guard let script = await leftoverScript(on: node) else { return event }
-            return .leftCordoned(node: node, reason: "\(reason), and its script still runs there (\(script.text))")
+            guard let progress = stateMachine.nodes[node], progress.stepBegan, let job = setup.jobs[node],
+                let note = try await earlierScript(of: job, step: progress.stepsDone, terminate: false).text
+            else { return event }
+            return .leftCordoned(node: node, reason: "\(reason), and \(note)")
         case .finished, .aborted:
             guard let reason = try await awaitReturns() else { return event }
             return .halted(reason: reason)
         default: return event
-        }
-    }
-
-    /// Returns the playbook script that an earlier Evenkeel process left running on the node, if any.
-    private func leftoverScript(on node: String) async -> RunningScriptProcess? {
-        guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node],
-            let step = job.steps.dropFirst(stateMachine.nodes[node]?.stepsDone ?? 0).first ?? job.steps.last
-        else {
-            return nil
-        }
-        return await tryOrLog {
-            try await withTimeout(.seconds(15)) { [shell] in
-                try await shell.runningScript(like: step, on: job.target, terminate: false)
-            }
         }
     }
 
@@ -58,7 +46,7 @@ extension RunExecutor {
     ///
     /// - Returns: a message about the nodes that still accept no pods, or nil.
     private func awaitReturns() async throws -> String? {
-        guard lease == .held else { return nil }
+        guard lease.state == .held else { return nil }
         do {
             if try await waitForReturnsOrStop() { return nil }
         } catch ClusterAPIError.unexpected(let reason) {
@@ -76,7 +64,7 @@ extension RunExecutor {
     ///
     /// - Returns: false if the user pressed Ctrl-C first.
     private func waitForReturnsOrStop() async throws -> Bool {
-        let count = stateMachine.stopsAfterCurrentStep ? 0 : stop.count
+        let count = stateMachine.recorded.stopsAfterCurrentStep ? 0 : stop.count
         return try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask { [control] in
                 try await control.waitForReturningNodes()

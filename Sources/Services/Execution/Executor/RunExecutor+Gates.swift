@@ -11,7 +11,7 @@ extension RunExecutor {
         guard let gate = setup.gates.first(where: { $0.name == name }), let gates else {
             return [.gateFailed(gate: name, point: position, reason: "nobody knows this gate any more")]
         }
-        let deadline = time.now + gate.timeout
+        let (start, deadline) = (time.now, time.now + gate.timeout)
         var openSince: Instant?
         while true {
             let obstacle = try await gates.failureReason(
@@ -34,7 +34,12 @@ extension RunExecutor {
                     )
                 ]
             }
-            if let obstacle { reportWait(.gate(name: name, reason: obstacle, until: deadline)) }
+            if let obstacle {
+                let wait = RunWaitReason.gate(name: name, reason: obstacle, until: deadline)
+                let description = WaitDescription(wait.text, since: start, until: deadline)
+                stateMachine.receive(.gateClosed(gate: name, point: position, description), at: now)
+                reportWait(wait)
+            }
             try await time.sleep(until: min(now + Self.pause, max(deadline, now + .milliseconds(100))))
         }
     }
@@ -44,6 +49,7 @@ extension RunExecutor {
         switch position {
         case .wave(let number): variables["WAVE"] = "\(number)"
         case .node(let node): variables["NODE"] = node
+        case .task: variables["WAVE"] = "\(stateMachine.recorded.waveNumbers.present)"
         case .start, .end: break
         }
         return variables

@@ -18,7 +18,7 @@ extension RunExecutor {
     /// - Returns: nil if the images do not stand in the way. Otherwise the events that skip nodes, or no events while
     ///   pulls are under way.
     func awaitImages(ofWave number: Int) async throws -> [RunEvent]? {
-        guard let imagePulls, let wave = stateMachine.waveToValidate, wave.number == number,
+        guard let imagePulls, let wave = stateMachine.recorded.waveToValidate, wave.number == number,
             var check = await imageCheck(imagePulls)
         else { return nil }
         let nodes = wave.nodes.filter {

@@ -32,9 +32,9 @@ extension RunExecutor {
     func ownerHealthProblem(beforeEvicting id: PodID) async throws -> String? {
         guard let api = control.ownerHealth, let cluster = stateMachine.cluster, let pod = cluster.pod(id),
             pod.isHealthy, let owner = cluster.snapshot.dataOwner(of: pod),
-            stateMachine.ownerHealthBefore.has(owner)
+            stateMachine.recorded.ownerHealthBefore.has(owner)
         else { return nil }
-        let isComplete = stateMachine.healthyPodsAtWaveStart.allSatisfy { workload, before in
+        let isComplete = stateMachine.recorded.healthyPodsAtWaveStart.allSatisfy { workload, before in
             cluster.healthyPods[workload, default: 0] >= before || !owns(owner, workload, in: cluster.snapshot)
         }
         var reader = OwnerHealthReader(api)
@@ -48,13 +48,13 @@ extension RunExecutor {
     }
 
     private func healthProblem(of owner: DataOwner, _ reader: inout OwnerHealthReader) async throws -> String? {
-        guard stateMachine.ownerHealthBefore.has(owner) else { return nil }
+        guard stateMachine.recorded.ownerHealthBefore.has(owner) else { return nil }
         let cells: [HealthCell]
         do { cells = try await reader.cells(of: owner) } catch let error as ClusterAPIError {
             return "the health of \(owner) cannot be read now: \(error)"
         }
         if cells.isEmpty, !owner.name.isEmpty { return "the health of \(owner) cannot be read any more" }
-        return stateMachine.ownerHealthBefore.problem(in: cells)
+        return stateMachine.recorded.ownerHealthBefore.problem(in: cells)
     }
 
     private func recordHealth(
@@ -64,7 +64,8 @@ extension RunExecutor {
     ) async throws {
         var found = RecordedOwnerHealth()
         var unreadable: [DataOwner] = []
-        for owner in owners where !stateMachine.ownerHealthBefore.has(owner) && !ownersWithoutHealth.contains(owner) {
+        for owner in owners
+        where !stateMachine.recorded.ownerHealthBefore.has(owner) && !ownersWithoutHealth.contains(owner) {
             do {
                 let cells = try await reader.cells(of: owner)
                 if cells.isEmpty { unreadable.append(owner) } else { found.add(cells, of: owner) }

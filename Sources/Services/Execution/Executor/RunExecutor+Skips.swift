@@ -6,21 +6,23 @@ import Synchronization
 
 /// Skips a node at a user's request. The playbook script on that node is terminated, and the other nodes continue.
 extension RunExecutor {
-    /// The timeout for the SSH command that terminates a playbook script on a node.
-    private static let endScriptTimeout: Duration = .seconds(15)
+    /// The timeout for the SSH command that finds or terminates a playbook script on a node.
+    static let endScriptTimeout: Duration = .seconds(15)
 
     /// Makes the run skip the node.
     ///
     /// - Parameter who: the user, as `USER@HOST`.
     package func skip(_ node: String, by who: String) {
-        enqueue(.outcome([stateMachine.skipRequest(for: node, by: who)], of: nil))
+        enqueue(.outcome([stateMachine.recorded.skipRequest(for: node, by: who)], of: nil))
     }
 
-    package func isSkipPermanent(_ node: String) -> Bool { stateMachine.isSkipPermanent(node) }
+    package func isSkipPermanent(_ node: String) -> Bool { stateMachine.recorded.isSkipPermanent(node) }
 
     /// False if the node is skipped, or if a user has asked to skip it.
     func shouldRunSteps(on node: String) -> Bool {
-        if let task = stateMachine.runningTask(named: node) { return stateMachine.progress(of: task).skippedBy == nil }
+        if let task = stateMachine.runningTask(named: node) {
+            return stateMachine.recorded.progress(of: task).skippedBy == nil
+        }
         return stateMachine.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
     }
 
@@ -44,7 +46,7 @@ extension RunExecutor {
     /// Returns the events for a step that has failed, possibly because a skip has ended its script.
     func events(forFailedStep step: Int, on node: String, _ report: PlaybookStepResult) -> [RunEvent] {
         var report = report
-        if stateMachine.isSkipPermanent(node) {
+        if stateMachine.recorded.isSkipPermanent(node) {
             report.failure = "ended by the skip (\(report.failure ?? "failed"))"
             return [.stepFinished(node: node, step: step, report: report)]
         }

@@ -18,10 +18,10 @@ extension RunExecutor {
 
     /// Returns the current status of the run.
     package func status() -> RunStatus {
-        let numbers = stateMachine.waveNumbers
+        let numbers = stateMachine.recorded.waveNumbers
         let counts = stateMachine.nodeCounts()
         let others = Set(counts.leftForUser + steps.nodes).subtracting(counts.unrecovered).sorted()
-        let versionStep = stateMachine.versionStep
+        let versionStep = stateMachine.recorded.versionStep
         noteProgress(maintained: versionStep?.maintenancesDone ?? counts.done - counts.skipped)
         var status = RunStatus(
             at: time.now,
@@ -31,7 +31,7 @@ extension RunExecutor {
             done: counts.done,
             total: stateMachine.nodes.count,
             nodes: (counts.unrecovered + others).compactMap { self.status(of: $0) },
-            wait: waits.run,
+            wait: stateMachine.waveWaitDescription(),
             start: start,
             task: runningTaskStatus
         )
@@ -67,15 +67,17 @@ extension RunExecutor {
         let isLeaving = progress.phase == .admitted || progress.phase == .draining
         let steps = stateMachine.spec.steps[node, default: []]
         let isInStep = progress.phase == .inMaintenance && progress.stepsDone < steps.count
-        return NodeRunStatus(
+        var status = NodeRunStatus(
             node: node,
             phase: progress.phase,
             step: isInStep ? steps[progress.stepsDone] : nil,
             isCordoned: progress.isCordoned,
             podsLeft: isLeaving ? stateMachine.podsToLeave(node) : nil,
             since: progress.phase == .pending ? nil : progress.phaseStartedAt,
-            wait: waits.nodes[node],
+            wait: stepWaits[node] ?? stateMachine.waitDescription(of: node),
             runningStep: stepWaits[node] == nil ? self.steps.runningStep(on: node) : nil
         )
+        if stateMachine.recorded.isRequired(node) { status.isRequired = true }
+        return status
     }
 }

@@ -25,7 +25,7 @@ extension RunExecutor {
         isInService: Bool = false
     ) -> PlaybookStepPermissionCallbacks {
         PlaybookStepPermissionCallbacks(
-            fencingToken: fencingToken.map {
+            fencingToken: lease.fencingToken.map {
                 ScriptFencingToken(token: $0, stepID: "\(setup.run.id)/\(work)", skipsIfSucceeded: true)
             },
             requestPermission: {
@@ -50,7 +50,7 @@ extension RunExecutor {
         case .notice(let step, let text): .stepNotice(node: node, step: step, text: text)
         case .retry(let step, let attempt, let attempts, let reason):
             .stepRetried(node: node, step: step, failedAttempt: attempt, attempts: attempts, reason: reason)
-        case .script, .busyMachine, .reboot, .output: nil
+        case .script, .busyMachine, .reboot, .output, .printed: nil
         }
     }
 
@@ -59,13 +59,10 @@ extension RunExecutor {
     ///
     /// - Throws: `FatalRunError.leaseLost`, or `PlaybookStepRefusedError` if the run stops or skips the node.
     private func requireLease(on node: String) async throws {
-        let wasSuspended = time.now.since(leaseConfirmedAt) > setup.leaseDuration
-        while time.now.since(leaseConfirmedAt) > Self.maxLeaseConfirmationAge {
-            let requestedAt = time.now
+        let wasSuspended = time.now.since(lease.confirmedAt) > setup.leaseDuration
+        while time.now.since(lease.confirmedAt) > Self.maxLeaseConfirmationAge {
             do {
-                let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
-                if case .heldBy(let holder, _) = outcome { throw FatalRunError.leaseLost(to: holder) }
-                leaseConfirmedAt = requestedAt
+                try await renewLease()
             } catch ClusterAPIError.unreachable(let reason) {
                 try await wait(on: node, because: "the cluster's API does not answer: \(reason)", until: nil)
             }
@@ -139,10 +136,10 @@ extension RunExecutor {
     /// - Throws: `PlaybookStepRefusedError` to give up waiting, for example after the deadline.
     func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
         let isTaskUntouched = stateMachine.runningTask(named: node).map {
-            stateMachine.progress(of: $0).startedAt == nil
+            stateMachine.recorded.progress(of: $0).startedAt == nil
         }
         let isNeedless = isTaskUntouched ?? stateMachine.nodes[node]?.isUntouched ?? true
-        let isOver = stateMachine.stopsAfterCurrentStep || stateMachine.stopReason != nil && isNeedless
+        let isOver = stateMachine.recorded.stopsAfterCurrentStep || stateMachine.stopReason != nil && isNeedless
         if isOver || !shouldRunSteps(on: node) { throw PlaybookStepRefusedError(events: []) }
         if let deadline, time.now > deadline {
             throw PlaybookStepRefusedError(events: [failure(on: node, "its next step would do harm: \(reason)")])

@@ -16,14 +16,15 @@ extension RunExecutor {
         }
         defer { stepWaits[task.name] = nil }
         do {
-            if stateMachine.progress(of: task).startedAt == nil {
-                if let end = try await prepare(task, job) { return [end] }
+            if stateMachine.recorded.progress(of: task).startedAt == nil {
+                if !preparedTasks.contains(task), let events = try await prepare(task, job) { return events }
                 try await makeStepGuard(for: task, step: 0).requestPermission()
                 guard stateMachine.stopReason == nil else { return [] }
                 try await recordEvent(.taskStarted(task: task))
             }
-            for index in job.steps.indices.dropFirst(stateMachine.progress(of: task).stepsDone) {
-                if stateMachine.stopsAfterCurrentStep || !shouldRunSteps(on: task.name) { return [] }
+            for index in job.steps.indices.dropFirst(stateMachine.recorded.progress(of: task).stepsDone) {
+                if stateMachine.recorded.stopsAfterCurrentStep || !shouldRunSteps(on: task.name) { return [] }
+                if stateMachine.stopReason == nil, stateMachine.isPausedByWindow(at: time.now) { return [] }
                 let report = try await performStep(index, of: task, job)
                 try await recordEvent(.taskStepFinished(task: task, step: index, report: report))
                 guard report.outcome == .failed else { continue }
@@ -59,19 +60,22 @@ extension RunExecutor {
     /// Checks whether the machine needs maintenance. On the first visit, also prepares the machine for all remaining
     /// versions.
     ///
-    /// - Returns: the event for a skipped or failed `task`. Nil if `task` may start.
-    private func prepare(_ task: BetweenWavesTask, _ job: NodePlaybookSteps) async throws -> RunEvent? {
+    /// - Returns: the event for a skipped or failed `task`, or nil if it may start. No event after preparation steps:
+    ///   they take time, so the window and the gates must be checked again.
+    private func prepare(_ task: BetweenWavesTask, _ job: NodePlaybookSteps) async throws -> [RunEvent]? {
         let tasksOfMachine = stateMachine.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
-        let isFirstWork = tasksOfMachine.allSatisfy { stateMachine.progress(of: $0).startedAt == nil }
+        let isFirstWork = tasksOfMachine.allSatisfy { stateMachine.recorded.progress(of: $0).startedAt == nil }
         if task.machine != nil, isFirstWork, let reason = setup.unreachableNodes[task.name] {
-            return .taskFailed(task: task, reason: reason)
+            return [.taskFailed(task: task, reason: reason)]
         }
         if let script = job.needed {
             let answer = try await shell.checkNeeded(script: script, on: job.target, variables: job.variables)
-            if answer.outcome == .alreadyDone { return .taskSkipped(task: task, reason: NodeSkipReason.notNeeded.text) }
-            if answer.outcome == .failed { return .taskFailed(task: task, reason: answer.failureMessage) }
+            if answer.outcome == .alreadyDone {
+                return [.taskSkipped(task: task, reason: NodeSkipReason.notNeeded.text)]
+            }
+            if answer.outcome == .failed { return [.taskFailed(task: task, reason: answer.failureMessage)] }
         }
-        guard isFirstWork else { return nil }
+        guard isFirstWork, !job.preparations.isEmpty else { return nil }
         for hop in tasksOfMachine.drop(while: { $0 != task }) {
             let variables = job.variables(towards: hop.version, from: hop.fromVersion)
             for (index, step) in job.preparations.enumerated() {
@@ -80,10 +84,12 @@ extension RunExecutor {
                     try await self.perform(step, of: job, variables, as: "prepare/\(hop.scriptID)/\(index)")
                 }
                 guard shouldRunSteps(on: task.name) else { throw PlaybookStepSkippedError() }
-                if report.outcome == .failed { return .taskFailed(task: task, reason: report.failureMessage) }
+                if report.outcome == .failed { return [.taskFailed(task: task, reason: report.failureMessage)] }
             }
         }
-        return nil
+        preparedTasks.insert(task)
+        stateMachine.receive(.taskPrepared, at: time.now)
+        return []
     }
 
     private func performStep(
@@ -92,7 +98,7 @@ extension RunExecutor {
         _ job: NodePlaybookSteps
     ) async throws -> PlaybookStepResult {
         let stepGuard = makeStepGuard(for: task, step: index)
-        let rebootedFrom = stateMachine.progress(of: task).rebootedFrom
+        let rebootedFrom = stateMachine.recorded.progress(of: task).rebootedFrom
         return try await runSkippableStep(job.steps[index], on: task.name, at: job.target) { [shell] in
             try await shell.perform(
                 job.steps[index],
@@ -142,7 +148,8 @@ extension RunExecutor {
 
     /// Skips the machines that Evenkeel cannot use now. An upgrade skips none: there, such a machine fails at its turn.
     func skipUnreachableMachines() async throws {
-        for task in stateMachine.remainingTasks where stateMachine.progress(of: task).startedAt == nil {
+        for task in stateMachine.recorded.remainingTasks where stateMachine.recorded.progress(of: task).startedAt == nil
+        {
             guard task.machine != nil, task.version == nil, let reason = setup.unreachableNodes[task.name] else {
                 continue
             }
@@ -152,7 +159,8 @@ extension RunExecutor {
 
     /// Names the task that an abort leaves half done.
     func reportUnfinishedTasks() {
-        for task in stateMachine.remainingTasks where stateMachine.progress(of: task).startedAt != nil {
+        for task in stateMachine.recorded.remainingTasks where stateMachine.recorded.progress(of: task).startedAt != nil
+        {
             report(.notice("\(task.title) has started and is not finished: an abort does not undo it"))
         }
     }

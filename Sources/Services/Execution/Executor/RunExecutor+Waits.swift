@@ -15,7 +15,9 @@ extension RunExecutor {
         report(.waiting(wait, at: now))
         if case .node = wait { return }
         if case .run = wait { return }
-        if stateMachine.pauseReason != wait.text { enqueue(.outcome([.nodeStartsPaused(reason: wait.text)], of: nil)) }
+        if stateMachine.recorded.pauseReason != wait.text {
+            enqueue(.outcome([.nodeStartsPaused(reason: wait.text)], of: nil))
+        }
     }
 
     /// A background loop that repeats the messages about what the run is still waiting for. Every few seconds, the loop
@@ -26,39 +28,33 @@ extension RunExecutor {
                 until: time.now + (setup.showsWaitReasons ? Self.minReportedWait : WaitMessageThrottle.interval)
             )
             for wait in waitThrottle.current.values.sorted(by: { $0.key < $1.key }) { reportWait(wait) }
-            if setup.showsWaitReasons { refreshWaits() }
+            if setup.showsWaitReasons { reportLongWaits() }
         }
     }
 
-    private func refreshWaits() {
-        let now = time.now
-        let before = waits
-        waits = CurrentWaitReasons()
-        waits.run = stateMachine.waveWaitDescription().map { wait in
-            // Keep the earliest known start of the wait. `wait.since` can be too late if a cluster change caused the
-            // wait.
-            WaitDescription(wait.reason, since: min(before.run?.since ?? now, wait.since), until: wait.until)
+    private func reportLongWaits() {
+        let (now, status) = (time.now, status())
+        for node in status.nodes.sorted(by: { $0.node < $1.node }) {
+            guard let wait = node.wait, now.since(wait.since) >= Self.minReportedWait else { continue }
+            let step = text(ofDelayed: node.runningStep, on: node.node, isRequired: node.isRequired == true)
+            reportWait(.node(node.node, reason: step ?? wait.reason, until: wait.until))
         }
-        for node in stateMachine.nodeCounts().unrecovered {
-            waits.nodes[node] = stepWaits[node] ?? stateMachine.waitDescription(of: node)
+        if let task = status.task?.task,
+            let reason = text(ofDelayed: status.task?.runningStep, on: task.name, isRequired: task.upgradesAPIServer)
+        {
+            reportWait(.node(task.name, reason: reason, until: nil))
         }
-        for (node, wait) in waits.nodes.sorted(by: { $0.key < $1.key })
-        where now.since(wait.since) >= Self.minReportedWait {
-            var reason = wait.reason
-            if let work = steps.runningStep(on: node), work.isSlow(at: now) || work.isBlocked {
-                reason = "\(work.text(at: now)); end it, and continue without the node, with `evenkeel skip \(node)`"
-            }
-            reportWait(.node(node, reason: reason, until: wait.until))
-        }
-        if let status = runningTaskStatus, let work = status.runningStep, work.isSlow(at: now) || work.isBlocked {
-            let quotedName = ShellQuoting.quoted(status.task.name)
-            let reason = "\(work.text(at: now)); end it, and continue without it, with `evenkeel skip \(quotedName)`"
-            reportWait(.node(status.task.name, reason: reason, until: nil))
-        }
-        if let wait = waits.run, now.since(wait.since) >= Self.minReportedWait, waitThrottle.current.isEmpty {
+        if let wait = status.wait, now.since(wait.since) >= Self.minReportedWait, waitThrottle.current.isEmpty {
             reportWait(.run(reason: wait.reason, until: wait.until))
         }
-        report(.status(status()))
+        report(.status(status))
+    }
+
+    private func text(ofDelayed step: RunningStepStatus?, on name: String, isRequired: Bool) -> String? {
+        guard let step, step.isDelayed(at: time.now) else { return nil }
+        guard step.mayHang(at: time.now), !isRequired else { return step.text(at: time.now) }
+        return
+            "\(step.text(at: time.now)); end it, and continue without it, with `evenkeel skip \(ShellQuoting.quoted(name))`"
     }
 
     /// Stops repeating a "waiting for …" message once an event shows that the wait is over.
@@ -67,16 +63,10 @@ extension RunExecutor {
         // Work between waves has made progress. So the run is no longer waiting, not even for a maintenance window.
         // Reset all "waiting for …" messages.
         if event.task != nil { waitThrottle.waveBegan() }
-        guard let node = event.node, setup.showsWaitReasons, !event.isReadinessChange else { return }
-        waits.nodes[node] = event.isEvictionEvent ? stateMachine.waitDescription(of: node) : nil
-        if event.isEvictionEvent { return }
+        guard let node = event.node, setup.showsWaitReasons, !event.isReadinessChange, !event.isEvictionEvent else {
+            return
+        }
         stepWaits[node] = nil
         waitThrottle.nodeAdvanced(node)
     }
-}
-
-/// What the run and each of its nodes are waiting for. Updated every few seconds.
-struct CurrentWaitReasons {
-    var run: WaitDescription?
-    var nodes: [String: WaitDescription] = [:]
 }

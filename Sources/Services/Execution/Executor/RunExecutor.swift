@@ -1,5 +1,6 @@
 package import BackendAPI
 import ClusterModel
+import Planning
 package import Rollout
 package import Support
 
@@ -36,7 +37,8 @@ package actor RunExecutor {
     private var conditions: MaintenanceNodeConditionTracker
     /// A compact form of the run's events. It is stored in the cluster, so that another computer can continue the run.
     var checkpoint = RunCheckpoint()
-    var waits = CurrentWaitReasons()
+    /// Since when the watch has been down. Nil while it works.
+    var watchLostAt: Instant?
     /// The reason why the next playbook step cannot start yet, by node. Kept only in memory, so it is lost when the run
     /// is resumed.
     var stepWaits: [String: WaitDescription] = [:]
@@ -49,6 +51,8 @@ package actor RunExecutor {
     /// Why the next wave failed its validation. Kept only in memory.
     var validationFailureReason: String?
     var hasReportedPreparation = false
+    /// The tasks whose preparation steps this process has run.
+    var preparedTasks: Set<BetweenWavesTask> = []
     /// The UIDs of database pods that have handed their primary role over to another pod. Their labels might still mark
     /// them as primary. Kept only in memory.
     var formerPrimaries: Set<String> = []
@@ -59,12 +63,7 @@ package actor RunExecutor {
     /// All nodes seen so far, used to detect nodes that join the cluster. Nil before the first snapshot.
     var knownNodes: Set<String>?
     var watchFreshness = WatchStalenessTracker()
-    var lease = RunLeaseState.held
-    /// When the API last confirmed that this run holds the Lease. Kept only in memory.
-    var leaseConfirmedAt = Instant(milliseconds: 0)
-    /// A number that grows with each new Lease holder, so that nodes can reject an earlier holder's scripts. Nil if the
-    /// orchestrator provides none.
-    var fencingToken: Int64?
+    var lease = RunLease()
     /// An ID from the local journal that changes with each takeover of the run. If the cluster stores a different ID,
     /// another computer has taken over.
     var ownershipID: String?
@@ -143,7 +142,9 @@ package actor RunExecutor {
             try await openStore(past)
             try await beginSession(isNew: past.isEmpty)
             let conclusion = try await runMainLoop()
-            try await control.releaseLease(holder: setup.holder)
+            do { try await control.releaseLease(holder: setup.holder) } catch let error as ClusterAPIError {
+                report(.notice("the Lease cannot be released, and expires by itself: \(error)"))
+            }
             return conclusion
         } catch let error as FatalRunError {
             if case .takenOver = error { await tryOrLog { try await control.releaseLease(holder: setup.holder) } }
@@ -228,17 +229,17 @@ package actor RunExecutor {
 
     /// The name of the gate (a configured health check) that stopped the run, with the reason. Nil if no gate stopped
     /// the run.
-    package var failedGate: String? { stateMachine.failedGate }
+    package var failedGate: String? { stateMachine.recorded.failedGate }
 
     /// True if the run has halted as planned. Either the user asked to stop after a certain wave, or the run waits for
     /// the next maintenance window.
-    package var isDoneForNow: Bool { stateMachine.isDoneForNow }
+    package var isDoneForNow: Bool { stateMachine.recorded.isDoneForNow }
 
     /// True if the run has halted, and is to be resumed in the next maintenance window.
-    package var awaitsWindow: Bool { stateMachine.awaitsWindow }
+    package var awaitsWindow: Bool { stateMachine.recorded.awaitsWindow }
 
     /// The nodes that this run has cordoned at present.
-    package var cordonedNodes: [String] { stateMachine.cordonedNodes }
+    package var cordonedNodes: [String] { stateMachine.recorded.cordonedNodes }
 
     // MARK: The loop
 
@@ -335,6 +336,7 @@ package actor RunExecutor {
         case .failed(let error): throw error
         case .snapshot(let cluster):
             waitThrottle.watchRestored()
+            watchLostAt = nil
             watchFreshness.begin(at: time.now)
             for node in cluster.nodes { reportIfNew(node) }
             if knownNodes == nil { conditions.begin(with: cluster) }
@@ -349,7 +351,8 @@ package actor RunExecutor {
         case .watchLost(let reason, let since):
             watchFreshness.end()
             stateMachine.receive(.watchLost(since: since), at: time.now)
-            reportWait(.watchLost(reason: reason))
+            watchLostAt = watchLostAt ?? since
+            reportWait(.watchLost(reason: reason, since: watchLostAt))
         case .outcome([], of: .validateWave(let wave)):
             stateMachine.receive(.validationFailed(wave: wave, reason: validationFailureReason), at: time.now)
         case .outcome([], of: .validateEarlyStart): stateMachine.receive(.noEarlyStart, at: time.now)
@@ -418,9 +421,4 @@ package actor RunExecutor {
     }
 
     nonisolated func enqueue(_ input: RunExecutorMessage) { inputQueue.put(input) }
-}
-
-/// Shows whether a run holds the cluster's Lease.
-enum RunLeaseState {
-    case held, releasing, released
 }

@@ -86,7 +86,7 @@ extension RunEvent {
         return switch self {
         case .cordoned(let node): notice(node, "MaintenanceStarted", "Evenkeel has cordoned the node and drains it")
         case .drained(let node): notice(node, "MaintenanceDrained", "All pods that can move have left the node")
-        case .uncordoned(let node): notice(node, "MaintenanceFinished", "The node is back in service")
+        case .uncordoned(let node): notice(node, "MaintenanceFinished", "Evenkeel has uncordoned the node")
         case .retired(let node): notice(node, "MaintenanceFinished", "The node has left service for good")
         case .nodeFailed(let node, _, let reason):
             notice(node, "MaintenanceFailed", "The maintenance has failed: \(reason)", isWarning: true)

@@ -37,6 +37,8 @@ package enum PlaybookStepProgress: Sendable {
     /// A script has started, with `limit` as its timeout. The closure `output` returns the last part of the script's
     /// output so far.
     case script(limit: Duration, output: @Sendable () -> String)
+    /// The script has printed something, so it is alive.
+    case printed
     /// The step waits for another Evenkeel script on the node to end.
     case busyMachine
     /// The machine is rebooting, with `limit` as the timeout.

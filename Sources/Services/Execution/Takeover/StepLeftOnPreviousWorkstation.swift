@@ -4,7 +4,7 @@ import Config
 package import Planning
 import Rollout
 
-/// A local playbook step that might still be running on the run's previous computer.
+/// A playbook step that a run's previous computer has started, and that might still be running.
 ///
 /// The step's script continues even if Evenkeel is killed. The computer that takes over cannot see the script.
 package struct StepLeftOnPreviousWorkstation: Hashable, Sendable {
@@ -19,20 +19,31 @@ package struct StepLeftOnPreviousWorkstation: Hashable, Sendable {
     ///
     /// - Parameter lock: the cluster's Lease, if it has a holder.
     package static func last(in state: RunStateStoredInCluster, of plan: Plan, lock: ClusterRunLock?) throws -> Self? {
-        guard let embedded = plan.playbook, !state.isOver else { return nil }
-        let playbook = try Playbook.load(file: embedded.file, text: embedded.text)
-        if playbook.operatorSteps.isEmpty { return nil }
+        guard let work = try UnfinishedPlaybookSteps(in: state, of: plan) else { return nil }
+        let steps = (work.stepsOfNodes + work.stepsOfTasks + work.preparations).filter { $0.step.location == .operator }
+        return last(of: steps, in: state, lock: lock)
+    }
+
+    /// Returns the step of a task that a run might still be executing, wherever it runs. No cordon shows such work.
+    package static func ofTask(in state: RunStateStoredInCluster, of plan: Plan, lock: ClusterRunLock?) throws -> Self?
+    {
+        try UnfinishedPlaybookSteps(in: state, of: plan).flatMap { last(of: $0.stepsOfTasks, in: state, lock: lock) }
+    }
+
+    private static func last(
+        of steps: [UnfinishedPlaybookSteps.Step],
+        in state: RunStateStoredInCluster,
+        lock: ClusterRunLock?
+    ) -> Self? {
         let renewed = lock.flatMap { $0.holder.hasPrefix("\(state.run.id) ") ? $0.renewed : nil }
-        let work = UnfinishedPlaybookSteps(in: state, of: plan, playbook)
-        return (work.stepsOfNodes + work.stepsOfTasks + work.preparations).filter { $0.step.location == .operator }
-            .map { node, step in
-                // The Lease's last renewal shows when the old process died. Without it, allow time for every script of
-                // the step and for every retry.
-                let scripts = renewed == nil ? step.scripts.count * (step.retries + 1) : 1
-                let start = max(renewed ?? state.savedAt, state.savedAt)
-                return Self(name: step.name, node: node, endsBy: start + step.timeout * scripts)
-            }
-            .max { ($0.endsBy, $1.node ?? "") < ($1.endsBy, $0.node ?? "") }
+        return steps.map { node, step in
+            // The Lease's last renewal shows when the old process died. Without it, allow time for every script of the
+            // step and for every retry.
+            let scripts = renewed == nil ? step.scripts.count * (step.retries + 1) : 1
+            let start = max(renewed ?? state.savedAt, state.savedAt)
+            return Self(name: step.name, node: node, endsBy: start + step.timeout * scripts)
+        }
+        .max { ($0.endsBy, $1.node ?? "") < ($1.endsBy, $0.node ?? "") }
     }
 }
 
@@ -46,7 +57,9 @@ private struct UnfinishedPlaybookSteps {
     private let stepNames: [String: [String]]
     private let stateMachine: RunStateMachine
 
-    init(in state: RunStateStoredInCluster, of plan: Plan, _ playbook: Playbook) {
+    init?(in state: RunStateStoredInCluster, of plan: Plan) throws {
+        guard let embedded = plan.playbook, !state.isOver else { return nil }
+        let playbook = try Playbook.load(file: embedded.file, text: embedded.text)
         let history = state.replayEvents
         let lists = history.compactMap(\.event.session).last?.steps ?? []
         let names = Dictionary(lists.flatMap { list in list.nodes.map { ($0, list.steps) } }) { $1 }
@@ -76,7 +89,7 @@ private struct UnfinishedPlaybookSteps {
     var stepsOfTasks: [Step] {
         let lastSession = events.suffix(from: events.lastIndex { $0.session != nil } ?? 0)
         return plan.tasks.compactMap { task -> Step? in
-            let progress = stateMachine.progress(of: task)
+            let progress = stateMachine.recorded.progress(of: task)
             let hasFailed = lastSession.contains { if case .taskFailed(task, _) = $0 { true } else { false } }
             guard progress.startedAt != nil, !progress.hasEnded, !hasFailed else { return nil }
             let steps =

@@ -158,8 +158,8 @@ extension UnattendedRunSummary {
         // Work between waves can fail after a stop request. `stopReason` does not show that failure, so check it
         // separately.
         if let taskFailure = process.taskFailure { return taskFailure }
-        if let gate = stateMachine.failedGate { return gate }
-        if let cause = stateMachine.stopReason, !stateMachine.stopsOnRequest { return cause }
+        if let gate = stateMachine.recorded.failedGate { return gate }
+        if let cause = stateMachine.stopReason, !stateMachine.recorded.stopsOnRequest { return cause }
         guard let halt = process.halt, HaltReasonCode(stored: halt.code, reason: halt.reason) == .other else {
             return nil
         }

@@ -1,7 +1,6 @@
 import Config
 package import Execution
 package import NodeAccess
-import SSH
 
 /// Checks gates from a node, over SSH. A gate is a health check that must pass before a run continues.
 package struct SSHHealthGateChecker: Sendable {
@@ -53,22 +52,15 @@ package struct SSHHealthGateChecker: Sendable {
         on target: NodeSSHTarget
     ) async throws -> String? {
         let text = try RemoteScriptRenderer.render(script, environment: variables, timeout: Self.commandTimeout)
-        let (command, preamble) = RemoteScriptRenderer.shellCommand(.no)
-        let result = try await shell.runProbe(
-            command,
+        let answer = try await shell.send(
+            text,
             purpose: "gate",
-            standardInput: preamble + text,
-            on: target,
+            to: target,
             timeout: Self.commandTimeout + RemoteScriptRenderer.killDelay
         )
-        if result.succeeded { return nil }
-        let line = result.standardOutput.text.split(separator: "\n").last.map(String.init) ?? "no output"
-        let end =
-            switch result.exit {
-            case .status(let code): "exit status \(code)"
-            case .signal(let name): "signal \(name)"
-            }
-        return "the command ended with \(end) on \(target.node): \(line)"
+        guard let code = answer.exitCode else { return "\(target.node): \(ScriptAnswer.unknownResultText)" }
+        let line = answer.output.split(separator: "\n").last.map(String.init) ?? "no output"
+        return code == 0 ? nil : "the command ended with exit status \(code) on \(target.node): \(line)"
     }
 
     private func probeSucceeds(_ target: AvailabilityProbeSettings.ProbeMethod, from node: String) async throws -> Bool

@@ -55,8 +55,10 @@ package actor AvailabilityProbeSSHTunnels {
                 try await shell.checkForwarding(to: host, port: port, from: target, limit: probe.timeout)
                 return .good
             case .command(let script):
-                let result = try await shell.runProbe(script, purpose: "probe", on: target, timeout: probe.timeout)
-                return result.succeeded ? .good : .failed
+                // The command of a probe is written for the user's login shell.
+                let text = #""${SHELL:-sh}" -c \#(RemoteScriptRenderer.quoted(script))"#
+                let answer = try await shell.send(text, purpose: "probe", to: target, timeout: probe.timeout)
+                return answer.exitCode.map { $0 == 0 ? .good : .failed } ?? .missed
             case .prometheus, .api: return .missed
             }
         } catch is CancellationError {

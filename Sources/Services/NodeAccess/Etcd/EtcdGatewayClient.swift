@@ -1,6 +1,6 @@
 import BuiltInPlaybooks
+import Config
 package import Execution
-import SSH
 import Support
 
 /// Queries the etcd member of a control-plane node over SSH, through etcd's gRPC gateway.
@@ -57,18 +57,14 @@ package enum EtcdGatewayClient {
             over: shell,
             timeout: timeout
         )
-        guard result.succeeded else {
+        guard result.exitCode == 0 else {
             throw UserError("\(target.node): its member of etcd has stopped answering: repair that, and try again")
         }
-        return result.standardOutput.text.split(separator: "\n").first.map(String.init)
+        return result.output.split(separator: "\n").first.map(String.init)
     }
 
     /// The etcd requests for the status, the member list and the alarms. ``EtcdStatusReport`` parses the responses.
     private static let statusRequests = ["maintenance/status {}", "cluster/member/list {}", "maintenance/alarm {}"]
-
-    /// The shell command that runs a script as root if sudo needs no password, and as the login user otherwise.
-    private static let command =
-        #"if [ "$(id -u)" = 0 ] || ! sudo -n true 2>/dev/null; then exec sh -s; else exec sudo -n sh -s; fi"#
 
     /// Finds the etcd member on the node with the shell function `find_local_etcd`, then runs the given script on the
     /// node. If no member is found, returns the exit status of `find_local_etcd`.
@@ -78,18 +74,18 @@ package enum EtcdGatewayClient {
         on target: NodeSSHTarget,
         over shell: SSHNodeShell,
         timeout: Duration
-    ) async throws -> SSHCommandResult {
+    ) async throws -> ScriptAnswer {
         let text = #"""
             export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin"
             \#(BuiltInPlaybooks.text(of: "library/etcd.sh") ?? "")
             find_local_etcd || { status=$?; echo "$etcd_error" >&2; exit "$status"; }
             \#(script)
             """#
-        return try await shell.run(
-            command,
+        return try await shell.sendAndDisconnect(
+            text,
+            as: .sudoIfAllowed,
             purpose: purpose,
-            standardInput: Array(text.utf8),
-            on: target,
+            to: target,
             timeout: timeout
         )
     }

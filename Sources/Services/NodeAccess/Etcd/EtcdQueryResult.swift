@@ -1,5 +1,3 @@
-package import SSH
-
 /// The result of querying the etcd member of one node.
 package enum EtcdQueryResult: Sendable {
     /// No etcd member runs on the node.
@@ -14,13 +12,13 @@ package enum EtcdQueryResult: Sendable {
         if case .report(let report) = self { report } else { nil }
     }
 
-    package init(_ result: SSHCommandResult) {
-        let lastLine = result.standardError.text.split(separator: "\n").last
+    package init(_ answer: ScriptAnswer) {
+        let lastLine = answer.errors.split(separator: "\n").last
         let reason = lastLine.map(String.init) ?? "it answered nothing that etcd says"
-        switch result.exit {
-        case .status(3): self = .none
-        case .status(4): self = .down(reason)
-        case .status(0): self = EtcdStatusReport(result.standardOutput.text).map(Self.report) ?? .failed(reason)
+        switch answer.exitCode {
+        case 3: self = .none
+        case 4: self = .down(reason)
+        case 0: self = EtcdStatusReport(answer.output).map(Self.report) ?? .failed(reason)
         default: self = .failed(reason)
         }
     }

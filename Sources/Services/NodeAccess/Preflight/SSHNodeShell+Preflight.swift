@@ -159,7 +159,10 @@ extension SSHNodeShell {
         }
         guard let failure = end.failure(limit: check.timeout) else { return }
         let text = "\(title) has failed: \(lastLine.map { "\($0) (\(failure))" } ?? failure)"
-        guard case .exited(.status, let elapsed) = end, elapsed < check.timeout else {
+        if case .unknown = end {
+            return result.add(.init(.unknown, code: code, text, fix: "see `evenkeel doctor --ssh`, then plan again"))
+        }
+        guard case .exited(_, let elapsed) = end, elapsed < check.timeout else {
             return result.add(.init(.unknown, code: code, text, fix: "find out why it does not end, then plan again"))
         }
         if !hasObstacle { result.add(.init(.problem, code: code, text, fix: PlaybookPreflightResult.defaultFix)) }

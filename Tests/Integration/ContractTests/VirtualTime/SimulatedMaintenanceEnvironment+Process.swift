@@ -30,7 +30,7 @@ extension SimulatedMaintenanceEnvironment {
         var events: [RunEvent] = []
         switch launch.aim {
         case .run(let entry, let nodes):
-            if let run, !run.isOver, run.isLocal || !run.rollout.cordonedNodes.isEmpty {
+            if let run, !run.isOver, run.isLocal || !run.rollout.recorded.cordonedNodes.isEmpty {
                 throw UserError("\(run.id) is not over")
             }
             run = FakeJournaledRun(id: "run-\(now.milliseconds / 1000)", of: entry, nodes: nodes, traits)

@@ -246,7 +246,8 @@ struct VirtualTimeRun {
             if let event = machine.nextRelocation(mayMove: mayMove) { return [event] }
             take(machine.handle(.dropped(effect), at: cluster.now))
             return []
-        case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode:
+        case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode,
+            .awaitScript:
             return []
         }
     }
@@ -259,7 +260,7 @@ struct VirtualTimeRun {
 
     /// Starts one node early, if fewer than two nodes are cordoned.
     private mutating func startEarly(_ nodes: [String]) -> [RunEvent] {
-        guard machine.cordonedNodes.count < 2, let node = nodes.first else {
+        guard machine.recorded.cordonedNodes.count < 2, let node = nodes.first else {
             take(machine.handle(.noEarlyStart, at: cluster.now))
             return []
         }
@@ -352,7 +353,7 @@ struct VirtualTimeRun {
     }
 
     /// The nodes that the run has recorded as cordoned.
-    var recordedCordons: [String] { machine.cordonedNodes }
+    var recordedCordons: [String] { machine.recorded.cordonedNodes }
     var waves: [Wave] { outline.waves }
     var plannedNodes: [String] { waves.flatMap(\.nodes) }
     var events: [TimestampedRunEvent] { journal.map { TimestampedRunEvent(at: $0.at, event: $0.event) } }

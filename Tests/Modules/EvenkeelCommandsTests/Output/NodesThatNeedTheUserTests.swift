@@ -119,6 +119,78 @@ struct NodesThatNeedTheUserTests {
         #expect(Self.screens(failed: 1, hung: 0).status.count { $0.contains("Unable to fetch") } == 1)
     }
 
+    @Test func `the status has the whole cause of each failure, however many nodes have failed`() {
+        let names = (1...12).map { "worker-\($0)" }
+        let events = names.flatMap { node -> [RunEvent] in
+            let output = "error: \(String(repeating: "in a phase: ", count: 80))disk-of-\(node)-is-full\nsee --v=5"
+            let result = PlaybookStepResult(name: "install", outcome: .failed, output: output)
+            return [
+                .stepFinished(node: node, step: 0, report: result),
+                .nodeFailed(node: node, phase: .inMaintenance, reason: result.failureMessage),
+            ]
+        }
+        let text = Self.screen(of: Self.history([Wave(number: 1, rounds: 1, nodes: names, moves: [])], events)).joined()
+        #expect(names.filter { !text.contains("disk-of-\($0)-is-full") } == [])
+    }
+
+    @Test(arguments: ["silent", "printing", "blocked", "required"])
+    func `a skip is offered only for a silent step of a node that the run can do without`(state: String) {
+        var step = Self.hungStep
+        (step.lastOutputAt, step.isBlocked) = (state == "printing" ? Self.now : step.since, state == "blocked")
+        var node = NodeRunStatus(
+            node: "a",
+            phase: .inMaintenance,
+            isCordoned: true,
+            podsLeft: nil,
+            since: Self.start,
+            runningStep: step
+        )
+        var session = RunStartOrResumeRecord(user: "kim", process: 7, release: "1", plan: "", steps: [])
+        if state == "required" { (node.isRequired, session.requiredNodes) = (true, ["a"]) }
+        let status = RunStatus(at: Self.now, startedAt: Self.start, wave: 1, waves: 1, done: 0, total: 1, nodes: [node])
+        let events: [RunEvent] = [.sessionStarted(by: session), .cordoned(node: "a"), .drained(node: "a")]
+        let screens = [
+            Self.screen(
+                of: Self.history([Wave(number: 1, rounds: 1, nodes: ["a"], moves: [])], events, status: status)
+            ),
+            RunProgressTable(status: status, commands: SuggestedCommands()).lines(
+                at: Self.now,
+                in: TerminalSize(columns: 80, rows: 24)
+            ),
+            UnfinishedStepsMessage.lines(status, SuggestedCommands(), at: Self.now),
+        ]
+        for lines in screens { #expect(lines.joined().contains("evenkeel skip a") == (state == "silent")) }
+    }
+
+    @Test func `the log counts nodes unless a wave has ended as planned`() {
+        let waves = zip(1..., ["a", "b", "c", "d"]).map { Wave(number: $0, rounds: 1, nodes: [$1], moves: []) }
+        func maintained(_ node: String) -> [RunEvent] { [.verified(node: node), .uncordoned(node: node)] }
+        var events = maintained("a") + [.waveFinished(wave: 1), .startedEarly(node: "c", healthy: [])]
+        events += maintained("b") + maintained("c")
+        events += [
+            .waveFinished(wave: 2), .nodeFailed(node: "d", phase: .draining, reason: "late"), .uncordoned(node: "d"),
+            .waveFinished(wave: 4),
+        ]
+        let lines = RunEventLog(Self.history(waves, events), of: nil).entries
+        let ends = [
+            "wave 1: done, all workloads are healthy", "3 of 4 nodes are done, all workloads are healthy",
+            "3 of 4 nodes are done, 1 failed",
+        ]
+        #expect(lines.filter { $0.node == nil }.map(\.text) == ends)
+        #expect(lines.last { $0.node == "c" }?.text == "c: uncordoned, back in service")
+        #expect(lines.last { $0.node == "d" }?.text == "d: uncordoned without its maintenance")
+    }
+
+    @Test func `the time without an API grows, and the first estimate shrinks`() {
+        let line = RunLogFormatter().line(for: .watchLost(reason: "refused", since: Self.start), at: Self.now)
+        #expect(line.contains("refused (for 10 min)"))
+        var start = RunStatus.ProgressAtStartOrResume(at: Self.start, done: 0)
+        start.latest = RunStatus.LatestProgress(at: Self.start, maintained: 0, maintainedAtStart: 0)
+        let estimator = RemainingTimeEstimator(estimate: EstimatedDurationRange(low: 900, high: 1200), start: start)
+        #expect(estimator.text(at: Self.now, done: 0, of: 1) == "5 min to 10 min left")
+        #expect(estimator.text(at: Self.now + .seconds(601), done: 0, of: 1) == nil)
+    }
+
     @Test func `between two minor versions, a node waits for its next wave and is not done`() {
         let waves = zip(1..., ["a", "b", "a", "b"]).map { number, node in
             Wave(

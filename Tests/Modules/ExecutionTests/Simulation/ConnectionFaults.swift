@@ -16,6 +16,10 @@ struct ConnectionFaults {
     /// response.
     var refusals = 0
     var lostAnswers = 0
+    /// The period in which the API server rejects all requests.
+    var refusesAll: ClosedRange<Instant>?
+    /// The period in which the API server rejects only the requests for the Lease.
+    var refusesLease: ClosedRange<Instant>?
 
     func isSilent(at instant: Instant) -> Bool { apiOutage?.contains(instant) == true }
 }
@@ -42,8 +46,8 @@ extension CrashableBackend {
         return try shared.state.withLock { state in
             guard var link = state.links[machine] else { return true }
             defer { state.links[machine] = link }
-            if link.refusals > 0 {
-                link.refusals -= 1
+            if link.refusals > 0 || link.refusesAll?.contains(time.now) == true {
+                link.refusals = max(0, link.refusals - 1)
                 throw ClusterAPIError.refused("401, it does not accept the kubeconfig's user")
             }
             if link.lostAnswers == 0 { return true }
@@ -54,6 +58,10 @@ extension CrashableBackend {
 }
 
 extension SimulatedWorld {
+    func requireRightToLease(of machine: String) throws {
+        if links[machine]?.refusesLease?.contains(now) == true { throw ClusterAPIError.refused("403 for get leases") }
+    }
+
     /// Rejects a script from a run that was taken over, as the script lock on a real node does.
     mutating func checkFencingToken(_ ticket: ScriptFencingToken?, to node: String) throws {
         guard let ticket, let seen = hosts[node]?.token else { return }

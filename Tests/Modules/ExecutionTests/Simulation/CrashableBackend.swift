@@ -165,7 +165,14 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         if hold.withLock({ $0?.holder == holder && $0?.isLost == true }) {
             return .heldBy("somebody else", renewed: nil)
         }
+        let (latency, updates) = shared.state.withLock { ($0.faults.leaseLatency, $0.leaseUpdates) }
+        if latency > .zero { try await time.sleep(until: time.now + latency) }
         return try await ask { state in
+            try state.requireRightToLease(of: machine)
+            if latency > .zero, state.leaseUpdates != updates {
+                throw ClusterAPIError.unexpected("409 for update leases")
+            }
+            state.leaseUpdates += 1
             if state.faults.serverAway?.contains(state.now) == true {
                 throw ClusterAPIError.unreachable("connection refused")
             }
@@ -188,6 +195,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     func releaseLease(holder: String) async throws {
         hold.withLock { if $0?.holder == holder { $0 = nil } }
         try await ask { state in
+            try state.requireRightToLease(of: machine)
             if state.lease?.holder == holder { state.lease = nil }
         }
     }
@@ -223,6 +231,14 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     // MARK: Machines
 
     func checkConnection(_ node: NodeSSHTarget) async throws {}
+
+    func runningScript(like step: PlaybookStep, on node: NodeSSHTarget, terminate: Bool) -> RunningScriptProcess? {
+        shared.state.withLock { state in
+            guard let end = state.faults.earlierScriptEnd, state.now < end else { return nil }
+            if terminate { state.faults.earlierScriptEnd = nil }
+            return RunningScriptProcess(process: 7)
+        }
+    }
 
     func checkNeeded(
         script: String,
@@ -304,6 +320,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
                 state.hosts[node]?.done[step.name, default: 0] += 1
                 guard let number = state.cluster.input.node(node) else { return }
                 state.cluster.takeMachineDown(number)
+                state.hosts[node]?.isBooting = true
                 if state.random.chance(state.faults.neverReady) { return }
                 state.schedule(.found(node: number), after: .seconds(20 + state.random.below(41)))
             }
@@ -323,7 +340,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     }
 
     func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
-        try act { $0.disks[machine, default: []].append(JournalLine(at: instant, event: event)) }
+        try act { state in
+            state.checkRules(for: event, on: machine)
+            state.disks[machine, default: []].append(JournalLine(at: instant, event: event))
+        }
     }
 
     func recordSamples(_ samples: [RunHealthSample], run: String) async throws {}

@@ -2,6 +2,7 @@ import BackendAPI
 import ClusterModel
 import Config
 import Execution
+import Planning
 import Rollout
 import Simulation
 import Synchronization
@@ -30,7 +31,9 @@ struct RunSimulation {
     var probePods: (any ProbePodAPI)?
     /// The steps of the machines that are no Nodes, by machine name.
     var machineJobs: [String: NodePlaybookSteps] = [:]
-    /// Lets a test run the steps of such machines.
+    /// The steps that run once, by name.
+    var onceJobs: [String: NodePlaybookSteps] = [:]
+    /// Lets a test run the steps of machines that are no Nodes.
     var wrapShell: @Sendable (any NodeShell) -> any NodeShell = { $0 }
     /// Lets a test add features to the cluster.
     var wrapControl: @Sendable (any ClusterMaintenanceAPI) -> any ClusterMaintenanceAPI = { $0 }
@@ -70,6 +73,22 @@ struct RunSimulation {
         outline.undoableSteps = outline.steps.mapValues { _ in [0, 1] }
     }
 
+    /// Adds a machine that is no Node before the first node, and a step that runs once after the last node.
+    mutating func addTasks() {
+        func job(_ name: String, _ steps: [PlaybookStep]) -> NodePlaybookSteps {
+            change { $0.hosts[name] = SimulatedWorld.SimulatedHost() }
+            let target = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
+            return NodePlaybookSteps(target: target, steps: steps, variables: [:])
+        }
+        machineJobs["etcd-1"] = job("etcd-1", steps)
+        onceJobs["add-ons"] = job("add-ons", [PlaybookStep(name: "add-ons", run: "upgrade")])
+        let machine = NonNodeControlPlaneMachine(name: "etcd-1", address: "etcd-1", role: .etcd)
+        outline.tasks = [
+            BetweenWavesTask(name: "etcd-1", point: .beforeFirstNode, machine: machine),
+            BetweenWavesTask(name: "add-ons", point: .afterLastNode),
+        ]
+    }
+
     /// Sets daily maintenance windows, in minutes of the day, and the expected maintenance time per node, in seconds.
     mutating func setWindows(
         daily minutes: Range<Int>...,
@@ -97,10 +116,11 @@ struct RunSimulation {
     ) throws -> RunFinalStatus? {
         let ports = CrashableBackend(self, dyingAt: crashPoint)
         let run = makeExecutor(ports, aborts: aborts, holder: holder, takesOver: takesOver, report: report)
-        let result = stage.run({ try await run.run() }) { now in
+        let result = stage.run({ try await runCheckingRules(run, on: ports.machine) }) { now in
             change { meddling(&$0, now) }
             return ports.pass(to: now)
         }
+        #expect(state.brokenRules == [])
         let outcome = try #require(result, "the run hangs: nothing is left to wait for")
         do { return try outcome.get() } catch is SimulatedCrash { return nil }
     }
@@ -150,7 +170,7 @@ struct RunSimulation {
             plan: "",
             steps: PlaybookStepsForNodeGroup.lists(of: outline.steps)
         )
-        let setup = RunExecutorConfiguration(
+        var setup = RunExecutorConfiguration(
             run: .first,
             spec: outline,
             jobs: outline.nodeJobs(steps, after: preparations).merging(machineJobs) { $1 },
@@ -161,6 +181,7 @@ struct RunSimulation {
             gates: gateSettings,
             unreachableNodes: unreachableNodes
         )
+        setup.onceJobs = Array(onceJobs.values)
         return RunExecutor(
             setup,
             control: wrapControl(ports),
@@ -169,7 +190,7 @@ struct RunSimulation {
             time: stage,
             validator: validator,
             store: storesStateInCluster ? ports : nil,
-            gates: gates,
+            gates: gates.map { ObservedGates(gates: $0, backend: ports) },
             quorum: quorum,
             probePods: probePods,
             report: report

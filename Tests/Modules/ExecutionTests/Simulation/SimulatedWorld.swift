@@ -8,6 +8,8 @@ import TestSupport
 struct SimulatedWorld {
     struct SimulatedHost {
         var boot = 1
+        /// True from a reboot until the node is Ready again.
+        var isBooting = false
         /// How often each step has taken effect, indexed by step name.
         var done: [String: Int] = [:]
         /// The largest fencing token that this host has seen.
@@ -27,6 +29,10 @@ struct SimulatedWorld {
         var serverAway: ClosedRange<Instant>?
         /// The period in which the shared run state cannot be written, because a webhook is down.
         var copyFails: ClosedRange<Instant>?
+        /// The time between reading and updating the Lease. Another update in that time causes a conflict.
+        var leaseLatency = Duration.zero
+        /// Until this time, a script of an earlier process runs on each machine.
+        var earlierScriptEnd: Instant?
     }
 
     var cluster: SimulatedCluster
@@ -49,6 +55,7 @@ struct SimulatedWorld {
     /// The apps whose evictions an admission webhook denies.
     private var guarded: Set<Int> = []
     var lease: (holder: String, renewed: Instant, duration: Duration)?
+    var leaseUpdates = 0
     /// The time at which the current holder acquired the Lease. The value increases with every new holder.
     var leaseTaken = Instant(milliseconds: 0)
     /// The journal on the disk of each machine that executes runs.
@@ -61,6 +68,13 @@ struct SimulatedWorld {
     var preparations: Set<String> = []
     /// The safety violations that were found when scripts started.
     var safetyViolations: [String] = []
+    /// The violations of the rules in `RunSimulation+Rules.swift`.
+    var brokenRules: [String] = []
+    var waveGates: Set<String> = []
+    /// For each machine that executes runs: the gates that it has found open since the last node or task came back.
+    var freshGates: [String: Set<String>] = [:]
+    /// When a process last recorded something other than a wait.
+    var lastProgress = Instant(milliseconds: 0)
     var stored: StoredRunState?
     /// The ID of the run ownership that the journal reports.
     var term: String?
@@ -169,6 +183,8 @@ enum ExternalEvent {
     case loosened(app: Int)
     case guarded(app: Int, Bool)
     case deleted(node: Int)
+    /// Deletes a node that a run has cordoned, unless it has an etcd member.
+    case deletedInMaintenance
     case cordonedByColleague(node: Int)
     /// Uncordons a node that a run has cordoned, and optionally cordons it again after this delay.
     case openedByColleague(cordonsAfter: Duration?)
@@ -187,7 +203,9 @@ extension SimulatedWorld {
     private mutating func apply(_ trouble: ExternalEvent) {
         switch trouble {
         case .lost(let node): cluster.takeMachineDown(node)
-        case .found(let node): cluster.bringMachineUp(node)
+        case .found(let node):
+            cluster.bringMachineUp(node)
+            hosts[cluster.input.cluster.nodes[node].name]?.isBooting = false
         case .tightened(let app): cluster.changeBudgetRule(app, to: .maxUnavailable(.count(0)))
         case .loosened(let app): cluster.changeBudgetRule(app, to: .maxUnavailable(.count(1)))
         case .guarded(let app, true): guarded.insert(app)
@@ -197,6 +215,9 @@ extension SimulatedWorld {
             cluster.delete(node)
             marks.remove(name)
             lost.insert(name)
+        case .deletedInMaintenance:
+            let out = nodes.values.filter { $0.cordonOwner != nil && !members.contains($0.name) }.map(\.name)
+            if let node = out.min().flatMap(cluster.input.node) { apply(.deleted(node: node)) }
         case .cordonedByColleague(let node):
             let name = cluster.input.cluster.nodes[node].name
             guard nodes[name]?.unschedulable == false else { return }

@@ -3,13 +3,14 @@ import Config
 import Execution
 import Rollout
 import Simulation
+import Support
 import Synchronization
 import TestSupport
 
 /// Simulates one run with two live machines, interfering users, and faults. Everything is derived from one seed.
 ///
 /// Machine a starts the run. Machine b may take it over while a is still alive. At that time, a is healthy, suspended,
-/// or cut off from the API server but not from the nodes.
+/// refused by the API server, or cut off from it but not from the nodes.
 final class SplitBrainSimulation: Sendable {
     let simulation: RunSimulation
     private let script: EventSchedule
@@ -38,23 +39,28 @@ final class SplitBrainSimulation: Sendable {
         voyage.stepDuration = .seconds(5 + random.below(15))
         let members = Set(voyage.waves.prefix(3).joined())
         voyage.quorum = FakeEtcdQuorum(names: members, shared: voyage.shared)
-        func moment() -> Duration { .seconds(random.below(240)) }
+        if random.chance(50) { voyage.addTasks() }
+        if random.chance(50) { voyage.outline.pace = .eager }
+        if random.chance(50) {
+            voyage.outline.gates.waves = ["storage"]
+            voyage.gateSettings = [HealthGateSettings(name: "storage", kind: .controlPlane, timeout: .seconds(300))]
+            voyage.gates = AlternatingGate(time: voyage.stage)
+        }
+        func moment() -> Duration { .seconds(random.below(600)) }
         var script = EventSchedule(pause: .seconds(60 + random.below(600)))
         voyage.change { state in
             state.members = members
             state.faults.nodesFail = true
             let begin = moment()
             let length = Duration.seconds(30 + random.below(300))
-            switch random.below(4) {
-            case 0:
-                state.links["a"] = ConnectionFaults(
-                    apiOutage: (RunSimulation.start + begin)...(RunSimulation.start + begin + length)
-                )
-            case 1:
-                state.links["a"] = ConnectionFaults(
-                    pause: (RunSimulation.start + begin)...(RunSimulation.start + begin + length)
-                )
+            let period = (RunSimulation.start + begin)...(RunSimulation.start + begin + length)
+            switch random.below(7) {
+            case 0: state.links["a"] = ConnectionFaults(apiOutage: period)
+            case 1: state.links["a"] = ConnectionFaults(pause: period)
             case 2: state.links["a"] = ConnectionFaults(refusals: random.below(2), lostAnswers: random.below(2))
+            case 3: state.links["a"] = ConnectionFaults(refusesAll: period)
+            case 4: state.links["a"] = ConnectionFaults(refusesLease: period)
+            case 5: state.schedule(.deletedInMaintenance, after: begin)
             default: break
             }
             if random.chance(60) { script.takeover = begin + .seconds(random.below(90)) }
@@ -119,11 +125,12 @@ final class SplitBrainSimulation: Sendable {
         interrupts: [Duration] = []
     ) async -> RunFinalStatus? {
         let ports = CrashableBackend(simulation, on: machine)
-        backends.withLock { $0.append(ports) }
+        // The backend of an ended process would take the watch events of its machine away from the new process.
+        backends.withLock { $0 = $0.filter { $0.machine != machine } + [ports] }
         let run = simulation.makeExecutor(ports, holder: machine, takesOver: takesOver)
         return await withTaskGroup(of: RunFinalStatus?.self) { group in
             group.addTask {
-                do { return try await run.run() } catch {
+                do { return try await self.simulation.runCheckingRules(run, on: machine) } catch {
                     self.errors.withLock { $0.append("\(machine): \(error)") }
                     return nil
                 }
@@ -156,4 +163,13 @@ private struct FakeEtcdQuorum: QuorumChecker {
     }
 
     func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String? { nil }
+}
+
+/// A gate that is closed for 20 seconds of each minute.
+private struct AlternatingGate: HealthGateChecker {
+    let time: any WallClock
+
+    func failureReason(of gate: HealthGateSettings, variables: [String: String], in cluster: Cluster?) -> String? {
+        time.now.milliseconds % 60_000 < 20_000 ? "the storage recovers" : nil
+    }
 }

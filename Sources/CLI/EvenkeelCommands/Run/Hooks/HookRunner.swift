@@ -122,6 +122,8 @@ struct HookRunner: Sendable {
         )
         message.node = event.node
         switch event {
+        case .waveFinished(let wave) where waves.hasFailedNode(inWave: wave):
+            (message.wave, message.text) = (wave, "wave \(wave): has ended with a failed node")
         case .waveAdmitted(let wave, _), .waveFinished(let wave): message.wave = wave
         case .halted(let reason, _), .nodeFailed(_, _, let reason): message.reason = reason
         default: break

@@ -42,7 +42,9 @@ struct RemainingTimeEstimator: Hashable, Sendable {
         }
         guard let estimate else { return nil }
         let share = expectedShareLeft(done: done) ?? Double(left) / Double(total)
-        let (low, high) = (Self.round(estimate.low * share), Self.round(estimate.high * share))
+        let waited = start?.latest.map { max(0, now.since($0.at).seconds) } ?? 0
+        guard waited <= estimate.high * share else { return nil }
+        let (low, high) = (Self.round(estimate.low * share - waited), Self.round(estimate.high * share - waited))
         return low == high ? "about \(low) left" : "\(low) to \(high) left"
     }
 

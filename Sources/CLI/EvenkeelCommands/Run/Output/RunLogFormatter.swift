@@ -11,6 +11,8 @@ struct RunLogFormatter {
     private let clock: ZonedTimeFormatter
     /// "trial" for a reversible upgrade (`--trial`), "rollback" for its rollback, and otherwise nil.
     private let trialLabel: String?
+    /// The run so far, and the nodes of each planned wave. Nil unless the formatter follows a run.
+    private var followed: (run: RunStateMachine, waves: [Int: Set<String>])?
 
     /// - Parameter isVerbose: true to also print each evicted pod and the output of each playbook step.
     init(
@@ -31,6 +33,13 @@ struct RunLogFormatter {
         /// For a run on many nodes with a live status table below the log.
         case nodesInTable
     }
+
+    /// Lets the lines say what has become of the nodes. Pass each event to ``record(_:)`` before it is formatted.
+    mutating func follow(_ plan: Plan) {
+        followed = (RunStateMachine(replaying: plan), Dictionary(plan.waves.map { ($0.number, Set($0.nodes)) }) { $1 })
+    }
+
+    mutating func record(_ entry: TimestampedRunEvent) { followed?.run.apply(entry.event, at: entry.at) }
 
     func lines(for update: RunProgressUpdate) -> [String] {
         switch update {
@@ -96,6 +105,7 @@ struct RunLogFormatter {
         case .stepRetried(let node, let step, let attempt, let attempts, let reason):
             "\(node): \(step): attempt \(attempt) of \(attempts) failed, and is retried: \(reason)"
         case .verified(let node): "\(node): verified"
+        case .uncordoned(let node) where !isMaintained(node): "\(node): uncordoned without its maintenance"
         case .uncordoned(let node): "\(node): uncordoned, back in service"
         case .retired(let node): "\(node): left service for good, and stays cordoned"
         case .deleted(let node): "\(node): left service for good, and its Node object is deleted"
@@ -105,7 +115,7 @@ struct RunLogFormatter {
         case .declaredPoweredOff(let node, let proof): "\(node): its machine is off, \(proof)"
         case .etcdMemberRemoved(let node, let member): "\(node): its member of etcd is removed: \(member)"
         case .evacuated(let node): "\(node): its pods are removed without its machine"
-        case .waveFinished(let wave): "wave \(wave): done, all workloads are healthy"
+        case .waveFinished(let wave): endText(ofWave: wave)
         case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.text): \(reason)"
         case .nodeNotReady(let node, let message, inMaintenance: true):
             "\(node): NotReady during its maintenance: \(message ?? "no reason is given")"
@@ -141,6 +151,34 @@ struct RunLogFormatter {
         }
     }
 
+    private func isMaintained(_ node: String) -> Bool {
+        followed?.run.nodes[node].map { [.returned, .recovered].contains($0.phase) } ?? true
+    }
+
+    /// A wave is called done only if it had the planned nodes, and none is left over. Otherwise the line counts nodes.
+    private func endText(ofWave number: Int) -> String {
+        let asPlanned = "wave \(number): done, all workloads are healthy"
+        guard let (run, planned) = followed, let wave = run.spec.waves.prefix(run.waveIndex).last else {
+            return asPlanned
+        }
+        func count(_ phase: NodePhase, in nodes: Set<String>) -> Int { nodes.count { run.nodes[$0]?.phase == phase } }
+        let own = Set(wave.nodes)
+        if planned[number] == own, count(.failed, in: own) + count(.skipped, in: own) == 0 { return asPlanned }
+        func nodes(of waves: some Sequence<Wave>) -> Set<String> {
+            Set(waves.filter { $0.version == wave.version }.flatMap(\.nodes))
+        }
+        let all = nodes(of: run.spec.waves)
+        let past = all.subtracting(nodes(of: run.spec.waves.dropFirst(run.waveIndex)))
+        let (failed, skipped) = (count(.failed, in: past), count(.skipped, in: past))
+        let done = past.count - failed - skipped
+        return switch (failed, skipped) {
+        case (0, 0): "\(done) of \(all.count) nodes are done, all workloads are healthy"
+        case (_, 0): "\(done) of \(all.count) nodes are done, \(failed) failed"
+        case (0, _): "\(done) of \(all.count) nodes are done, \(skipped) skipped"
+        default: "\(done) of \(all.count) nodes are done, \(failed) failed, \(skipped) skipped"
+        }
+    }
+
     private func line(for event: RunEvent, of task: BetweenWavesTask) -> String? {
         let subject = task.titleWithVersion
         return switch event {
@@ -160,6 +198,7 @@ struct RunLogFormatter {
         case .start: "before the campaign"
         case .wave(let number): "before wave \(number)"
         case .node(let node): "for \(node)"
+        case .task(let name): "for \u{201C}\(name)\u{201D}"
         case .end: "at the end"
         }
     }
@@ -197,8 +236,10 @@ struct RunLogFormatter {
         case .gate(let name, let reason, let deadline):
             let left = DurationFormatter.text(deadline.since(instant))
             return "gate \u{201C}\(name)\u{201D} is closed: \(reason); waits another \(left), then halts safely"
-        case .watchLost(let reason):
-            return "cannot reach the API: \(reason); no new node starts until it answers"
+        case .watchLost(let reason, let since):
+            let seconds = since.map { instant.since($0).components.seconds } ?? 0
+            let time = seconds > 0 ? " (for \(DurationFormatter.text(.seconds(seconds))))" : ""
+            return "cannot reach the API: \(reason)\(time); no new node starts until it answers"
         case .window(let reason): return reason
         case .run(let reason, let deadline): return "waits: \(reason)\(deadlineText(deadline, at: instant))"
         case .node(let node, let reason, _): return "\(node): waits: \(reason)"

@@ -15,7 +15,7 @@ actor RunProgressDisplay {
     }
 
     private let verbosity: Verbosity
-    private let formatter: RunLogFormatter
+    private var formatter: RunLogFormatter
     private let terminal: (@Sendable () -> TerminalSize?)?
     private let time: any WallClock
     private let write: @Sendable (String) -> Void
@@ -54,6 +54,12 @@ actor RunProgressDisplay {
             clock: clock,
             trialLabel: plan?.request.trialOrRollback
         )
+    }
+
+    /// - Parameter past: the events of the run's earlier processes.
+    func follow(_ plan: Plan, after past: [TimestampedRunEvent]) {
+        formatter.follow(plan)
+        for entry in past { formatter.record(entry) }
     }
 
     /// Queues an update from any task. `during(_:)` shows the updates in the order of the calls.
@@ -107,7 +113,9 @@ actor RunProgressDisplay {
 
     private func remember(_ update: RunProgressUpdate) {
         switch update {
-        case .event(let event, let instant): tracker.record(event, at: instant)
+        case .event(let event, let instant):
+            tracker.record(event, at: instant)
+            formatter.record(TimestampedRunEvent(at: instant, event: event))
         case .waiting(let wait, let instant): tracker.record(wait, formatter.line(for: wait, at: instant), at: instant)
         case .status(let status):
             tracker.record(status)

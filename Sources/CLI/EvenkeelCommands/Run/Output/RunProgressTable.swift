@@ -62,11 +62,12 @@ struct RunProgressTable: Hashable, Sendable {
         guard let commands else { return [] }
         var items = status.nodes.filter { $0.mayHang(at: now) }.map { node in
             let activity = node.runningStep?.text(at: now) ?? node.wait?.reason ?? ""
-            return UserActionItem.hanging(node.node, activity: activity, output: [], skip: commands.skip(node.node))
+            let command = commands.forSlowWork(on: node.node, maySkip: node.isRequired != true)
+            return UserActionItem.hanging(node.node, activity: activity, output: [], command: command)
         }
         if let running = status.task, let step = running.runningStep, step.mayHang(at: now) {
-            let skip = commands.skip(running.task.name)
-            items.append(.hanging(running.task.title, activity: step.text(at: now), output: [], skip: skip))
+            let command = commands.forSlowWork(on: running.task.name, maySkip: !running.task.upgradesAPIServer)
+            items.append(.hanging(running.task.title, activity: step.text(at: now), output: [], command: command))
         }
         return items
             + status.nodes.filter { $0.phase == .failed }.map { node -> UserActionItem in
@@ -109,7 +110,7 @@ struct RunProgressTable: Hashable, Sendable {
         let isLeaving = node.phase == .admitted || node.phase == .draining
         let time = node.since.map { DurationFormatter.text(.seconds(max(0, now.since($0).components.seconds))) }
         var wait = node.wait.map { "\($0.reason) (for \(Self.age($0.since, now)))" }
-        if let step = node.runningStep { wait = step.output.last }
+        if let step = node.runningStep { wait = step.headline }
         if node.phase == .skipped, node.isCordoned { wait = "stays cordoned" }
         return [node.node, state, isLeaving ? podsLeft(node) : "-", time ?? "-", wait ?? ""].map { TextTable.Cell($0) }
     }

@@ -1,4 +1,4 @@
-/// Builds the shell text that runs one playbook script on a node. The text is sent to the standard input of `sh -s`.
+/// Builds the shell text that runs one playbook script on a node. A ``ScriptMark`` encloses the text when it is sent.
 package enum RemoteScriptRenderer {
     /// The maximum size of a script or a variable. Linux refuses an argument or variable of 128 KiB or more
     /// (`MAX_ARG_STRLEN`). The limit here is lower, to leave a margin and room for the variable's name.
@@ -13,12 +13,14 @@ package enum RemoteScriptRenderer {
         case no
         /// The script runs with sudo, which must not ask for a password.
         case sudo
+        /// The script runs with sudo if that needs no password, and otherwise as the login user.
+        case sudoIfAllowed
         /// The script runs with sudo. The password is sent on standard input, never as an argument.
         case sudoWithPassword(String)
     }
 
     /// Returns the command that starts a shell on the node, with or without sudo. Send the `preamble` to its standard
-    /// input, then the text from `render`.
+    /// input, then the script. Each command is one line that every login shell understands, tcsh too.
     ///
     /// The preamble holds the sudo password, if any, and a marker line. The command discards all input up to the
     /// marker, so that an unused password is never run as a command.
@@ -26,6 +28,11 @@ package enum RemoteScriptRenderer {
         switch become {
         case .no: ("sh -s", "")
         case .sudo: ("sudo -n sh -s", "")
+        case .sudoIfAllowed:
+            (
+                #"sh -c '[ "$(id -u)" -ne 0 ] && sudo -n true </dev/null 2>/dev/null && exec sudo -n sh -s; exec sh -s'"#,
+                ""
+            )
         case .sudoWithPassword(let password):
             (
                 "sudo -S -p '' sh -c 'while IFS= read -r line; do"
@@ -46,14 +53,12 @@ package enum RemoteScriptRenderer {
     ///   - timeout: Enforced on the node only if it has a `timeout` command.
     ///   - lock: If another script holds it, nothing runs.
     ///   - fencingToken: Lets the node reject the script after another Evenkeel process has taken over the run.
-    ///   - isYesNoScript: If true, exit code 1 is reported as ``answerNoExitCode``.
     package static func render(
         _ script: String,
         environment: [String: String],
         timeout: Duration,
         lock: OneScriptPerNodeLock? = nil,
-        fencingToken: ScriptFencingToken? = nil,
-        isYesNoScript: Bool = false
+        fencingToken: ScriptFencingToken? = nil
     ) throws(PlaybookScriptError) -> String {
         var lines = ["{"]
         for (name, value) in environment.sorted(by: { $0.key < $1.key }) {
@@ -67,18 +72,8 @@ package enum RemoteScriptRenderer {
         let interpreter = ScriptInterpreter(of: script)
         let loading = interpreter.isShell ? loadFunctions(in: environment) : ""
         lines.append("set -- \(interpreter.command(running: loading + script))")
-        if isYesNoScript { lines.append(mapAnswerExitCode) }
         return (lines + timeoutLines(timeout) + launchLines(lock, fencingToken)).joined(separator: "\n") + "\n"
     }
-
-    /// The exit code that is reported when a yes/no script answers "no". It replaces 1, because sudo also exits with 1
-    /// when it refuses a command.
-    package static let answerNoExitCode = 81
-
-    /// Shell code that maps a script's exit code. 1 means "no", and becomes ``answerNoExitCode``. If the script itself
-    /// exits with that code, it becomes 2 (a failure).
-    private static let mapAnswerExitCode =
-        #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNoExitCode) ;; \#(answerNoExitCode)) exit 2 ;; esac; exit $code' sh "$@""#
 
     /// Returns the shell commands that load the functions which the playbook includes. The commands are put on the
     /// script's first line, so that the line numbers in error messages stay correct.
@@ -108,15 +103,14 @@ package enum RemoteScriptRenderer {
     /// processes would keep them open.
     private static func launchLines(_ lock: OneScriptPerNodeLock?, _ fencingToken: ScriptFencingToken?) -> [String] {
         let streams = "</dev/null 2>&1 3>&- 4>&- 9>&-"
-        let guarded =
-            lock == nil
-            ? ["\"$@\" \(streams)", "echo $? >&3"]
-            : OneScriptPerNodeLock.acquireLines + fencingTokenCheckLines(fencingToken) + rejectionLines + [
-                "\(OneScriptPerNodeLock.runRecordingPID) \(streams)", "_evenkeel_code=$?",
-            ]
-                + (fencingToken?.recordExitLines ?? []) + [
-                    OneScriptPerNodeLock.releaseLine, "echo $_evenkeel_code >&3", "fi",
-                ]
+        let reportExit = ["echo $_evenkeel_code >&3", ScriptMark.command(printing: .exit, "$_evenkeel_code")]
+        var guarded = ["\"$@\" \(streams)", "_evenkeel_code=$?"] + reportExit
+        if lock != nil {
+            guarded = OneScriptPerNodeLock.acquireLines + fencingTokenCheckLines(fencingToken) + rejectionLines
+            guarded += ["\(OneScriptPerNodeLock.runRecordingPID) \(streams)", "_evenkeel_code=$?"]
+            guarded += fencingToken?.recordExitLines ?? []
+            guarded += [OneScriptPerNodeLock.releaseLine] + reportExit + ["fi"]
+        }
         let relay = "{ cat >&4; cat >/dev/null; } 3>&- 2>/dev/null"
         return (lock?.findFileLines ?? []) + ["exec 4>&1", "_evenkeel_end=$( { {"] + guarded
             + ["} | \(relay); } 3>&1 )", "exit \"${_evenkeel_end:-137}\"", "}"]
@@ -148,7 +142,7 @@ package enum RemoteScriptRenderer {
     private static let rejectionLines =
         [#"[ -z "$_evenkeel_refusal" ] || { \#(OneScriptPerNodeLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
         + ScriptFencingToken.RejectionReason.allCases.map { rejection in
-            "\(rejection)) printf '%s\\n' '\(rejection.marker)' >&2; echo \(rejection.exitCode) >&3 ;;"
+            "\(rejection)) \(ScriptMark.command(printing: .refused, rejection.rawValue)); echo \(rejection.exitCode) >&3 ;;"
         } + ["esac", #"if [ -z "$_evenkeel_refusal" ]; then"#]
 
     /// Quotes a text as one literal shell word.

@@ -31,8 +31,7 @@ package struct ScriptFencingToken: Hashable, Sendable {
     /// The token for the step's undo script. After the undo, the step counts as not done.
     package var forUndo: ScriptFencingToken { ScriptFencingToken(token: token, stepID: stepID.map { "\($0)/undo" }) }
 
-    /// Why a node refused to run a script. Standard error carries this reason, because the script's own errors go to
-    /// standard output.
+    /// Why a node refused to run a script.
     package enum RejectionReason: String, CaseIterable, Sendable {
         /// Another script is running on the node.
         case busy
@@ -48,8 +47,6 @@ package struct ScriptFencingToken: Hashable, Sendable {
             case .ended: 77
             }
         }
-
-        package var marker: String { "\u{1}evenkeel: \(rawValue)" }
     }
 
     /// Shell lines that check the token. If the script must not run, they set `_evenkeel_refusal`. Otherwise they

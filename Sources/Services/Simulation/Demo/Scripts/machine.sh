@@ -122,6 +122,16 @@ is_harmless() {
     esac
 }
 
+# answer COMMAND...: runs the command in place of Evenkeel's script, whose first line, with its mark, is in $first.
+answer() {
+    mark=${first#*_evenkeel_mark=}
+    echo "${mark%%;*} begin -"
+    code=0
+    ("$@") || code=$?
+    echo "${mark%%;*} end $code"
+    exit "$code"
+}
+
 session() {
     command=${SSH_ORIGINAL_COMMAND:-sh}
     run=run_isolated
@@ -131,7 +141,7 @@ session() {
         exit 255
     fi
     case $command in
-    "sh -s" | *"exec sudo -n sh -s; fi")
+    "sh -s" | *"exec sudo -n sh -s; exec sh -s'")
         IFS= read -r first || :
         # An upload sends a line, and waits for the answer before it sends the next.
         case $run:$first in
@@ -141,17 +151,21 @@ session() {
             ;;
         *"umask go-w; printf"*) refuse ;;
         esac
-        text=$(printf '%s\n' "$first" && cat)
+        text=$(cat)
         case $text in
-        *"find_local_etcd || { status="*) answer_as_etcd && exit ;;
+        *"find_local_etcd || { status="*) answer answer_as_etcd ;;
+        true?") </dev/null; "*) answer : ;;
         # A practice machine has no kubelet, and this computer's is not its business.
-        *"show \"\${config:-/var/lib/kubelet/config.yaml}\""*) exit ;;
+        *"show \"\${config:-/var/lib/kubelet/config.yaml}\""*) answer : ;;
         esac
         [ "$run" = run_isolated ] || is_harmless "$text" || refuse
-        printf '%s\n' "$text" | with_faults | "$run" "sh -s"
+        printf '%s\n' "$first" "$text" | with_faults | "$run" "sh -s"
         ;;
     true) ;;
-    "sh -c 'cat "*"/boot_id"*"/etc/machine-id"*) cat "$identity/boot_id" "$identity/machine-id" ;;
+    "sh -s '"*"/boot_id' '/etc/machine-id'")
+        first=$(cat)
+        answer cat "$identity/boot_id" "$identity/machine-id"
+        ;;
     *)
         [ "$run" = run_isolated ] || refuse
         [ "$command" != internal-sftp ] || command=practice-sftp

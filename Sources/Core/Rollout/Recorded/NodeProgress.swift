@@ -1,10 +1,20 @@
 package import ClusterModel
 
-/// The progress of one node in a run.
+/// The recorded facts about one node in a run. Its phase follows from them, and is never stored.
 package struct NodeProgress: Hashable, Sendable {
     package static let notStarted = NodeProgress()
 
-    package var phase: NodePhase = .pending
+    /// The number of playbook steps that the node must get.
+    var stepCount = 0
+    /// True if the node's drain was found safe, so that it may be cordoned.
+    var isAdmitted = false
+    var isDrained = false
+    /// True if the node has passed the checks after its last step.
+    var isVerified = false
+    /// True if the node's maintenance is over: it is uncordoned, or has left service for good.
+    var hasReturned = false
+    /// True if the workloads that had pods on the node are as healthy as before.
+    var hasRecovered = false
     /// True if the run has cordoned the node and has not uncordoned it.
     package var isCordoned = false
     /// True if a cordon was requested, and its outcome is unknown.
@@ -28,8 +38,8 @@ package struct NodeProgress: Hashable, Sendable {
     package internal(set) var machineID: String?
     /// Only reboots that a playbook step caused are recorded.
     var lastReboot: LastReboot?
-    /// When the last playbook step or undo script ended, with the kubelet's heartbeat at that time.
-    var lastStepEnd: StepEndTime?
+    /// When the last playbook step or undo script ended.
+    var lastStepEnd: Instant?
     package internal(set) var podStartCheck = PodStartCheckState.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
@@ -66,19 +76,10 @@ package struct NodeProgress: Hashable, Sendable {
     struct LastReboot: Hashable, Sendable {
         var bootID: String
         var at: Instant
-        /// The kubelet's last heartbeat time, read right after the reboot. Nil if the Node object was not visible then.
-        var heartbeat: Instant?
         /// When Evenkeel sent the reboot command. Nil if a script rebooted the node.
         ///
         /// A later step that changes the node resets this to nil. The reboot has not tested that change.
         var requestedAt: Instant?
-    }
-
-    struct StepEndTime: Hashable, Sendable {
-        var at: Instant
-        /// The kubelet's last heartbeat time in the Node object, read when the step ended. Nil if the watch of the
-        /// cluster was interrupted then.
-        var heartbeat: Instant?
     }
 
     /// The state of the check that the node can still start pods after its last playbook step.
@@ -92,6 +93,7 @@ package struct NodeProgress: Hashable, Sendable {
     }
 
     package struct Failure: Hashable, Sendable {
+        /// Describes the failure. It does not decide where a resumed node continues.
         package var phase: NodePhase
         package var reason: String
     }
@@ -132,10 +134,28 @@ package struct NodeProgress: Hashable, Sendable {
         phase == .inMaintenance && stepsDone == 0 && changedSteps.isEmpty && rebootedFrom == nil
     }
 
-    mutating func enter(_ phase: NodePhase, at instant: Instant) {
-        self.phase = phase
-        phaseStartedAt = instant
+    package var phase: NodePhase {
+        if failure != nil { return .failed }
+        return skipCode == nil ? reachedPhase : .skipped
     }
+
+    /// How far the node's maintenance has come. A failed node continues here.
+    var reachedPhase: NodePhase {
+        if hasReturned { return hasRecovered ? .recovered : .returned }
+        if isVerified { return .returning }
+        if isDrained { return stepsDone < max(1, stepCount) ? .inMaintenance : .verifying }
+        if isCordoned { return .draining }
+        return isAdmitted ? .admitted : .pending
+    }
+
+    /// True if the node is drained, and has finished all its steps.
+    var isMaintained: Bool { isDrained && !stepBegan && stepsDone >= stepCount }
+
+    /// The indices of the steps that have changed the node. Includes an unfinished step, which might have changed it.
+    var stepsToUndo: [Int] { stepBegan ? changedSteps + [stepsDone] : changedSteps }
+
+    /// Forgets all progress.
+    mutating func reset() { self = NodeProgress(stepCount: stepCount) }
 
     /// Applies an event that affects only this node.
     mutating func apply(_ event: RunEvent, at instant: Instant) {
@@ -159,15 +179,50 @@ package struct NodeProgress: Hashable, Sendable {
         case .rebooting(_, _, let bootID): (rebootedFrom, rebootRequestedAt) = (bootID, instant)
         case .podStarted: podStartCheck = .proven
         case .probeUnavailable: podStartCheck = .awaitsFirstPod
-        case .verified:
-            hasFailedVerification = false
-            enter(.returning, at: instant)
+        case .cordoned:
+            // A node that is already in maintenance is drained again, because it might have received pods.
+            if phase == .inMaintenance { isDrained = false }
+            (isCordoned, mayBeCordoned) = (true, false)
+        case .drained, .evacuated: isDrained = true
+        case .stepFinished(_, let step, let report): finish(step, report, at: instant)
+        case .undoing(_, let step): beginUndo(of: step)
+        case .undone(_, let step, let report):
+            beginUndo(of: step)
+            stepBegan = report.outcome == .failed
+            endStep(hasChangedNode: true, at: instant)
+        case .verified: (isVerified, hasFailedVerification) = (true, false)
         case .foundUncordoned: externalUncordons += 1
-        case .recovered: if phase == .returned { enter(.recovered, at: instant) }
+        case .recovered: if phase == .returned { hasRecovered = true }
         case .metadataCopied: isMetadataCopied = true
         case .declaredPoweredOff: isPoweredOff = true
-        case .retired, .deleted: enter(.returned, at: instant)
+        case .retired, .deleted: hasReturned = true
         default: break
         }
+    }
+
+    private mutating func finish(_ step: Int, _ report: PlaybookStepResult, at instant: Instant) {
+        endStep(hasChangedNode: report.outcome != .alreadyDone, at: instant)
+        isStepUndone = report.isUndone == true
+        stepBegan = report.outcome == .failed && !isStepUndone
+        if !stepBegan { rebootedFrom = nil }
+        machineID = report.machineID ?? machineID
+        if let id = report.bootID {
+            (lastReboot, rebootRequestedAt) = (LastReboot(bootID: id, at: instant, requestedAt: rebootRequestedAt), nil)
+        }
+        if report.outcome == .failed { return }
+        if report.outcome == .done { changedSteps.append(step) }
+        stepsDone = step + 1
+    }
+
+    private mutating func endStep(hasChangedNode: Bool, at instant: Instant) {
+        (lastStepEnd, podStartCheck) = (instant, .probeIsDue)
+        if hasChangedNode { lastReboot?.requestedAt = nil }
+    }
+
+    /// Marks the step as half done while its undo script runs. This makes a crash safe: `resume` runs the step again,
+    /// and `abort` runs the undo script again.
+    private mutating func beginUndo(of step: Int) {
+        changedSteps.removeAll { $0 == step }
+        (stepsDone, stepBegan, rebootedFrom, isVerified) = (step, true, nil, false)
     }
 }

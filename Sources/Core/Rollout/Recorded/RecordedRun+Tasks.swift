@@ -3,17 +3,7 @@ package import Planning
 
 /// A task is work between waves: a run-once playbook step, or maintenance of a machine without a Node object. Tasks run
 /// one at a time, while no node is in maintenance.
-extension RunStateMachine {
-    /// The task that is running now.
-    package var runningTask: BetweenWavesTask? {
-        for case .runTask(let task) in inFlight.globalEffects { return task }
-        return nil
-    }
-
-    package func runningTask(named name: String) -> BetweenWavesTask? {
-        runningTask.flatMap { $0.name == name ? $0 : nil }
-    }
-
+extension RecordedRun {
     /// The tasks that are neither finished nor skipped, in their order.
     package var remainingTasks: [BetweenWavesTask] { spec.tasks.filter { !progress(of: $0).hasEnded } }
 
@@ -27,7 +17,7 @@ extension RunStateMachine {
     }
 
     /// The task that is due before the current wave. Nil once that wave has begun.
-    private var nextTask: BetweenWavesTask? {
+    var nextTask: BetweenWavesTask? {
         if spec.tasks.isEmpty { return nil }
         // A node that failed in an earlier version might still be cordoned. That does not begin its next wave.
         if var wave = currentWave {
@@ -37,31 +27,8 @@ extension RunStateMachine {
         return dueTask(before: spec.waves.dropFirst(waveIndex))
     }
 
-    /// Returns the actions for work between waves, such as a `once` step. Nil if no such work is due.
-    mutating func taskEffects() -> [RunEffect]? {
-        if runningTask != nil { return [] }
-        guard let task = nextTask else { return nil }
-        if cluster == nil { return [] }
-        let progress = progress(of: task)
-        if let user = progress.skippedBy {
-            return [.record(.taskSkipped(task: task, reason: NodeSkipReason.requested(by: user).text))]
-        }
-        // Continue interrupted work at once, because it might be half done. Also retry a failed machine at once,
-        // because it might be out of service.
-        if progress.startedAt != nil, task.machine != nil || !progress.hasFailed { return [.runTask(task: task)] }
-        if let node = unfinishedNodes(before: task).first {
-            return [.record(.halted(reason: "\(task.title) cannot start, because \(node) is not done"))]
-        }
-        let duration = task.machine == nil ? Self.expectedOnceStepDuration : spec.expected.maintenance
-        return awaitWindow(for: task.title, nodes: [], duration: duration) ?? awaitGatesAtStart()
-            ?? [.runTask(task: task)]
-    }
-
-    /// A step that runs once starts only if its maintenance window stays open for this time.
-    private static let expectedOnceStepDuration: Duration = .seconds(60)
-
     /// Returns the failed or skipped nodes that keep the task from starting. A cordoned node always does.
-    private func unfinishedNodes(before task: BetweenWavesTask) -> [String] {
+    func unfinishedNodes(before task: BetweenWavesTask) -> [String] {
         var required = task.point == .afterControlPlane ? spec.controlPlaneNodes : []
         // A kubelet that has missed a version could be too old for the new API server.
         if task.upgradesAPIServer { required.formUnion(spec.waves.prefix(waveIndex).flatMap(\.nodes)) }
@@ -83,7 +50,7 @@ extension RunStateMachine {
     mutating func applyToTask(_ event: RunEvent, at instant: Instant) {
         guard let task = event.task else { return }
         taskProgress[task, default: BetweenWavesTaskProgress()].apply(event, at: instant)
-        (pauseReason, waitingSince) = (nil, nil)
+        pauseReason = nil
         if case .taskFailed(_, let reason) = event { stopReason = stopReason ?? "\(task.title): \(reason)" }
     }
 

@@ -13,7 +13,7 @@ package struct VersionStepProgress: Hashable, Sendable, Codable {
     package var nodesTotal: Int
 }
 
-extension RunStateMachine {
+extension RecordedRun {
     /// For each node: its first wave after the current one. Most nodes are in several waves of an upgrade through
     /// several minor versions.
     package var laterWaves: [String: Wave] {

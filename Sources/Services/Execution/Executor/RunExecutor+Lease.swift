@@ -1,48 +1,26 @@
-package import BackendAPI
-package import ClusterModel
+import BackendAPI
+import ClusterModel
 import Rollout
 import Support
 
-/// The background tasks of a run: watching the cluster, and renewing Evenkeel's Lease (its lock on the cluster).
+/// What a run knows about Evenkeel's Lease, its lock on the cluster.
+struct RunLease {
+    enum State {
+        case held, releasing, released
+    }
+
+    fileprivate(set) var state = State.held
+    /// When the API last confirmed that this run holds the Lease.
+    var confirmedAt = Instant(milliseconds: 0)
+    /// A number that grows with each new Lease holder, so that nodes can reject an earlier holder's scripts. Nil if the
+    /// orchestrator provides none.
+    var fencingToken: Int64?
+    /// The callers that wait for the present renewal. Nil while no renewal is in progress.
+    fileprivate var waiters: [AsyncThrowingStream<Void, any Error>.Continuation]?
+}
+
+/// The one owner of the run's Lease.
 extension RunExecutor {
-    /// Passes every event of the run's watch to `handler` too, so that no second watch is needed.
-    package func forwardClusterEvents(to handler: @escaping @Sendable (ClusterWatchEvent, Instant) -> Void) {
-        clusterEventHandler = handler
-    }
-
-    func watchCluster() async throws {
-        do {
-            for try await observation in control.observe(asking: livenessCheck, time: time) {
-                clusterEventHandler?(observation, time.now)
-                switch observation {
-                case .snapshot(let cluster):
-                    try await recordSamples(healthSampler.samples(of: cluster, at: time.now))
-                    enqueue(.snapshot(cluster))
-                case .change(let change):
-                    try await recordSamples(healthSampler.samples(after: [change], at: time.now))
-                    enqueue(.changed(change))
-                case .relisted(let changes):
-                    try await recordSamples(healthSampler.samples(after: changes, at: time.now))
-                    for change in changes { enqueue(.changed(change)) }
-                case .interrupted(let reason, let since):
-                    let since = since ?? time.now
-                    try await recordSamples(healthSampler.beginGap(at: since))
-                    enqueue(.watchLost(reason: reason, since: since))
-                case .upToDate(let requestedAt):
-                    if watchFreshness.recordResponse(sentAt: requestedAt, receivedAt: time.now) { enqueue(.upToDate) }
-                }
-            }
-        } catch is CancellationError {
-            throw CancellationError()
-        } catch {
-            enqueue(.failed(error))
-        }
-    }
-
-    private func recordSamples(_ samples: [RunHealthSample]) async throws {
-        if !samples.isEmpty { try await journal.recordSamples(samples, run: setup.run.id) }
-    }
-
     func takeLease() async throws {
         // Wait a little longer than the Lease duration, because the Lease of a crashed Evenkeel process becomes free
         // only when it expires.
@@ -60,8 +38,8 @@ extension RunExecutor {
     /// Reads the fencing token: the time when this process acquired the Lease. Nodes use it to reject scripts from
     /// earlier Lease holders.
     private func readFencingToken() async {
-        leaseConfirmedAt = time.now
-        fencingToken = await tryOrLog { try await control.leaseAcquireTime() }?.milliseconds
+        lease.confirmedAt = time.now
+        lease.fencingToken = await tryOrLog { try await control.leaseAcquireTime() }?.milliseconds
     }
 
     /// True if the run holds Evenkeel's Lease (its lock on the cluster), or needs none now.
@@ -69,7 +47,7 @@ extension RunExecutor {
     /// A run releases the Lease while it waits for a maintenance window, so that other runs can work. This method then
     /// tries to take it back.
     func hasLease() async throws -> Bool {
-        switch lease {
+        switch lease.state {
         case .held: return true
         case .releasing: return false
         case .released:
@@ -86,7 +64,7 @@ extension RunExecutor {
             reportWait(.leaseHeld(by: holder))
             return false
         }
-        lease = .held
+        lease.state = .held
         await readFencingToken()
         try await openStore(try await journal.events(of: setup.run.id))
         return true
@@ -99,20 +77,18 @@ extension RunExecutor {
         var unreachableSince: Instant?
         while true {
             try await time.sleep(until: time.now + setup.leaseDuration / 3)
-            if lease == .held, stateMachine.isIdle(at: time.now, for: setup.leaseDuration * 4),
+            if lease.state == .held, stateMachine.isIdle(at: time.now, for: setup.leaseDuration * 4),
                 await tryOrLog({ try await control.returningNodes() })?.isEmpty == true
             {
-                lease = .releasing
+                lease.state = .releasing
                 // Ignore errors: if the Lease cannot be released, it expires by itself.
                 await tryOrLog { try await control.releaseLease(holder: setup.holder) }
-                lease = .released
+                lease.state = .released
             }
-            if lease != .held { continue }
+            if lease.state != .held { continue }
             do {
-                let requestedAt = time.now
-                let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
-                if case .heldBy(let holder, _) = outcome { enqueue(.failed(FatalRunError.leaseLost(to: holder))) }
-                (unreachableSince, leaseConfirmedAt) = (nil, max(leaseConfirmedAt, requestedAt))
+                try await renewLease()
+                unreachableSince = nil
             } catch is CancellationError {
                 throw CancellationError()
             } catch ClusterAPIError.unreachable(let reason) {
@@ -126,6 +102,30 @@ extension RunExecutor {
             } catch {
                 enqueue(.failed(error))
             }
+        }
+    }
+
+    /// Renews the Lease. All callers share one request, because parallel updates of one object conflict.
+    ///
+    /// - Throws: `FatalRunError.leaseLost` or `ClusterAPIError`.
+    func renewLease() async throws {
+        while lease.waiters != nil {
+            let (answer, waiter) = AsyncThrowingStream<Void, any Error>.makeStream()
+            lease.waiters?.append(waiter)
+            for try await _ in answer { return }
+            try Task.checkCancellation()
+        }
+        lease.waiters = []
+        let requestedAt = time.now
+        do {
+            let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
+            if case .heldBy(let holder, _) = outcome { throw FatalRunError.leaseLost(to: holder) }
+            lease.confirmedAt = requestedAt
+            for waiter in lease.waiters.take() ?? [] { waiter.yield() }
+        } catch {
+            // If only this caller was cancelled, the next one sends a new request.
+            for waiter in lease.waiters.take() ?? [] { waiter.finish(throwing: Task.isCancelled ? nil : error) }
+            throw error
         }
     }
 }

@@ -1,0 +1,202 @@
+import ClusterModel
+
+/// The executor halts the run if the API stays away.
+struct WaitForWatch: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard run.cluster == nil else { return nil }
+        return node.wave.mode == .stopSoon ? .idle : .wait(node.wait(for: "the cluster cannot be seen"))
+    }
+}
+
+struct SkipDeletedNode: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard run.cluster?.node(node.name) == nil, !node.progress.isPoweredOff else { return nil }
+        return run.hasEffectInFlight(node.name) ? .idle : .record(.skipped(node: node.name, because: .gone))
+    }
+}
+
+/// The evicted pods might need the node's labels and taints in order to run on the node that replaces it.
+struct CopyNodeMetadata: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard let replacement = run.spec.replacementNode, !node.progress.isMetadataCopied else { return nil }
+        let copy = RunEffect.copyNodeMetadata(node: node.name, replacementNode: replacement)
+        return .wait(run.drainWait(of: node, for: "\(replacement) has to get its labels first"), doing: [copy])
+    }
+}
+
+struct CordonNode: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard let cluster = run.cluster else { return nil }
+        let effects =
+            node.progress.isCordoned
+            ? run.cordonAgain(node.name, node.progress, cluster)
+            : (run.spec.returnsNodes ? recordReadiness(of: node, cluster) : []) + [.cordon(node: node.name)]
+        return effects.map { .wait(run.drainWait(of: node, for: "its cordon"), doing: $0) }
+    }
+
+    private func recordReadiness(of node: NodeInWave, _ cluster: WatchedClusterCache) -> [RunEffect] {
+        guard node.progress.readiness == nil, let liveNode = cluster.node(node.name) else { return [] }
+        let readiness = NodeReadiness(of: liveNode, in: cluster)
+        return readiness.isEmpty ? [] : [.record(.readinessRecorded(node: node.name, readiness: readiness))]
+    }
+}
+
+/// All nodes of a wave are cordoned before the first eviction, so that no pod moves to a node that is about to drain. A
+/// half-maintained node does not wait, because the others might wait for its return.
+struct WaitForCordonsOfWave: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard let other = node.wave.uncordonedNode, node.progress.isUntouched else { return nil }
+        return .wait(run.drainWait(of: node, for: "\(other) has to be cordoned first"))
+    }
+}
+
+struct EvacuateDeadNode: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard let cluster = run.cluster, run.isDead(node.name, node.progress, cluster) else { return nil }
+        let wait = run.drainWait(of: node, for: "its last pods", onTimeout: node.remainingPodsText)
+        return .wait(wait, doing: [.evacuate(node: node.name)])
+    }
+}
+
+struct RecordGonePods: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        if node.progress.leaving.isEmpty { return nil }
+        // A Job's finalizer can keep an evicted pod for minutes after its containers have ended. Treat such a pod as
+        // gone, unless it has a PersistentVolumeClaim. See https://github.com/kubernetes/kubernetes/issues/139428
+        let present = Set(node.pods.filter { !($0.isBatch && $0.isFinished && $0.claims.isEmpty) }.map(\.uid))
+        let gone = node.progress.leaving.filter { !present.contains($0.key) }.sorted { $0.value < $1.value }
+        if gone.isEmpty { return nil }
+        return Decision(effects: gone.map { .record(.podGone(node: node.name, pod: $0.value, uid: $0.key)) })
+    }
+}
+
+/// The pods can then move to the first node, and need not move again.
+struct KeepPodsForFirstNode: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard !node.isEmpty, run.session.nodesKeepingPods.contains(node.name) else { return nil }
+        var wait = run.waitForFirstNode ?? node.wait(for: "the first node has to take pods again")
+        wait.recheckAt = [run.firstDrainDeadline ?? run.cluster.flatMap(run.reopeningDeadline)].compactMap(\.self)
+        return .wait(wait)
+    }
+}
+
+struct PauseEvictions: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        node.isEmpty ? nil : node.wave.evictionPause.map { .wait($0) }
+    }
+}
+
+/// A server that is not evicted goes down with the node, so its users on other nodes must leave first.
+struct WaitForUsersOfStayingPods: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard let reason = run.sharedServiceWaitText(on: node.name, node.progress, &node.wave.serverPods) else {
+            return nil
+        }
+        var wait = run.drainWait(of: node, for: reason)
+        wait.recheckAt = run.sharedServiceDeadlines(node.progress)
+        return .wait(wait)
+    }
+}
+
+/// Pods that tolerate the cordon go down with the node. Their disruption budgets and the policy for Jobs must allow
+/// that.
+struct WaitForBudgetsOfStayingPods: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        let pods = node.pods.filter(run.staysWithNode)
+        guard let first = pods.first, let cluster = run.cluster else { return nil }
+        // Reserve evictions for all pods of the node, or for none. A partial reservation would not help this node, and
+        // would block other nodes.
+        var tracker = node.wave.budgetTracker ?? run.makeBudgetTracker(cluster)
+        let mayAllGoDown = pods.allSatisfy { pod in
+            switch tracker.reserveEviction(of: pod) {
+            case .mayBeEvicted, .mayBeDeleted: !run.isAwaitedJob(pod, node.progress)
+            case .mayAskOperator, .mustWaitForOtherPod, .mustStay: false
+            }
+        }
+        if mayAllGoDown {
+            node.wave.budgetTracker = tracker
+            return nil
+        }
+        var wait = run.drainWait(
+            of: node,
+            for: "\(first.id) has come back, and is not yet free to be down with the node"
+        )
+        wait.recheckAt = [run.jobDeadline(for: node.progress)].compactMap(\.self)
+        return .wait(wait)
+    }
+}
+
+/// Only a node that leaves for good waits for the successors of its pods. Otherwise they might need the node's room.
+struct WaitForSuccessors: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard !run.spec.returnsNodes, let cluster = run.cluster,
+            let missing = run.shortfall(in: cluster, nodesAreOut: true)
+        else { return nil }
+        let (reason, limit) = (run.text(missing), DurationFormatter.text(run.spec.timeouts.drain))
+        let deadline = node.failure(at: run.drainDeadline(node.progress), "drained, but after \(limit) \(reason)")
+        return .wait(Wait(reason, since: node.progress.phaseStartedAt, deadline: deadline))
+    }
+}
+
+struct WaitForVolumes: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard let liveNode = run.cluster?.node(node.name), liveNode.ready, liveNode.attachedVolumes > 0,
+            node.pods.allSatisfy(\.claims.isEmpty)
+        else { return nil }
+        let (count, limit) = (liveNode.attachedVolumes, DurationFormatter.text(run.spec.timeouts.drain))
+        var wait = node.wait(for: "\(count.counted("volume")) to be detached")
+        wait.deadline = node.failure(
+            at: run.drainDeadline(node.progress),
+            "drained, but \(count) of its volumes are still attached after \(limit)"
+        )
+        return .wait(wait)
+    }
+}
+
+struct RecordDrain: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        .record(.drained(node: node.name))
+    }
+}
+
+extension RunStateMachine {
+    /// Returns a wait that fails the node when its drain times out, or when an evicted pod takes too long to end.
+    ///
+    /// - Parameter onTimeout: the cause that the failure names in place of `reason`.
+    func drainWait(of node: NodeInWave, for reason: String, onTimeout: String? = nil) -> Wait {
+        let (limit, end) = (spec.timeouts.drain, drainDeadline(node.progress))
+        var wait = node.wait(for: reason)
+        wait.deadline = node.failure(at: end, "not drained in \(DurationFormatter.text(limit)): \(onTimeout ?? reason)")
+        guard let podLimit = spec.timeouts.pod, let (pod, since) = node.firstLeavingPod else { return wait }
+        let podEnd = session.watchGaps.deadline(for: podLimit, since: since)
+        if podEnd < end {
+            wait.deadline = node.failure(
+                at: podEnd,
+                "\(pod) is still there \(DurationFormatter.text(podLimit)) after it was told to go"
+            )
+        }
+        return wait
+    }
+
+    /// If the drain may wait for Jobs to finish, that time is added to its timeout.
+    fileprivate func drainDeadline(_ progress: NodeProgress) -> Instant {
+        session.watchGaps.deadline(
+            for: spec.timeouts.drain,
+            since: jobDeadline(for: progress) ?? progress.phaseStartedAt
+        )
+    }
+}
+
+extension NodeInWave {
+    /// The evicted pod that has been ending for the longest time.
+    var firstLeavingPod: (pod: PodID, since: Instant)? {
+        progress.leaving.compactMap { uid, pod in progress.leavingSince[uid].map { (pod: pod, since: $0) } }
+            .min { ($0.since, $0.pod) < ($1.since, $1.pod) }
+    }
+
+    var remainingPodsText: String? {
+        guard let pod = podsToLeave.first?.id else { return nil }
+        return podsToLeave.count == 1
+            ? "\(pod) is still there" : "\(podsToLeave.count) pods are still there, \(pod) among them"
+    }
+}

@@ -1,0 +1,129 @@
+import ClusterModel
+import Planning
+
+/// Evicts the pods that may leave now, and names what keeps the others.
+struct EvictPods: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard !node.isEmpty, let cluster = run.cluster else { return nil }
+        let progress = node.progress
+        let running = node.podsToLeave.filter { !$0.terminating }
+        let free = run.podsFreeOfSharedServices(running, progress, cluster, &node.wave.serverPods)
+        let movable = free.filter { run.siblingWithoutImage(of: $0, cluster) == nil }
+        let (effects, limit) = evictions(of: movable, on: node, in: run, cluster)
+        let service = free.isEmpty ? run.sharedServiceWaitText(on: node.name, progress, &node.wave.serverPods) : nil
+        let request = oldestRequest(on: node)
+        let reason = request?.reason ?? service ?? limit ?? node.podsToLeave.first.map { "\($0.id) is ending" }
+        var wait = run.drainWait(of: node, for: reason ?? "its last pods", onTimeout: service ?? node.remainingPodsText)
+        wait.since = request?.since ?? wait.since
+        if let pull = run.waitForFailedPull(on: node, cluster) {
+            (wait.reason, wait.since) = (pull.reason, pull.since)
+            wait.deadline = [wait.deadline, pull.deadline].compactMap(\.self).min { $0.at < $1.at }
+        }
+        wait.recheckAt = progress.retryAt.values + run.sharedServiceDeadlines(progress)
+        if let end = run.jobDeadline(for: progress) { wait.recheckAt.append(end) }
+        if run.hasUnprovenNodesInService {
+            wait.recheckAt += [endOfWaitForOtherPods(on: node, in: run)] + (node.wave.firstPodWait?.recheckAt ?? [])
+        }
+        return .wait(wait, doing: effects)
+    }
+
+    /// Describes the oldest eviction that the API server has accepted, or else the oldest that it has refused.
+    private func oldestRequest(on node: NodeInWave) -> (reason: String, since: Instant)? {
+        if let (pod, since) = node.firstLeavingPod { return ("\(pod) is ending", since) }
+        let refused = node.podsToLeave.compactMap { pod in
+            node.progress.refusedSince[pod.uid].map { (pod: pod, since: $0) }
+        }
+        return refused.min { $0.since < $1.since }.map { pod, since in
+            ("\(pod.id): \(node.progress.refusalMessages[pod.uid] ?? "its eviction is refused")", since)
+        }
+    }
+
+    /// - Returns: the requests to send, and what the next of the pods waits for.
+    private func evictions(
+        of pods: [Pod],
+        on node: NodeInWave,
+        in run: RunStateMachine,
+        _ cluster: WatchedClusterCache
+    ) -> (effects: [RunEffect], reason: String?) {
+        let (progress, wave) = (node.progress, node.wave)
+        let due = pods.filter { pod in
+            if let retryAt = progress.retryAt[pod.uid], retryAt > run.now { return false }
+            return progress.leaving[pod.uid] == nil && !run.isAwaitedJob(pod, progress)
+        }.sorted { EvictionSortKey($0) < EvictionSortKey($1) }
+        guard let first = due.first else { return ([], jobText(among: pods, progress, in: run)) }
+        var tracker = wave.budgetTracker.take() ?? run.makeBudgetTracker(cluster)
+        defer { wave.budgetTracker = tracker }
+        let keepsLastPods = mustKeepLastReplicas(among: pods, on: node, in: run, cluster)
+        func isKept(_ pod: Pod) -> Bool { keepsLastPods && wave.lastReplicaGuard?.isLast(pod) == true }
+        let answers = due.map { pod in
+            let permission = isKept(pod) ? .mustStay : tracker.reserveEviction(of: pod)
+            if permission == .mayBeEvicted { wave.lastReplicaGuard?.count(evictionOf: pod) }
+            return (pod: pod, permission: permission)
+        }
+        let allowed = answers.filter { $0.permission == .mayBeEvicted }.map(\.pod)
+        if !allowed.isEmpty { return takeEvictionSlots(for: allowed, on: node, in: run) }
+        let reason =
+            isKept(first)
+            ? wave.firstPodWait?.reason ?? "\(first.id) stays until a pod has started on a maintained node"
+            : budgetText(of: first, cluster)
+        guard progress.leaving.isEmpty, run.session.inFlight.effects(on: node.name).isEmpty else { return ([], reason) }
+        // Continue only if PDBs block every pod, even the pods that were skipped above. The check reserves evictions in
+        // the tracker, so run it on a copy.
+        var others = tracker
+        let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.reserveEviction(of: $0) }
+        guard (answers.map(\.permission) + rest).allSatisfy(\.isBlocked) else { return ([], reason) }
+        return (answers.compactMap { run.effectForBlockedPod(for: $0, $1, on: node.name, progress) }, reason)
+    }
+
+    private func takeEvictionSlots(
+        for pods: [Pod],
+        on node: NodeInWave,
+        in run: RunStateMachine
+    ) -> (effects: [RunEffect], reason: String?) {
+        let requests = pods.map { RunEffect.evict(node: node.name, pod: $0.id, uid: $0.uid) }
+            .filter { !run.session.inFlight.contains($0) }
+        let slots = node.wave.evictionSlots ?? run.freeEvictionSlots()
+        node.wave.evictionSlots = max(0, slots - requests.count)
+        let hasNoSlot = slots == 0 && requests.count == pods.count
+        let reason = pods.first.map {
+            hasNoSlot ? "\($0.id): podsAtOnce lets no further pod leave now" : "\($0.id) has to leave"
+        }
+        return (Array(requests.prefix(slots)), reason)
+    }
+
+    /// True if the eviction of each workload's last healthy pod must wait.
+    ///
+    /// Maintenance might have broken a node. Only a pod that starts there proves that the node works. So the run evicts
+    /// other pods first, and their replacements test the node. If no replacement goes to that node, the wait ends.
+    private func mustKeepLastReplicas(
+        among pods: [Pod],
+        on node: NodeInWave,
+        in run: RunStateMachine,
+        _ cluster: WatchedClusterCache
+    ) -> Bool {
+        guard run.hasUnprovenNodesInService else { return false }
+        let lastPods = node.wave.lastReplicaGuard ?? LastReplicaGuard(cluster, leaving: run.leavingPods(cluster))
+        node.wave.lastReplicaGuard = lastPods
+        if node.wave.firstPodWait != nil || !node.progress.leaving.isEmpty { return true }
+        let hasOthers = pods.contains { !lastPods.isLast($0) && !run.isAwaitedJob($0, node.progress) }
+        let isEvicting = run.session.inFlight.nodeEffects.contains { if case .evict = $0 { true } else { false } }
+        return isEvicting || hasOthers && run.now < endOfWaitForOtherPods(on: node, in: run)
+    }
+
+    private func endOfWaitForOtherPods(on node: NodeInWave, in run: RunStateMachine) -> Instant {
+        max(node.progress.phaseStartedAt, run.recorded.podStartTracker.lastEviction) + RunStateMachine.schedulingTimeout
+    }
+
+    private func jobText(among pods: [Pod], _ progress: NodeProgress, in run: RunStateMachine) -> String? {
+        guard let pod = pods.first(where: { run.isAwaitedJob($0, progress) }) else { return nil }
+        guard let end = run.jobDeadline(for: progress) else {
+            return "\(pod.id) belongs to a Job, which is never evicted"
+        }
+        return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(run.now)))"
+    }
+
+    private func budgetText(of pod: Pod, _ cluster: WatchedClusterCache) -> String? {
+        if let budget = cluster.budgets(of: pod).first { return "\(pod.id): PDB \(budget.id) allows no eviction now" }
+        return pod.workload.map { "\(pod.id): too few pods of \($0) are healthy" }
+    }
+}

@@ -1,0 +1,89 @@
+/// Decides what the run as a whole does next.
+protocol RunRule: Sendable {
+    /// Returns nil if the next rule may decide.
+    func decide(in run: inout RunStateMachine) -> Decision?
+}
+
+/// Decides whether a wave or a task may start.
+protocol StartRule: Sendable {
+    /// Returns nil if this rule allows the start.
+    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision?
+}
+
+/// Decides what a node does next.
+protocol NodeRule: Sendable {
+    /// Returns nil if the next rule may decide.
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision?
+}
+
+/// The order of all rules. In each list, the first rule that answers wins. A new rule is one type, and one line here.
+enum Rules {
+    static let run: [any RunRule] = [
+        CarryOutPermanentSkips(),
+        WaitForEarlierScript(),
+        AbortRun(),
+        StopRun(),
+        RecordPendingSkips(),
+        WaitForReturnedNodes(),
+        HaltForFailedNodes(),
+        PrepareNodes(),
+        WatchCanary(),
+        HaltAfterLastWave(),
+        CompleteCanary(),
+        RunNextTask(),
+        StartWave(),
+        WorkOnWave(),
+        RebalancePods(),
+        FinishRun(),
+    ]
+
+    static let start: [any StartRule] = [
+        WaitForWindow(),
+        WaitForStartGates(),
+    ]
+
+    private static let drain: [any NodeRule] = [
+        WaitForWatch(),
+        SkipDeletedNode(),
+        CopyNodeMetadata(),
+        CordonNode(),
+        WaitForCordonsOfWave(),
+        EvacuateDeadNode(),
+        RecordGonePods(),
+        KeepPodsForFirstNode(),
+        PauseEvictions(),
+        EvictPods(),
+        WaitForUsersOfStayingPods(),
+        WaitForBudgetsOfStayingPods(),
+        WaitForSuccessors(),
+        WaitForVolumes(),
+        RecordDrain(),
+    ]
+
+    private static let step: [any NodeRule] = [
+        WaitForFirstNode(),
+        WaitForMaintainedNodes(),
+        WaitForMaintenanceSlot(),
+        RunNextStep(),
+    ]
+
+    private static let verification: [any NodeRule] = [
+        WaitForWatch(),
+        CordonFailedNode(),
+        WaitForNodeChecks(),
+        RecordVerification(),
+    ]
+
+    static func node(for action: NodeAction) -> [any NodeRule] {
+        switch action {
+        case .drain: drain
+        case .runStep: step
+        case .verify: verification
+        case .finish: [WaitForNodeGates(), ReturnNode()]
+        case .idle: [WaitForWorkloads()]
+        case .release: [ReleaseNode()]
+        case .cleanUp: [CleanUpFailedNode()]
+        case .rollBack: [RollBackNode()]
+        }
+    }
+}

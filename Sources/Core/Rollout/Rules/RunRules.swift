@@ -1,0 +1,160 @@
+import ClusterModel
+import Planning
+
+struct CarryOutPermanentSkips: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        run.permanentSkipEffects().map { Decision(effects: $0) }
+    }
+}
+
+struct RecordPendingSkips: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        let skips = run.pendingSkips.sorted { $0.key < $1.key }
+        guard !skips.isEmpty, run.currentWave != nil, run.cluster != nil else { return nil }
+        return Decision(effects: skips.map { .record(.skipped(node: $0.key, because: $0.value)) })
+    }
+}
+
+/// While a maintained node looks broken, no wave and no task starts.
+struct WaitForReturnedNodes: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        guard let cluster = run.cluster else { return nil }
+        let started = run.firstPodStartEffects(cluster)
+        if !started.isEmpty { return Decision(effects: started) }
+        run.watchFirstPods(cluster)
+        guard let wait = Wait.firstToExpire(of: [run.waitForSuspectNode, run.waitForFirstPod].compactMap(\.self)) else {
+            return nil
+        }
+        guard var wave = run.currentWave else { return .wait(wait) }
+        if !run.recorded.isAdmitted {
+            // While the run waits for a maintenance window, it holds no lock. Users may then make nodes NotReady on
+            // purpose, so such nodes do not fail.
+            if !run.recorded.hasBegun(wave),
+                let window = WaitForWindow().decide(before: run.upcomingWork(wave, cluster), in: &run)
+            {
+                return window
+            }
+            run.session.waitingSince = nil
+        }
+        wave.nodes = run.nodeCounts().unrecovered
+        return .wait(wait, doing: run.uncordonInterruptedDrains(while: []) + run.work(on: wave, cluster).effects)
+    }
+}
+
+/// After the last wave, a person must look at the nodes that are not done.
+struct HaltForFailedNodes: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        guard run.currentWave == nil else { return nil }
+        let failed = run.nodes.filter { $0.value.phase == .failed || $0.value.isUnreachable || $0.value.lacksImage }
+        let needsPerson =
+            !run.spec.isUnattended || run.nodes.values.contains { $0.hasFailedAfterDrain || $0.needsUncordon }
+        guard let (node, progress) = failed.min(by: { $0.key < $1.key }), needsPerson else { return nil }
+        let reason = "\(node): \(progress.failure?.reason ?? progress.remark ?? "failed")"
+        if run.nodes.count == 1 { return .record(.halted(reason: reason)) }
+        let others = failed.count > 1 ? ", and \(failed.count - 1) more nodes failed" : ""
+        return .record(.halted(reason: "all other nodes are done, but \(reason)\(others)"))
+    }
+}
+
+/// Runs the playbook's preparation steps on all nodes before the first node is cordoned.
+struct PrepareNodes: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        let unprepared = run.spec.nodesToPrepare.subtracting(run.recorded.preparedNodes)
+        guard !unprepared.isEmpty, !run.spec.onlyFinishesStartedNodes, let wave = run.currentWave,
+            let cluster = run.cluster
+        else { return nil }
+        // In an upgrade through several versions, a node appears in more than one wave. A node that was deleted from
+        // the cluster is skipped when its wave comes.
+        var seen: Set<String> = []
+        let waiting = run.spec.waves.dropFirst(run.waveIndex).flatMap(\.nodes).filter { node in
+            unprepared.contains(node) && seen.insert(node).inserted && run.nodes[node]?.phase == .pending
+                && cluster.node(node) != nil
+        }
+        guard let first = waiting.first else { return nil }
+        let busy = run.session.inFlight.nodeEffects.count { if case .prepare = $0 { true } else { false } }
+        let next = waiting.filter { run.session.inFlight.effects(on: $0).isEmpty }.prefix(
+            Self.maxConcurrentNodes - busy
+        )
+        let others = waiting.count > 1 ? " and \((waiting.count - 1).counted("other node"))" : ""
+        let reason = "\(first)\(others): the preparation of the playbook has to end"
+        let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
+        return .wait(wait, doing: run.continueStartedNodes(of: wave, cluster) + next.map { .prepare(node: $0) })
+    }
+
+    /// The number is limited, because all nodes might pull the same images.
+    private static let maxConcurrentNodes = 16
+}
+
+/// After a canary wave, the cluster must stay as healthy as before for some time.
+struct WatchCanary: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        guard let end = run.recorded.soakEnd, let wave = run.currentWave, let cluster = run.cluster else { return nil }
+        if let problem = run.canaryProblem(in: cluster) {
+            let since = run.session.canaryProblemSince ?? run.now
+            run.session.canaryProblemSince = since
+            run.session.waitingSince = nil
+            let limit = run.session.watchGaps.deadline(for: run.spec.timeouts.recover, since: since)
+            let deadline = Wait.Deadline(limit, then: .halted(reason: "the canary wave did not hold: \(problem)"))
+            return .wait(Wait("the canary wave does not hold: \(problem)", since: since, deadline: deadline))
+        }
+        run.session.canaryProblemSince = nil
+        if run.now >= end { return nil }
+        let reason = "the canary is watched for \(DurationFormatter.text(run.spec.soak)) before the others start"
+        return run.haltInSoak(until: end, wave) ?? run.pauseStarts(until: end, because: reason)
+    }
+}
+
+/// The user can execute only a part of a plan, up to a chosen wave.
+struct HaltAfterLastWave: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        guard let last = run.spec.lastWave, let wave = run.currentWave, wave.number > last, run.cluster != nil,
+            !run.recorded.isAdmitted, !run.recorded.hasBegun(wave)
+        else { return nil }
+        let end = "wave \(last) is done, and the run was to end there"
+        guard let failed = run.nodes.filter({ $0.value.phase == .failed }).min(by: { $0.key < $1.key }) else {
+            return .record(.halted(reason: end, code: .lastWave))
+        }
+        return .record(.halted(reason: "\(end), but \(failed.key): \(failed.value.failure?.reason ?? "failed")"))
+    }
+}
+
+struct CompleteCanary: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        guard !run.recorded.isAdmitted, let wave = run.currentWave, let cluster = run.cluster else { return nil }
+        return run.insertCanaryIfNeeded(before: wave, cluster).map { Decision(effects: $0) }
+    }
+}
+
+/// Runs the work between two waves, such as a `once` step.
+struct RunNextTask: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        if run.runningTask != nil { return .idle }
+        guard !run.recorded.isAdmitted, let task = run.recorded.nextTask else { return nil }
+        if run.cluster == nil { return .idle }
+        let (progress, start) = (run.recorded.progress(of: task), Decision(effects: [.runTask(task: task)]))
+        if let user = progress.skippedBy {
+            return .record(.taskSkipped(task: task, reason: NodeSkipReason.requested(by: user).text))
+        }
+        // Interrupted work might be half done, and a failed machine might be out of service. So both continue as a
+        // node in maintenance does.
+        if progress.startedAt != nil, task.machine != nil || !progress.hasFailed {
+            return run.isPausedByWindow(at: run.now) ? run.awaitNextWindow(for: task.title, mayHalt: true) : start
+        }
+        if let node = run.recorded.unfinishedNodes(before: task).first {
+            return .record(.halted(reason: "\(task.title) cannot start, because \(node) is not done"))
+        }
+        return run.decide(before: run.upcomingWork(task)) ?? start
+    }
+}
+
+struct RebalancePods: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        run.rebalance()
+    }
+}
+
+struct FinishRun: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        run.awaitGatesAtEnd() ?? Decision(effects: [.record(.finished), .conclude(.finished)])
+    }
+}

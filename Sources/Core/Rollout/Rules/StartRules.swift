@@ -1,0 +1,66 @@
+import ClusterModel
+import Planning
+
+/// A wave or a task that is about to start. The same rules guard both.
+struct UpcomingWork {
+    /// Names the work in messages, for example "wave 3".
+    var title: String
+    var nodes: [String]
+    /// The time for which the maintenance window must stay open.
+    var duration: Duration
+    var gatePoint: HealthGateTrigger
+}
+
+extension RunStateMachine {
+    private static let expectedOnceStepDuration: Duration = .seconds(60)
+
+    func upcomingWork(_ wave: Wave, _ cluster: WatchedClusterCache) -> UpcomingWork {
+        let duration = spec.windows.isAlwaysOpen ? .zero : estimatedMaxDuration(of: wave, cluster)
+        return UpcomingWork(
+            title: "wave \(wave.number)",
+            nodes: wave.nodes,
+            duration: duration,
+            gatePoint: .wave(wave.number)
+        )
+    }
+
+    func upcomingWork(_ task: BetweenWavesTask) -> UpcomingWork {
+        let duration = task.machine == nil ? Self.expectedOnceStepDuration : spec.expected.maintenance
+        return UpcomingWork(title: task.title, nodes: [], duration: duration, gatePoint: .task(task.name))
+    }
+}
+
+struct WaitForWindow: StartRule {
+    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
+        run.session.awaitedWindowStart = nil
+        if run.spec.onlyFinishesStartedNodes {
+            return run.haltUntilWindow(work.nodes, "\(work.title) does not start now")
+        }
+        guard let start = run.nextWindowStart(for: work.duration) else {
+            let time = DurationFormatter.text(work.duration)
+            return .record(
+                .halted(reason: "\(work.title) is expected to take \(time), longer than every maintenance window")
+            )
+        }
+        if start <= run.now { return nil }
+        (run.session.waitingSince, run.session.awaitedWindowStart) = (nil, start)
+        run.forgetAnswersOfWaveGates()
+        let reason = "\(work.title) waits for the maintenance window that opens at \(run.spec.windows.text(start))"
+        return run.spec.isUnattended
+            ? run.haltUntilWindow(work.nodes, reason) : run.pauseStarts(until: start, because: reason)
+    }
+}
+
+/// The gates of waves are asked only while no node is in maintenance, because they must see that node's effect.
+struct WaitForStartGates: StartRule {
+    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
+        guard let gates = run.awaitGates(before: work.gatePoint) else { return nil }
+        run.session.waitingSince = nil
+        let inMaintenance = work.nodes.first { node in
+            run.nodes[node].map { $0.isCordoned && ($0.isDrained || !$0.isUntouched) } == true && !run.isFinished(node)
+        }
+        guard let node = inMaintenance, !run.spec.gates.waves.isEmpty else { return gates }
+        let reason = "\(node) has to return before the gates are asked"
+        return .wait(Wait(reason, since: run.startOfWait(for: reason), deadline: nil))
+    }
+}

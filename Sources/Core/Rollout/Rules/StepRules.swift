@@ -1,0 +1,45 @@
+import ClusterModel
+
+/// A stopping run does not wait for a held node, because the first node might have failed.
+struct WaitForFirstNode: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard run.isStepHeldByFirstNode(node.name) else { return nil }
+        return node.wave.mode == .normal ? Decision(wait: run.waitForFirstNode) : .idle
+    }
+}
+
+/// No node starts its playbook while the playbook might have broken another node.
+struct WaitForMaintainedNodes: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard node.isBeforePlaybook(in: run) else { return nil }
+        return (node.wave.evictionPause ?? node.wave.firstPodWait).map { .wait($0) }
+    }
+}
+
+/// This rule takes a slot, so it comes after all other waits.
+struct WaitForMaintenanceSlot: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard node.isBeforePlaybook(in: run) else { return nil }
+        let slots = node.wave.maintenanceSlots ?? run.cluster.map(run.freeMaintenanceSlots) ?? 0
+        node.wave.maintenanceSlots = max(0, slots - 1)
+        return slots > 0 ? nil : .wait(node.wait(for: "another node has to return first"))
+    }
+}
+
+struct RunNextStep: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        let (steps, progress) = (run.spec.steps[node.name, default: []], node.progress)
+        // Nothing has changed a node without steps, so there is nothing to check.
+        guard progress.stepsDone < steps.count else { return .record(.verified(node: node.name)) }
+        let name = "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
+        let step = RunEffect.runStep(node: node.name, step: progress.stepsDone, rebootedFrom: progress.rebootedFrom)
+        let wait = node.wait(for: progress.rebootedFrom == nil ? name : "\(name): the machine reboots")
+        return .wait(wait, doing: run.isPerforming(on: node.name) ? [] : [step])
+    }
+}
+
+extension NodeInWave {
+    fileprivate func isBeforePlaybook(in run: RunStateMachine) -> Bool {
+        wave.mode == .normal && progress.awaitsFirstStep && !run.isPerforming(on: name)
+    }
+}

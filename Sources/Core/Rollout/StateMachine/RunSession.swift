@@ -1,0 +1,96 @@
+import ClusterModel
+import Planning
+
+/// The state of a run that lives only in this process. A resume or an abort begins with a new one.
+struct RunSession: Sendable {
+    /// A probe pod that has not started yet. A probe pod is a small test pod that checks whether a node can start pods.
+    struct AwaitedTestPod: Sendable {
+        var since: Instant
+        var reason: String
+    }
+
+    /// The first pod on a node after its maintenance. The pod has not started yet. When it starts, the node counts as
+    /// working.
+    struct AwaitedFirstPodAfterMaintenance: Sendable {
+        var pod: PodID
+        var since: Instant
+    }
+
+    /// What the run as a whole waited for at the last decision.
+    var runWait: WaitDescription?
+    /// What each node waited for at the last decision.
+    var nodeWaits: [String: WaitDescription] = [:]
+    /// The last answers of the gates that are being checked.
+    var closedGates: [TriggeredHealthGate: WaitDescription] = [:]
+    var inFlight = UnfinishedRunActions()
+    var watchGaps = WatchDisconnectionPeriods()
+    var openGates: Set<TriggeredHealthGate> = []
+    /// The start of the maintenance window that the current wave waits for; nil if it waits for none.
+    var awaitedWindowStart: Instant?
+    /// When the run began to wait for the current wave to become safe.
+    var waitingSince: Instant?
+    /// Since when the cluster has been less healthy than before the canary wave.
+    var canaryProblemSince: Instant?
+    /// The reason why the next wave failed its last validation against the live cluster.
+    var validationFailure: String?
+    /// The earliest time to validate the wave again, after a failed validation.
+    var nextValidationAt = Instant(milliseconds: 0)
+    /// When the run last requested a check that nodes are safe to drain.
+    var validationRequestedAt = Instant(milliseconds: 0)
+    var validationCooldownEnd = Instant(milliseconds: 0)
+    /// The earliest time to check again whether a node can start before its planned wave.
+    var nextEarlyStartCheckAt = Instant(milliseconds: 0)
+    var earlyStartDelay = RunStateMachine.minEarlyStartDelay
+    /// Until this time, the run does not look for nodes to start ahead of their wave. A change in the cluster or the
+    /// run ends the pause sooner.
+    var earlyStartSearchPausedUntil = Instant(milliseconds: 0)
+    /// For each node: the disruption limit, such as a PDB, that kept it from starting before its planned wave.
+    var blockingLimits: [String: QuickDrainBlockerCheck.DrainBlocker] = [:]
+    /// The earliest time to check again whether the workloads of uncordoned nodes are healthy again.
+    var nextRecoveryCheckAt = Instant(milliseconds: 0)
+    /// For each node: the workloads that had pods on it, and must still become healthy again.
+    var workloadsToRecover: [String: Set<WorkloadID>] = [:]
+    /// For each workload with too few healthy pods: when the run first noticed the shortage.
+    var shortfallSince: [WorkloadID: Instant] = [:]
+    /// When the drains became deadlocked: PDBs block them until a Pending pod starts, but no node has room for that
+    /// pod.
+    var deadlockedSince: Instant?
+    var deadlockUncordons = 0
+    /// The estimated replica counts of workloads whose controller objects Evenkeel does not read, such as a CloneSet.
+    var lastKnownReplicas = DesiredReplicaCountEstimator()
+    /// A cache of how many of the run's nodes are unavailable or finished. Nil if the counts have to be computed again.
+    var cachedCounts: NodeProgressCounts?
+    /// For each cordoned node: the pods that were scheduled onto it because they tolerate the cordon.
+    var returnedPods: [String: PodsRescheduledOntoCordonedNode] = [:]
+    /// The time since which each maintained node has been NotReady.
+    var notReadySince: [String: Instant] = [:]
+    /// The only node that may start its playbook, while no worker has tested the playbook.
+    var firstNode: String?
+    /// The cordoned nodes whose drain waits until `firstNode` is back.
+    var nodesKeepingPods: Set<String> = []
+    /// The run's nodes that belong to the control plane.
+    var liveControlPlaneNodes: Set<String> = []
+    /// For the nodes that were uncordoned last: until when further drains wait for them to become schedulable.
+    var reopeningDeadlines: [String: Instant] = [:]
+    /// The run has cordoned these nodes, and the cluster watch has confirmed it.
+    var confirmedCordons: Set<String> = []
+    /// The nodes that the run cordoned before it was resumed or aborted. They are checked in the next snapshot, because
+    /// a user might have changed their cordons.
+    var uncheckedCordons: Set<String> = []
+    /// The half-maintained nodes that lost the run's cordon while the run was stopped. They are skipped next.
+    var lostCordons: [String: NodeSkipReason] = [:]
+    /// For each draining node: when it last had to wait for `firstNode`. Its timeouts count from then.
+    var drainHeldAt: [String: Instant] = [:]
+    /// The started tasks that were found to have no running script.
+    var tasksWithoutScript: Set<BetweenWavesTask> = []
+    /// The probe pods that have not started yet, by node.
+    var probes: [String: AwaitedTestPod] = [:]
+    /// For each maintained node: the first pod that was scheduled to it, until that pod starts.
+    var firstPods: [String: AwaitedFirstPodAfterMaintenance] = [:]
+    /// For each cordoned node: its former pods whose replacements may stay Pending until the uncordon.
+    var waitingPods: [String: [Pod]] = [:]
+    /// For each node: the kubelet's last heartbeat time, read when its last step or undo script ended.
+    var heartbeatsAtStepEnd: [String: Instant] = [:]
+    /// For each node: the kubelet's last heartbeat time, read right after its reboot.
+    var heartbeatsAtReboot: [String: Instant] = [:]
+}

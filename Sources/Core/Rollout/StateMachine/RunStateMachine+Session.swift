@@ -1,0 +1,61 @@
+import ClusterModel
+
+/// Keeps the state of this process in step with the events of the run.
+extension RunStateMachine {
+    /// Call this after `recorded` has got the event.
+    mutating func updateSession(after event: RunEvent, at instant: Instant) {
+        session.inFlight.remove(completedBy: event)
+        if event.isEvictionEvent { return }
+        invalidateCounts()
+        switch event {
+        case .resumed, .aborting:
+            session = RunSession()
+            session.uncheckedCordons = Set(nodes.filter(\.value.isCordoned).keys)
+        case .waveAdmitted, .waveFinished: session.waitingSince = nil
+        case .replanned:
+            // The old wave waited to become safe. If that wait has timed out, the new wave gets a fresh timeout.
+            if let validationDeadline, now > validationDeadline { session.waitingSince = nil }
+        case .gatePassed(let name, let point):
+            let gate = TriggeredHealthGate(gate: name, point: point)
+            session.openGates.insert(gate)
+            session.closedGates[gate] = nil
+        case .taskStarted, .taskFinished, .taskSkipped:
+            session.waitingSince = nil
+            forgetAnswersOfWaveGates()
+        default: if let node = event.node { updateSession(of: node, after: event, at: instant) }
+        }
+        session.firstPods = session.firstPods.filter { recorded.podStartTracker.nodesAwaitingFirstPod.contains($0.key) }
+    }
+
+    private mutating func updateSession(of node: String, after event: RunEvent, at instant: Instant) {
+        switch event {
+        case .startedEarly:
+            startValidationCooldown()
+            resetEarlyStartDelay()
+        case .cordoned:
+            session.confirmedCordons.remove(node)
+            session.workloadsToRecover[node] = cluster.map {
+                Set($0.pods(on: node).filter(\.isEvictable).compactMap(\.workload))
+            }
+            rememberWaitingPods(on: node)
+            session.returnedPods[node] = nil
+            trackReturnedPods(on: node)
+        case .drained, .evacuated:
+            resetEarlyStartDelay()
+            forgetAnswersOfWaveGates()
+        case .stepFinished(_, _, let report), .undone(_, _, let report):
+            session.heartbeatsAtStepEnd[node] = cluster?.node(node)?.heartbeat
+            if report.bootID != nil { session.heartbeatsAtReboot[node] = session.heartbeatsAtStepEnd[node] }
+            forgetAnswersOfWaveGates()
+        case .uncordoned, .leftCordoned:
+            if case .uncordoned = event { expectReopening(of: node, at: instant) }
+            session.waitingPods[node] = nil
+            session.openGates = session.openGates.filter { $0.point != .node(node) }
+            resetEarlyStartDelay()
+        case .podStarted, .probeUnavailable: (session.probes[node], session.firstPods[node]) = (nil, nil)
+        case .nodeFailed: (session.probes[node], session.firstPods[node], session.notReadySince[node]) = (nil, nil, nil)
+        case .skipped: (session.lostCordons[node], session.notReadySince[node]) = (nil, nil)
+        default: break
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package import BackendAPI
+package import ClusterModel
+import Rollout
+import Support
+
+/// Watches the cluster during a run.
+extension RunExecutor {
+    /// Passes every event of the run's watch to `handler` too, so that no second watch is needed.
+    package func forwardClusterEvents(to handler: @escaping @Sendable (ClusterWatchEvent, Instant) -> Void) {
+        clusterEventHandler = handler
+    }
+
+    func watchCluster() async throws {
+        do {
+            for try await observation in control.observe(asking: livenessCheck, time: time) {
+                clusterEventHandler?(observation, time.now)
+                switch observation {
+                case .snapshot(let cluster):
+                    try await recordSamples(healthSampler.samples(of: cluster, at: time.now))
+                    enqueue(.snapshot(cluster))
+                case .change(let change):
+                    try await recordSamples(healthSampler.samples(after: [change], at: time.now))
+                    enqueue(.changed(change))
+                case .relisted(let changes):
+                    try await recordSamples(healthSampler.samples(after: changes, at: time.now))
+                    for change in changes { enqueue(.changed(change)) }
+                case .interrupted(let reason, let since):
+                    let since = since ?? time.now
+                    try await recordSamples(healthSampler.beginGap(at: since))
+                    enqueue(.watchLost(reason: reason, since: since))
+                case .upToDate(let requestedAt):
+                    if watchFreshness.recordResponse(sentAt: requestedAt, receivedAt: time.now) { enqueue(.upToDate) }
+                }
+            }
+        } catch is CancellationError {
+            throw CancellationError()
+        } catch {
+            enqueue(.failed(error))
+        }
+    }
+
+    private func recordSamples(_ samples: [RunHealthSample]) async throws {
+        if !samples.isEmpty { try await journal.recordSamples(samples, run: setup.run.id) }
+    }
+}
