@@ -75,6 +75,8 @@ policy:
   steering: true                  # true: pods prefer nodes that are done
   rebalance: false                # true: move some pods to emptier nodes after the last node
   startFirst: false               # true: single pods start on another node before they stop
+  checkConnections: true          # true: connections that worked before a maintenance must work afterwards
+  watchFirstNode:                 # how long the first node is watched after its last step; empty: 40s for most playbooks
   pullImages: true                # true: other nodes pull the images of a last healthy pod before it moves
   waivers:                        # default: none
     - {rule: bare-pod, subject: shop/debug, until: 2026-12-24, reason: nobody needs it after the move}

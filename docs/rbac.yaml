@@ -26,7 +26,8 @@ rules:
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses, csinodes]
   verbs: [list, watch]
-# Optional: to find single pods behind the same Service, exceeded quotas, and webhooks that have only one pod.
+# Optional: to find single pods behind the same Service, exceeded quotas, and webhooks that have only one pod. Also for
+# the ports on which a run connects to pods.
 - apiGroups: [""]
   resources: [services, resourcequotas]
   verbs: [list]
@@ -68,6 +69,10 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create]
+# Optional: to name the kubelet's reason when a pod hangs on a maintained node.
+- apiGroups: [""]
+  resources: [events]
+  verbs: [list]
 # Optional: for the conditions of nodes in maintenance, from Kubernetes 1.37 on.
 - apiGroups: [""]
   resources: [nodes/status]

@@ -42,6 +42,8 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
 
     /// The API that starts a test pod on a cordoned node, to check the node after its maintenance.
     var probePods: (any ProbePodAPI)? { get }
+    /// Reads where pods and Services are reached.
+    var podNetwork: (any PodNetworkAPI)? { get }
     /// Stores the state of a run in the cluster, so that Evenkeel on another computer can continue the run.
     var runStateStore: (any RunStateStore)? { get }
     /// Stores the records of `evenkeel maintain` (unattended maintenance) in the cluster.
@@ -69,6 +71,7 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
 extension ClusterBackend {
     package var cordonUnsupportedReason: String? { nil }
     package var probePods: (any ProbePodAPI)? { nil }
+    package var podNetwork: (any PodNetworkAPI)? { nil }
     package var runStateStore: (any RunStateStore)? { nil }
     package var maintenanceRecords: (any MaintainCommandStateStore)? { nil }
     package var nodeReplacement: (any NodeReplacementAPI)? { nil }

@@ -12,6 +12,9 @@ package protocol ProbePodAPI: Sendable {
     func status(ofProbePod pod: PodID, explain: Bool) async throws -> ProbePodStatus
 
     func deleteProbePod(_ pod: PodID) async throws
+
+    /// Returns the kubelet's last warning about any pod. Failures of mounts, sandboxes and probes are not in its status.
+    func kubeletWarning(about pod: PodID, uid: String) async throws -> String?
 }
 
 package enum ProbePodCreationResult: Hashable, Sendable {

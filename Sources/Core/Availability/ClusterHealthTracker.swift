@@ -25,9 +25,12 @@ package struct ClusterHealthTracker: Sendable {
     private struct PodEntry: Sendable {
         var uid: String
         var workload: WorkloadID?
-        var isHealthy: Bool
+        var isReady: Bool
+        var isReachable: Bool
         var isFinished: Bool
         var labels: Labels
+
+        var isHealthy: Bool { isReady && isReachable }
     }
 
     private struct PDBPodCounts: Sendable {
@@ -88,6 +91,15 @@ package struct ClusterHealthTracker: Sendable {
             .quotas:
             break
         }
+    }
+
+    /// Notes whether connections to a Ready pod work. It counts as healthy only if they do.
+    package mutating func setReachable(_ isReachable: Bool, pod: PodID, uid: String) {
+        guard var entry = podEntries[pod], entry.uid == uid, entry.isReachable != isReachable else { return }
+        count(entry, pod, by: -1)
+        entry.isReachable = isReachable
+        podEntries[pod] = entry
+        count(entry, pod, by: 1)
     }
 
     /// The current health of all workloads, PDBs and nodes, in no particular order.
@@ -157,11 +169,13 @@ extension ClusterHealthTracker {
 
 extension ClusterHealthTracker {
     private mutating func put(_ pod: Pod) {
+        let isReachable = podEntries[pod.id].map { $0.uid != pod.uid || $0.isReachable || !pod.isHealthy } ?? true
         if podEntries[pod.id] != nil { remove(pod.id) }
         let member = PodEntry(
             uid: pod.uid,
             workload: pod.workload,
-            isHealthy: pod.isHealthy,
+            isReady: pod.isHealthy,
+            isReachable: isReachable,
             isFinished: pod.isFinished,
             labels: pod.labels
         )

@@ -25,6 +25,10 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// Check that the cordoned node can start pods: create a small test pod on the node, wait until it starts, and
     /// delete it.
     case runProbePod(node: String)
+    /// Record which connections work, and check that the nodes which will get pods can start one.
+    case recordBaseline
+    /// Test the first maintained node once more, with a probe pod and with connections to its pods.
+    case retestNode(node: String)
     case uncordon(node: String)
     /// Copy the user-set labels, taints and annotations from `node` to `replacementNode`.
     case copyNodeMetadata(node: String, replacementNode: String)
@@ -57,7 +61,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case runStep = "perform"
         case undoStep = "undo"
         case runProbePod = "probe"
-        case uncordon
+        case recordBaseline, retestNode, uncordon
         case copyNodeMetadata = "inherit"
         case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, wake, conclude
     }
@@ -86,10 +90,10 @@ extension RunEffect {
         case .prepare(let node), .cordon(let node), .evict(let node, _, _), .delete(let node, _, _, _),
             .runStep(let node, _, _),
             .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
-            .deleteNode(let node), .runProbePod(let node):
+            .deleteNode(let node), .runProbePod(let node), .retestNode(let node):
             node
         case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record, .wake,
-            .conclude:
+            .conclude, .recordBaseline:
             nil
         }
     }
@@ -98,7 +102,7 @@ extension RunEffect {
     /// starts.
     package var isMutating: Bool {
         switch self {
-        case .steer, .runTask: true
+        case .steer, .runTask, .recordBaseline: true
         default: node != nil
         }
     }
@@ -107,7 +111,8 @@ extension RunEffect {
     func isCompleted(by event: RunEvent) -> Bool {
         switch (self, event) {
         case (.validateWave(let wave), .waveAdmitted(let admitted, _)): wave == admitted
-        case (.validateWave, .replanned), (.validateWave, .drifted): true
+        case (.validateWave, .replanned), (.validateWave, .drifted), (.recordBaseline, .baselineRecorded): true
+        case (.retestNode(let node), .firstNodeTested(let other, _)): node == other
         case (.validateEarlyStart, .startedEarly), (.rebalance, .relocating), (.rebalance, .rebalanced): true
         case (.checkGate(let gate, let point), .gatePassed(let other, let otherPoint)):
             gate == other && point == otherPoint

@@ -19,6 +19,17 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case readinessRecorded(node: String, readiness: NodeReadiness)
     /// Records the health that owners of pods and volumes show. They must show it again before their next node starts.
     case ownerHealthRecorded(health: RecordedOwnerHealth)
+    /// Records the connections that work before the maintenance. It replaces an earlier baseline.
+    case baselineRecorded(baseline: RunBaseline)
+    /// The run cannot make this check. The journal has each check once.
+    case checkSkipped(check: SkippedCheck, reason: String)
+    /// The first maintained node has passed its test. `pod` serves there, and is nil if no pod could be spared.
+    case firstNodeTested(node: String, pod: PodID?)
+    /// The pod does not serve on a maintained node, and `nodeFailed` comes next. `workloads` are all that have such a
+    /// pod there, beginning with that of `pod`.
+    case podFailed(node: String, pod: PodID, workloads: [WorkloadID])
+    /// The workload of a failed pod fails on other nodes too, so the node is not the cause.
+    case nodeCleared(node: String, reason: String)
     /// The run has cordoned the node.
     case cordoned(node: String)
     /// The API server has accepted the eviction of the pod.
@@ -146,7 +157,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case startedEarly = "joined"
         case prepared
         case readinessRecorded = "measured"
-        case ownerHealthRecorded
+        case ownerHealthRecorded, baselineRecorded, checkSkipped, firstNodeTested, podFailed, nodeCleared
         case cordoned, evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished,
             podStarted, probeUnavailable, stepNotice, stepRetried, verified, uncordoned
         case foundUncordoned = "foundOpen"
@@ -220,7 +231,8 @@ extension RunEvent {
             .declaredPoweredOff(let node, _),
             .etcdMemberRemoved(let node, _), .evacuated(let node), .readinessRecorded(let node, _),
             .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
-            .podStarted(let node, _), .probeUnavailable(let node, _),
+            .podStarted(let node, _), .probeUnavailable(let node, _), .firstNodeTested(let node, _),
+            .podFailed(let node, _, _), .nodeCleared(let node, _),
             .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .leftCordoned(let node, _),
             .skipped(let node, _, _), .skipRequested(let node, _, _),
             .startedEarly(let node, _), .gatePassed(_, .node(let node)), .gateFailed(_, .node(let node), _):

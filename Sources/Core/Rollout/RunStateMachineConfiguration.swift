@@ -154,6 +154,14 @@ package struct PodStartCheckOptions: Hashable, Sendable {
     /// The time that a broken node needs to turn NotReady. It starts when the node agent, such as the kubelet, or the
     /// container runtime stops.
     package var notReadyDelay: Duration
+    /// True if the run records what works before its first wave, and tests the first node with real pods.
+    package var recordsBaseline = false
+    /// True if this process connects to the pods on maintained nodes.
+    package var checksConnections = false
+    /// The user's choice of how long the first node is watched after its last step.
+    package var firstNodeWatch: Duration?
+    /// The time without that choice. It applies only if connections to pods have worked before the maintenance.
+    package var defaultFirstNodeWatch = Duration.zero
 
     package init(notReadyDelay: Duration) { self.notReadyDelay = notReadyDelay }
 }

@@ -15,6 +15,8 @@ enum UncordonBlocker {
     /// The probe pod, which tests that the node can start pods, has not started. `reason` is nil until the pod's status
     /// was first read.
     case probePodNotStarted(reason: String?)
+    /// The probe pod has started, and lacks a connection that it had before the maintenance.
+    case lostConnection(String)
     /// The Ready condition might be older than the last playbook step, and no test pod can start. So the run waits long
     /// enough for a broken node to turn NotReady.
     case staleReady(until: Instant)
@@ -32,6 +34,7 @@ enum UncordonBlocker {
         case .probePodNotStarted(let reason):
             return (time.map { "no pod has started there \($0) after its service" } ?? "no pod has started there yet")
                 + (reason.map { ": \($0)" } ?? "")
+        case .lostConnection(let reason): return "a connection that worked before its maintenance fails: \(reason)"
         case .staleReady: return "it has to stay Ready for a while after its last step"
         case .noReportSinceReboot:
             return "its kubelet has not reported since the reboot" + (time.map { ", \($0) ago" } ?? "")
@@ -61,7 +64,7 @@ extension RunStateMachine {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .outdatedAPIServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
         }
-        if needsProbe(progress) { return .probePodNotStarted(reason: session.probes[node]?.reason) }
+        if needsProbe(progress) { return probeBlocker(of: node) }
         return endOfStaleReady(liveNode, progress).map { .staleReady(until: $0) }
     }
 
@@ -71,6 +74,11 @@ extension RunStateMachine {
 
     /// The kubelet version that the nodes of the current wave must have after their maintenance.
     var wantedVersion: Version? { currentWave?.version ?? spec.targetVersion }
+
+    func probeBlocker(of node: String) -> UncordonBlocker {
+        guard let probe = session.probes[node] else { return .probePodNotStarted(reason: nil) }
+        return probe.hasStarted ? .lostConnection(probe.reason) : .probePodNotStarted(reason: probe.reason)
+    }
 
     func verificationDeadline(_ progress: NodeProgress) -> Instant {
         session.watchGaps.deadline(for: spec.timeouts.nodeReady, since: progress.phaseStartedAt)

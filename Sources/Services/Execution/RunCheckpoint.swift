@@ -28,6 +28,7 @@ package struct RunCheckpoint: Sendable {
             close(wave, at: entry.at)
         } else if RunStateStoredInCluster.mustStore(entry.event) {
             if case .steered = entry.event { recentEvents.removeAll { $0.event.isSteering } }
+            if entry.event.isBaseline { recentEvents.removeAll(where: \.event.isBaseline) }
             if entry.event.supersedesEarlier {
                 for index in recentEvents.indices { recentEvents[index].event.dropDetails(supersededBy: entry.event) }
             }
@@ -170,6 +171,8 @@ extension RunEvent {
         }
     }
 
+    fileprivate var isBaseline: Bool { if case .baselineRecorded = self { true } else { false } }
+
     fileprivate var isProbeUnavailable: Bool { if case .probeUnavailable = self { true } else { false } }
 
     fileprivate var endsWaitForFirstPod: Bool {
@@ -203,6 +206,7 @@ extension RunEvent {
     fileprivate var outlivesWave: Bool {
         switch self {
         case .sessionStarted, .stopRequested, .ownerHealthRecorded, .taskStarted, .taskFinished, .taskSkipped: true
+        case .baselineRecorded, .checkSkipped: true
         default: isSteering
         }
     }

@@ -4,8 +4,8 @@ import Synchronization
 
 /// An input to the main loop of a run.
 enum RunExecutorMessage: Sendable {
-    /// The test pod on this node has not started yet, and `reason` says why.
-    case testPodPending(node: String, reason: String)
+    /// The test pod on this node has not passed yet, and `reason` says why.
+    case testPodPending(node: String, reason: String, hasStarted: Bool)
     case tick
     case snapshot(Cluster)
     case changed(ClusterChange)

@@ -40,6 +40,15 @@ struct WorkloadHealthSampler {
         }
     }
 
+    /// A Ready pod that cannot be reached is not healthy. The result applies from `since`, or from the last sample.
+    mutating func samples(after answer: PodReachability, since: Instant) -> [RunHealthSample] {
+        let isReachable = if case .failed = answer.result { false } else { true }
+        counts?.setReachable(isReachable, pod: answer.pod, uid: answer.uid)
+        var samples = (counts?.changes() ?? []).compactMap { RunHealthSample($0, at: since) }
+        for index in samples.indices { samples[index].at = max(since, last[samples[index].subject]?.at ?? since) }
+        return changedSamples(in: samples) { _ in false }
+    }
+
     /// Records that the cluster cannot be observed from `instant` on. Returns an "unobserved" sample for every workload
     /// and PDB.
     mutating func beginGap(at instant: Instant) -> [RunHealthSample] {

@@ -79,6 +79,7 @@ struct NodeTimelines {
         case .retired(let node) where awaitsUncordon: updateNode(node) { $0.endWork(at: instant, as: .returned) }
         case .retired(let node), .deleted(let node): updateNode(node) { $0.retire(at: instant) }
         case .nodeFailed(let node, let phase, _): updateNode(node) { $0.fail(in: phase) }
+        case .nodeCleared(let node, _): updateNode(node) { $0.resetFailure() }
         case .resumed: updateAll { $0.resetFailure() }
         // A node that a user has skipped might stay cordoned, and so out of service.
         case .skipped(let node, _, .some(.byUser)): updateNode(node) { $0.endWork(at: instant, as: .skipped) }

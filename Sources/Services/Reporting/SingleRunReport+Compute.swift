@@ -50,6 +50,7 @@ extension SingleRunReport {
         leftOut = SkippedNodeEntry.all(of: plan, events)
         nodesNotReady = history.runs[0].nodesNotReady(about: .everything) ?? []
         nodesUnproven = timelines.unprovenNodes ?? []
+        evidence = HealthEvidence(events)
         notices = ReportNoteFromPlaybookStep.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }

@@ -109,7 +109,8 @@ extension Playbook {
             empty.sorted() == [
                 "ca", "cluster", "compose.hosts", "ecs.cluster", "ecs.endpoint", "ecs.profile", "ecs.region",
                 "kubernetes.context", "kubernetes.kubeconfig", "kubernetes.nodeConditions", "orders.from", "orders.key",
-                "orders.reports", "orders.signers", "orders.site", "policy.perZone", "report.contract",
+                "orders.reports", "orders.signers", "orders.site", "policy.perZone", "policy.watchFirstNode",
+                "report.contract",
                 "report.customer", "secrets", "ssh.config", "ssh.identity", "ssh.jump", "ssh.knownHosts", "ssh.port",
                 "ssh.sudoPasswordFile", "ssh.user", "swarm.socket", "swarm.via", "timeouts.pod",
             ]

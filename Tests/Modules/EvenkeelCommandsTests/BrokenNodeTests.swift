@@ -53,6 +53,21 @@ extension EndToEndTests {
             }
         }
 
+        @Test func `a node that could start no pod before the run halts it before the first cordon`() async throws {
+            try await SSHClusterFixture.with { site in
+                try site.configure("timeouts: {nodeReady: 2s}")
+                let broken = SSHClusterFixture.workers.prefix(2)
+                try await site.plan("--max-out 1")
+                for node in broken { await site.server.withCluster { $0.setPodNetwork(node: node, works: false) } }
+                try await site.run("run plan.json", exits: 4).says("would get pods, but cannot start one")
+                #expect(site.maintainedNodes.isEmpty)
+                #expect(await site.cordoned().isEmpty)
+                for node in broken { await site.server.withCluster { $0.setPodNetwork(node: node, works: true) } }
+                try await site.run("resume").prints("health is judged by Ready pods", "connections to pods")
+                await site.expectMaintained()
+            }
+        }
+
         @Test func `a node outside the plan that turns NotReady is in the log and in the report`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 try await site.whileStepWaits { _ in await site.setReady(SSHClusterFixture.bystander, false) }

@@ -11,7 +11,9 @@ struct OperationsPageTests {
         "…, which the other nodes follow, …": "the run halts if the node that must go first fails or is skipped",
         "Ready, but not fit for work … after its service: …": "a node is back once its agents, devices and drivers are",
         "no pod has started there … after its service": "the probe pod keeps the node cordoned",
-        "was uncordoned, but no pod has started there in …": "without the right to create pods, the first pod finds it",
+        "a connection that worked before its maintenance fails: …": "a node whose probe pod has lost a connection",
+        "… would get pods, but cannot start one: …": "a node that could start no pod before the run",
+        "was uncordoned, but …": "without the right to create pods, the first pod finds it",
         "was back in service, and has not been Ready for …": "a maintained node that stays NotReady fails",
         "the maintenance window has closed: …":
             "with the pause policy, nodes in maintenance stop after their step until the next window",

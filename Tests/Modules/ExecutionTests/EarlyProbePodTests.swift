@@ -28,6 +28,8 @@ struct EarlyProbePodTests {
             pod.name == "early" ? firstStatus ?? .started : .started
         }
 
+        func kubeletWarning(about pod: PodID, uid: String) -> String? { nil }
+
         func deleteProbePod(_ pod: PodID) { calls.withLock { $0.append("delete \(pod.name)") } }
     }
 

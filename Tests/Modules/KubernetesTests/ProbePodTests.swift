@@ -93,6 +93,20 @@ struct ProbePodTests {
         #expect(try WatchEventMapper(KubernetesObjectCollector()).receive("Pod", probe).isEmpty)
     }
 
+    @Test func `a pod is tried on the TCP ports of its Services, also if they have names`() async throws {
+        let ports = #"[{"targetPort":"http"},{"targetPort":9090},{"targetPort":53,"protocol":"UDP"}]"#
+        let service = #"{"metadata":{"namespace":"shop"},"spec":{"selector":{"app":"web"},"ports":\#(ports)}}"#
+        let pod = """
+            {"metadata":{"namespace":"shop","labels":{"app":"web"}},"status":{"podIP":"10.0.0.1"},"spec":{"containers":[
+            {"ports":[{"name":"http","containerPort":8080}],"readinessProbe":{"httpGet":{"port":"http"}}}]}}
+            """
+        let script: StubResponses = ["GET /api/v1/services": [.list("Service", [service])]]
+        let targets = try await StubAPIServer.withClient(script) { client, _ in try await client.serviceTargets() }
+        let address = try scan(pod) { try PodAddress(json: &$0) }
+        #expect(targets.ports(of: try readPod(pod), at: address) == [8080, 9090])
+        #expect(address.readinessPorts.map(address.port) == [8080])
+    }
+
     @Test func `a Pending pod with an address is known to have its network`() throws {
         #expect(try readPod(#"{"status":{"podIP":"10.0.0.1","phase":"Pending"}}"#).isPendingWithAddress)
         #expect(try !readPod(#"{"status":{"phase":"Pending"}}"#).isPendingWithAddress)

@@ -22,6 +22,8 @@ struct PolicyPropertyTests {
         "steering": ["true", "false"],
         "rebalance": ["true", "false"],
         "startFirst": ["true", "false"],
+        "checkConnections": ["true", "false"],
+        "watchFirstNode": ["0s", "1m"],
         "pullImages": ["true", "false"],
         "waivers": [
             "[]", waivers("bare-pod shop/bare", "foreign-cordon w-0", "node-not-ready w-1"),

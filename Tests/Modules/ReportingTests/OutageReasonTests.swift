@@ -77,6 +77,17 @@ struct OutageReasonTests {
         #expect(report.incidents.map(\.reasons) == [[OutageReason(code, subject: "w-1")]])
     }
 
+    @Test func `a short outage is not planned if the successor has failed on a maintained node`() {
+        var journal = TestJournal([9: .cordon, 10: .eviction(of: "db-0"), 11: .end(of: "db-0")])
+        let pod = PodID(namespace: "shop", name: "db-0")
+        journal.add([29: .podFailed(node: "w-2", pod: pod, workloads: [.database])])
+        journal.add([30: .nodeFailed(node: "w-2", phase: .verifying, reason: "crash"), 41: .halt])
+        let watch = RecordedClusterHealth([.database: .steps((-50_000, 1, 1), (10, 0, 1), (40, 1, 1))])
+        let report = AvailabilityReport([journal], watch: watch, probes: [])
+        #expect(report.workload(.database)?.figures.plannedAndUnplannedSeconds == [0, 30])
+        #expect(report.incidents.map(\.reasons) == [[OutageReason(.failedMaintenance, subject: "w-2")]])
+    }
+
     /// The run reboots w-1 at second 84. By its readiness, shop/web is down from second 100 to second 102.
     private func incidentsOfReboot(findings: [Finding], causes: [RecordedOutageCause]) -> [AvailabilityReport.Incident]
     {

@@ -1,6 +1,7 @@
 import Foundation
 import FoundationEssentials
 import Reporting
+import Rollout
 import TestSupport
 import Testing
 
@@ -17,6 +18,10 @@ struct RunReportSchemaTests {
         // Only a run with tasks has this key, and a failed machine has all keys of a task.
         let task = try #require(TaskReportTests.failedMachine.report().tasks?.first)
         members["tasks"] = .array([try TestJSON(of: task)])
+        let compared = TestJournal([
+            1: .checkSkipped(check: .realPod, reason: "why"), 2: .baselineRecorded(baseline: RunBaseline()),
+        ])
+        members["evidence"] = try TestJSON(of: try #require(compared.report().evidence))
         #expect(Self.differences(.object(members), schema, at: "report") == [])
     }
 

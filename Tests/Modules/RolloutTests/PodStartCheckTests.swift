@@ -77,6 +77,14 @@ struct PodStartCheckTests {
         #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
+    @Test func `a node whose probe pod has lost a connection fails with that connection`() {
+        var machine = maintained()
+        machine.observe()
+        machine.handle(.probePodPending(node: "a", reason: "no DNS", hasStarted: true))
+        let reason = "a connection that worked before its maintenance fails: no DNS"
+        #expect(machine.observe(after: .seconds(601)) == [.record(.failed(.verifying, reason))])
+    }
+
     @Test func `no other node starts early while a probe pod is slow`() {
         var machine = maintained { $0.pace = .eager }
         machine.handle(.noEarlyStart)
@@ -213,7 +221,10 @@ struct PodStartCheckTests {
         #expect(reason.contains("shop/new has no network"))
         #expect(machine.record(event) == [.uncordon(node: "b"), .cordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "b"), .cordoned(node: "a")) == [.eviction(of: "new")])
-        #expect(machine.record(.evicted("new")) == [.halt("a: \(reason)")])
+        #expect(machine.record(.evicted("new")).isEmpty)
+        machine.pods[0] = .named("newer", on: "b")
+        #expect(machine.observe() == [.record(.gone("new"))])
+        #expect(machine.record(.gone("new")) == [.halt("a: \(reason)")])
         #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
         machine.replay([.halted(reason: reason), .resumed])
         #expect(machine.observe() == [.runProbePod(node: "a")])

@@ -84,6 +84,11 @@ struct JournalFormatTests {
         .stepFinished(node: "w-1", step: 1, report: report),
         .podStarted(node: "w-1", pod: pod),
         .probeUnavailable(node: "w-1", reason: "why"),
+        .baselineRecorded(baseline: RunBaseline()),
+        .checkSkipped(check: .realPod, reason: "why"),
+        .firstNodeTested(node: "w-1", pod: nil),
+        .podFailed(node: "w-1", pod: pod, workloads: []),
+        .nodeCleared(node: "w-1", reason: "why"),
         .stepNotice(node: "w-1", step: "kernel", text: "note"),
         .stepRetried(node: "w-1", step: "kernel", failedAttempt: 1, attempts: 3, reason: "why"),
         .verified(node: "w-1"),
@@ -169,6 +174,13 @@ struct JournalFormatTests {
             #"{"stepFinished":{"node":"w-1","report":{"attempts":3,"bootID":"b","failure":"exit 1","#
                 + #""isUndone":true,"logFile":"l","machineID":"m","name":"kernel","outcome":"failed","output":"out"},"step":1}}"#
         case .podStarted: #"{"podStarted":{"node":"w-1","pod":"shop/web-0"}}"#
+        case .baselineRecorded:
+            #"{"baselineRecorded":{"baseline":{"exceptions":{},"sources":[],"#
+                + #""usual":{"ports":[],"reachesAPI":false},"workloads":[]}}}"#
+        case .checkSkipped: #"{"checkSkipped":{"check":"realPod","reason":"why"}}"#
+        case .firstNodeTested: #"{"firstNodeTested":{"node":"w-1"}}"#
+        case .podFailed: #"{"podFailed":{"node":"w-1","pod":"shop/web-0","workloads":[]}}"#
+        case .nodeCleared: #"{"nodeCleared":{"node":"w-1","reason":"why"}}"#
         case .probeUnavailable: #"{"probeUnavailable":{"node":"w-1","reason":"why"}}"#
         case .stepNotice: #"{"stepNotice":{"node":"w-1","step":"kernel","text":"note"}}"#
         case .stepRetried:
@@ -241,6 +253,8 @@ struct JournalFormatTests {
         .runStep(node: "w-1", step: 1, rebootedFrom: "b"),
         .undoStep(node: "w-1", step: 1),
         .runProbePod(node: "w-1"),
+        .recordBaseline,
+        .retestNode(node: "w-1"),
         .uncordon(node: "w-1"),
         .copyNodeMetadata(node: "w-1", replacementNode: "w-9"),
         .evacuate(node: "w-1"),
@@ -265,6 +279,8 @@ struct JournalFormatTests {
         case .delete: #"{"delete":{"node":"w-1","pod":"shop/web-0","uid":"u","waiver":"w"}}"#
         case .runStep: #"{"perform":{"node":"w-1","rebootedFrom":"b","step":1}}"#
         case .undoStep: #"{"undo":{"node":"w-1","step":1}}"#
+        case .recordBaseline: #"{"recordBaseline":{}}"#
+        case .retestNode: #"{"retestNode":{"node":"w-1"}}"#
         case .runProbePod: #"{"probe":{"node":"w-1"}}"#
         case .uncordon: #"{"uncordon":{"node":"w-1"}}"#
         case .copyNodeMetadata: #"{"inherit":{"heir":"w-9","node":"w-1"}}"#

@@ -13,6 +13,7 @@ extension KubernetesClient: ClusterBackend {
     package var notReadyDelay: Duration { .seconds(60) }
 
     package var probePods: (any ProbePodAPI)? { self }
+    package var podNetwork: (any PodNetworkAPI)? { self }
     package var nodeHeartbeats: (any NodeHeartbeatSource)? { self }
     package var runStateStore: (any RunStateStore)? { self }
     package var nodeReplacement: (any NodeReplacementAPI)? { self }

@@ -28,7 +28,7 @@ extension KubernetesClient: ProbePodAPI {
         guard let state else { return .removed(reason: "the probe pod \(pod) was deleted") }
         guard explain, case .waiting(let reason) = state.status else { return state.status }
         do {
-            return .waiting(reason: try await sandboxError(of: pod, uid: state.uid) ?? reason)
+            return .waiting(reason: try await kubeletWarning(about: pod, uid: state.uid) ?? reason)
         } catch let error as ClusterAPIError {
             return .waiting(reason: "\(reason) (its events cannot be read: \(error))")
         }
@@ -98,15 +98,18 @@ extension KubernetesClient: ProbePodAPI {
         return names ?? []
     }
 
-    /// Reads from the pod's Events why its sandbox could not be created. A kubelet reports this failure only as an
-    /// Event, not in the pod's status.
-    private func sandboxError(of pod: PodID, uid: String) async throws -> String? {
+    private static let warningReasons: Set = [
+        "FailedCreatePodSandBox", "FailedCreatePodContainer", "NetworkNotReady", "FailedMount", "FailedAttachVolume",
+        "Unhealthy",
+    ]
+
+    package func kubeletWarning(about pod: PodID, uid: String) async throws -> String? {
         let path = "/api/v1/namespaces/\(pod.namespace)/events?fieldSelector=involvedObject.uid%3D\(uid)"
         return try await requester.get(path, to: "list events in namespace \(pod.namespace)") { cursor in
             var events: [[String: String]] = []
             try cursor.object(at: "items") { events = try $0.list { try $0.map() } }
-            let failed = events.last { ["FailedCreatePodSandBox", "NetworkNotReady"].contains($0["reason"]) }
-            return failed?["message"]
+            let failed = events.last { Self.warningReasons.contains($0["reason"] ?? "") }
+            return failed?["message"]?.split(whereSeparator: \.isNewline).first.map(String.init)
         }
     }
 

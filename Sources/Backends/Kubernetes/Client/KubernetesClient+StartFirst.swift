@@ -42,6 +42,8 @@ extension KubernetesClient {
             else { return nil }
             if rollout.movedPod == uid { return .admitted }
             guard rollout.isDone else {
+                // A successor that does not start must be able to leave its node, or the rollout never ends.
+                if owner.isStarting { return nil }
                 return .denied(message: "a rollout of \(deployment.namespace)/\(deployment.name) is under way")
             }
             try await self.requireLease()
@@ -58,14 +60,17 @@ extension KubernetesClient {
     }
 
     /// The pod's ReplicaSet and template hash. Nil if the pod is gone, or has no ReplicaSet as its owner.
-    private func replicaSet(of pod: PodID, _ uid: String) async throws -> (name: String, hash: String)? {
+    private func replicaSet(
+        of pod: PodID,
+        _ uid: String
+    ) async throws -> (name: String, hash: String, isStarting: Bool)? {
         let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
         let purpose = "get pods in namespace \(pod.namespace)"
         let seen = try await getIfExists(APITransport.Request(path: path, purpose: purpose)) {
             try Pod(json: &$0, JSONParseCache())
         }
         guard let seen, seen.uid == uid, let owner = seen.owner, owner.kind == "ReplicaSet" else { return nil }
-        return seen.labels["pod-template-hash"].map { (owner.name, $0) }
+        return seen.labels["pod-template-hash"].map { (owner.name, $0, !seen.ready && seen.phase != .unknown) }
     }
 
     private func restart(_ deployment: WorkloadID, _ version: String, for uid: String) -> APITransport.Request {

@@ -44,6 +44,9 @@ struct VerifiedPlanBuilder: Sendable {
         var estimator = RunLengthEstimator(playbook?.work, in: cluster)
         estimator.measuredMaintenance = measured.meanMaintenanceByNode
         estimator.overlapsWaves = estimates.overlapsWaves
+        let isCompared = settings.policy.checkConnections && cluster.wording == PlatformSpecificTerminology()
+        let usualWatch = isCompared ? playbook?.work.playbook.defaultFirstNodeWatch : nil
+        estimator.firstNodeWatch = request.returnsNodes ? settings.policy.watchFirstNode ?? usualWatch ?? .zero : .zero
         var planner = Planner(
             cluster: cluster,
             policy: policyAccepting(ownCordonsIn: request, policy, at: now),

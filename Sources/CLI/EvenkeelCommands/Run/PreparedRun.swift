@@ -77,6 +77,10 @@ struct PreparedRun {
             expecting: measured.estimates()
         )
         outline.podCheck = PodStartCheckOptions(notReadyDelay: context.backend.notReadyDelay)
+        // The pods of a dead machine are down already, so their replacement must not wait for a check.
+        outline.podCheck?.recordsBaseline = offNode == nil
+        outline.podCheck?.firstNodeWatch = launch.settings.policy.watchFirstNode
+        outline.podCheck?.defaultFirstNodeWatch = work.playbook.defaultFirstNodeWatch
         self.spec = outline
         (self.choice, self.poweredOffNode, inputs) = (choice, offNode, work.publicInputs)
         let steps = machines.jobs.byNode.mapValues { job in

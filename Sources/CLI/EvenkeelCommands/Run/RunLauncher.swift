@@ -162,13 +162,13 @@ struct RunLauncher: Sendable {
             setsConditions: settings.kubernetes.nodeConditions,
             time: MonotonicWallClock()
         )
-        // Pulls have their own SSH connections, so that a slow pull delays no playbook step.
-        let puller = run.machines.shell()
+        // Pulls and test connections have their own SSH connections, so that they delay no playbook step.
+        let (puller, tester) = (run.machines.shell(), run.machines.shell())
         let quorum =
             run.machines.jobs.jobsOverSSH.isEmpty
             ? nil : try await makeEtcdQuorumCheck(for: run, at: context, progress)
         let (statuses, live) = AsyncStream.makeStream(of: RunStatus.self, bufferingPolicy: .bufferingNewest(1))
-        let executor = makeExecutor(run, with: files, without: unreached, at: context, shell, gates, quorum) {
+        let executor = makeExecutor(run, with: files, without: unreached, at: context, shell, tester, gates, quorum) {
             [journal = context.journal.file] update in
             saveOptions(at: update, beside: journal)
             if !isStartOfAbort(update) { progress.report(update) }
@@ -189,6 +189,7 @@ struct RunLauncher: Sendable {
             }
         }
         await puller.close()
+        await tester.close()
         await shell.close()
         try await gates.shutdown()
         return (executor, conclusion)
@@ -302,12 +303,30 @@ struct RunLauncher: Sendable {
         return ImagePullQueue(for: plan, in: context.cluster, by: puller, note: note)
     }
 
+    private func connectionChecks(
+        for run: PreparedRun,
+        at context: RunBackendAndJournal,
+        over shell: SSHNodeShell
+    ) -> ConnectionChecks {
+        guard let api = context.backend.podNetwork else { return .unsupported }
+        guard settings.policy.checkConnections else { return .skipped(reason: "policy.checkConnections is false") }
+        let steps = run.playbook.stages.flatMap(\.steps).filter { $0.location == .node }
+        guard !steps.isEmpty else { return .skipped(reason: "the playbook does not log in to the nodes") }
+        let mayBecomeRoot = steps.contains(where: \.become)
+        let checker = ConnectionChecker(api: api, tester: shell, mayBecomeRoot: mayBecomeRoot) { [access] node in
+            var resolver = access
+            return resolver.target(of: node)
+        }
+        return .made(by: checker)
+    }
+
     private func makeExecutor(
         _ run: PreparedRun,
         with files: [String: String],
         without unreached: [String: String],
         at context: RunBackendAndJournal,
         _ shell: SSHNodeShell,
+        _ tester: SSHNodeShell,
         _ gates: DefaultHealthGateChecker,
         _ quorum: EtcdQuorumCheck?,
         report: @escaping @Sendable (RunProgressUpdate) -> Void
@@ -333,6 +352,7 @@ struct RunLauncher: Sendable {
             deadNodes: run.poweredOffNode?.control,
             quorum: quorum,
             probePods: context.backend.probePods,
+            connectionChecks: connectionChecks(for: run, at: context, over: tester),
             switchOver: settings.switchOver?.switchOver,
             report: report
         )

@@ -17,7 +17,7 @@ struct RebalanceCandidates {
             .union(cluster.pods.filter { $0.maintenanceHold != nil }.compactMap(\.node))
         isMovable = cluster.pods.enumerated().map { index, pod in
             guard let id = pod.workload, let replicas = cluster.workloads[id]?.replicas, id.hasInterchangeablePods,
-                healthy[id, default: 0] >= replicas, Self.isSafeToEvict(pod), riskFinder.risks(of: pod).isEmpty,
+                healthy[id, default: 0] >= replicas, pod.isSafeToMove, riskFinder.risks(of: pod).isEmpty,
                 pod.node.map({ !heldNodes.contains($0) }) == true
             else { return false }
             if pod.startsFirst, replicas == 1 { return true }
@@ -27,13 +27,5 @@ struct RebalanceCandidates {
             }
             return isAllowed
         }
-    }
-
-    /// True for a healthy pod that has no volumes and no do-not-evict annotation, and is not the primary of a database
-    /// or similar system.
-    private static func isSafeToEvict(_ pod: Pod) -> Bool {
-        pod.isHealthy && pod.phase == .running && pod.drainBehavior == .moves && !pod.isPrimary
-            && pod.doNotEvictAnnotation == nil
-            && !pod.mountsVolumes && pod.hostFolder == nil && !pod.waitsForReplacement
     }
 }

@@ -43,8 +43,12 @@ package struct NodeProgress: Hashable, Sendable {
     package internal(set) var podStartCheck = PodStartCheckState.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
-    /// True if the node was uncordoned after its maintenance, and then failed to start pods.
+    /// True if the node was uncordoned after its maintenance, and its pods then failed.
     package internal(set) var hasFailedInService = false
+    /// The workload whose pod has failed the node. Nil again when the node has passed its checks.
+    var failedWorkload: WorkloadID?
+    /// True if the node has passed the test of the first maintained node.
+    var isTested = false
     /// The components that were ready on the node before its maintenance, such as DaemonSet pods. Nil if unknown.
     package var readiness: NodeReadiness?
     package var phaseStartedAt = Instant(milliseconds: 0)
@@ -190,7 +194,10 @@ package struct NodeProgress: Hashable, Sendable {
             beginUndo(of: step)
             stepBegan = report.outcome == .failed
             endStep(hasChangedNode: true, at: instant)
-        case .verified: (isVerified, hasFailedVerification) = (true, false)
+        case .verified: (isVerified, hasFailedVerification, failedWorkload) = (true, false, nil)
+        case .firstNodeTested: isTested = true
+        case .podFailed(_, _, let workloads): failedWorkload = workloads.first
+        case .nodeCleared: (failure, failedWorkload) = (nil, nil)
         case .foundUncordoned: externalUncordons += 1
         case .recovered: if phase == .returned { hasRecovered = true }
         case .metadataCopied: isMetadataCopied = true

@@ -11,6 +11,8 @@ extension RecordedRun {
         case .startedEarly(let node, let healthy): startEarly(node, healthy, at: instant)
         case .waveFinished: finishWave(at: instant)
         case .ownerHealthRecorded(let health): ownerHealthBefore.merge(health)
+        case .baselineRecorded(let baseline): self.baseline = baseline
+        case .checkSkipped(let check, _): skippedChecks.insert(check)
         case .stopRequested: break
         case .interrupted: stopOnRequest()
         case .quickStopRequested:
@@ -38,7 +40,9 @@ extension RecordedRun {
             if phase == .verifying { failVerification(of: node, at: instant) }
             nodes[node]?.failure = NodeProgress.Failure(phase: phase, reason: reason)
             nodes[node]?.phaseStartedAt = instant
-            if hasFailedTooOften { stopReason = stopReason ?? "\(node): \(reason)" }
+            if hasFailedTooOften || nodes[node]?.failedWorkload != nil {
+                stopReason = stopReason ?? "\(node): \(reason)"
+            }
         case .taskStarted, .taskRebooting, .taskStepFinished, .taskFinished, .taskFailed, .taskSkipped:
             applyToTask(event, at: instant)
         case .relocating, .relocated, .rebalanced: rebalanceProgress.apply(event, at: instant)
@@ -74,6 +78,7 @@ extension RecordedRun {
         trackEviction(event, at: instant)
         update(node, at: instant) { $0.apply(event, at: instant) }
         switch event {
+        case .nodeCleared(_, let reason): stopReason = reason
         case .prepared: preparedNodes.insert(node)
         case .drained, .evacuated: drainedAt[node] = drainedAt[node] ?? instant
         case .uncordoned: applyUncordon(of: node, at: instant)
@@ -232,7 +237,7 @@ extension RecordedRun {
         if progress.podStartCheck != .notNeeded { nodes[node]?.podStartCheck = .probeIsDue }
         guard [.returned, .recovered].contains(progress.phase) else { return }
         update(node, at: instant) { progress in
-            (progress.hasFailedInService, progress.mayBeCordoned) = (true, true)
+            (progress.hasFailedInService, progress.mayBeCordoned, progress.isTested) = (true, true, false)
             (progress.isVerified, progress.hasReturned, progress.hasRecovered) = (false, false, false)
         }
         if currentWave?.nodes.contains(node) == true { return }

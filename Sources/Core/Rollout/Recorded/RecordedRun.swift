@@ -12,6 +12,9 @@ package struct RecordedRun: Sendable {
     /// For each workload: how many evicted pods stay Pending until their old node is uncordoned.
     package internal(set) var waitingForNode: [WorkloadID: Int] = [:]
     package internal(set) var ownerHealthBefore = RecordedOwnerHealth()
+    /// Nil until the run has recorded what works before the maintenance.
+    package internal(set) var baseline: RunBaseline?
+    package internal(set) var skippedChecks: Set<SkippedCheck> = []
     /// The end of the observation period after a canary wave. The next wave waits until then.
     package internal(set) var soakEnd: Instant?
     /// For each target version: the number of nodes in the plan's canary waves. A canary wave is a small wave that

@@ -21,7 +21,7 @@ struct EvictPods: NodeRule {
         }
         wait.recheckAt = progress.retryAt.values + run.sharedServiceDeadlines(progress)
         if let end = run.jobDeadline(for: progress) { wait.recheckAt.append(end) }
-        if run.hasUnprovenNodesInService {
+        if !node.wave.emptyNodes.isEmpty {
             wait.recheckAt += [endOfWaitForOtherPods(on: node, in: run)] + (node.wave.firstPodWait?.recheckAt ?? [])
         }
         return .wait(wait, doing: effects)
@@ -53,11 +53,20 @@ struct EvictPods: NodeRule {
         guard let first = due.first else { return ([], jobText(among: pods, progress, in: run)) }
         var tracker = wave.budgetTracker.take() ?? run.makeBudgetTracker(cluster)
         defer { wave.budgetTracker = tracker }
-        let keepsLastPods = mustKeepLastReplicas(among: pods, on: node, in: run, cluster)
-        func isKept(_ pod: Pod) -> Bool { keepsLastPods && wave.lastReplicaGuard?.isLast(pod) == true }
+        let isAtRisk = run.session.firstNodeTest != nil || !wave.emptyNodes.isEmpty
+        let keepsLastPods = isAtRisk && mustKeepLastReplicas(among: pods, on: node, in: run, cluster)
+        func isLast(_ pod: Pod) -> Bool {
+            wave.lastReplicaGuard?.isLast(pod) == true
+                && (run.session.firstNodeTest != nil
+                    || wave.emptyNodes.contains { cluster.allowsSuccessor(of: pod, on: $0) })
+        }
+        func isKept(_ pod: Pod) -> Bool { (keepsLastPods || wave.hasRiskedLastPod) && isLast(pod) }
         let answers = due.map { pod in
             let permission = isKept(pod) ? .mustStay : tracker.reserveEviction(of: pod)
-            if permission == .mayBeEvicted { wave.lastReplicaGuard?.count(evictionOf: pod) }
+            if permission == .mayBeEvicted {
+                if isLast(pod) { wave.hasRiskedLastPod = true }
+                wave.lastReplicaGuard?.count(evictionOf: pod)
+            }
             return (pod: pod, permission: permission)
         }
         let allowed = answers.filter { $0.permission == .mayBeEvicted }.map(\.pod)
@@ -94,20 +103,20 @@ struct EvictPods: NodeRule {
     /// True if the eviction of each workload's last healthy pod must wait.
     ///
     /// Maintenance might have broken a node. Only a pod that starts there proves that the node works. So the run evicts
-    /// other pods first, and their replacements test the node. If no replacement goes to that node, the wait ends.
+    /// other pods first, and their replacements test the node. If none goes to that node, the last pods leave one by one.
     private func mustKeepLastReplicas(
         among pods: [Pod],
         on node: NodeInWave,
         in run: RunStateMachine,
         _ cluster: WatchedClusterCache
     ) -> Bool {
-        guard run.hasUnprovenNodesInService else { return false }
-        let lastPods = node.wave.lastReplicaGuard ?? LastReplicaGuard(cluster, leaving: run.leavingPods(cluster))
+        let lastPods =
+            node.wave.lastReplicaGuard
+            ?? LastReplicaGuard(cluster, leaving: run.leavingPods(cluster), testing: run.nodeUnderTest)
         node.wave.lastReplicaGuard = lastPods
         if node.wave.firstPodWait != nil || !node.progress.leaving.isEmpty { return true }
         let hasOthers = pods.contains { !lastPods.isLast($0) && !run.isAwaitedJob($0, node.progress) }
-        let isEvicting = run.session.inFlight.nodeEffects.contains { if case .evict = $0 { true } else { false } }
-        return isEvicting || hasOthers && run.now < endOfWaitForOtherPods(on: node, in: run)
+        return run.isEvicting || hasOthers && run.now < endOfWaitForOtherPods(on: node, in: run)
     }
 
     private func endOfWaitForOtherPods(on node: NodeInWave, in run: RunStateMachine) -> Instant {

@@ -37,9 +37,13 @@ final class ValuesSharedByWaveNodes {
     let evictionPause: Wait?
     /// The wait for a pod on a maintained node, which shows whether that node works.
     let firstPodWait: Wait?
+    /// The maintained nodes that still have to show that a real pod serves there.
+    let emptyNodes: [Node]
     /// Tracks how many more pods of each workload may be evicted. Two nodes might have pods of the same workload.
     var budgetTracker: AllowedEvictionTracker?
     var lastReplicaGuard: LastReplicaGuard?
+    /// True if this decision lets a last pod test a maintained node.
+    var hasRiskedLastPod = false
     var serverPods: ServerPodsInWave?
     /// How many more nodes may start their playbook now.
     var maintenanceSlots: Int?
@@ -52,7 +56,10 @@ final class ValuesSharedByWaveNodes {
         // The deadlines belong to the maintained node, not to the nodes that wait for it.
         evictionPause =
             run.waitForSuspectNode.map { Wait($0.reason, since: $0.since, deadline: nil) } ?? run.waitForSchedulableNode
+        let unproven = run.unprovenNodes
+        emptyNodes = unproven.filter { run.servingPod(on: $0) == nil }.compactMap { run.cluster?.node($0) }
         firstPodWait =
-            run.waitForFirstPod.map { Wait($0.reason, since: $0.since, deadline: nil) } ?? run.waitForUnscheduledPods
+            run.session.firstNodeTest.map(Wait.init(following:)) ?? run.waitForNewPods(on: unproven)
+            ?? run.waitForUnscheduledPods
     }
 }

@@ -23,7 +23,7 @@ struct WaitForNodeChecks: NodeRule {
         switch blocker {
         case .gone: wait.deadline = Wait.Deadline(end, then: .skipped(node: name, reason: blocker.text()))
         case .staleReady(let until): (wait.deadline, wait.recheckAt) = (nil, [until])
-        case .probePodNotStarted:
+        case .probePodNotStarted, .lostConnection:
             // The probe pod might be very new when the node's timeout expires, so it gets some time of its own.
             let (grace, since) = (
                 min(RunStateMachine.slowProbeThreshold, limit), run.session.probes[name]?.since ?? end

@@ -34,11 +34,13 @@ enum Rules {
         StartWave(),
         WorkOnWave(),
         RebalancePods(),
+        WaitForConnections(),
         FinishRun(),
     ]
 
     static let start: [any StartRule] = [
         WaitForWindow(),
+        RecordBaseline(),
         WaitForStartGates(),
     ]
 
@@ -82,7 +84,7 @@ enum Rules {
         case .finish: [WaitForNodeGates(), ReturnNode()]
         case .idle: [WaitForWorkloads()]
         case .release: [ReleaseNode()]
-        case .cleanUp: [CleanUpFailedNode()]
+        case .cleanUp: [IsolateFailedNode(), CleanUpFailedNode()]
         case .rollBack: [RollBackNode()]
         }
     }

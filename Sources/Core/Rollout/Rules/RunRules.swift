@@ -21,10 +21,8 @@ struct WaitForReturnedNodes: RunRule {
         guard let cluster = run.cluster else { return nil }
         let started = run.firstPodStartEffects(cluster)
         if !started.isEmpty { return Decision(effects: started) }
-        run.watchFirstPods(cluster)
-        guard let wait = Wait.firstToExpire(of: [run.waitForSuspectNode, run.waitForFirstPod].compactMap(\.self)) else {
-            return nil
-        }
+        run.trackOtherOutages(cluster)
+        guard let wait = run.waitForSuspectNode else { return nil }
         guard var wave = run.currentWave else { return .wait(wait) }
         if !run.recorded.isAdmitted {
             // While the run waits for a maintenance window, it holds no lock. Users may then make nodes NotReady on
@@ -88,7 +86,12 @@ struct PrepareNodes: RunRule {
 /// After a canary wave, the cluster must stay as healthy as before for some time.
 struct WatchCanary: RunRule {
     func decide(in run: inout RunStateMachine) -> Decision? {
-        guard let end = run.recorded.soakEnd, let wave = run.currentWave, let cluster = run.cluster else { return nil }
+        guard var end = run.recorded.soakEnd, let wave = run.currentWave, let cluster = run.cluster else { return nil }
+        let filling = run.bringPods(toCanary: run.canaryNodes, cluster)
+        if run.session.isFillingCanary { run.session.canaryFilledAt = run.now }
+        run.session.isFillingCanary = filling?.wait != nil
+        if let filling { return filling }
+        if let filled = run.session.canaryFilledAt { end = max(end, filled + run.spec.soak) }
         if let problem = run.canaryProblem(in: cluster) {
             let since = run.session.canaryProblemSince ?? run.now
             run.session.canaryProblemSince = since
@@ -150,6 +153,13 @@ struct RunNextTask: RunRule {
 struct RebalancePods: RunRule {
     func decide(in run: inout RunStateMachine) -> Decision? {
         run.rebalance()
+    }
+}
+
+/// The last pods that have moved must be reached too. Each connection ends with its own timeout.
+struct WaitForConnections: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        run.waitForNewPods(on: run.podsToReach.compactMap(\.pod.node)).map { .wait($0) }
     }
 }
 

@@ -51,6 +51,17 @@ struct WaitForWindow: StartRule {
     }
 }
 
+/// Each process records the baseline anew, because a person might have repaired or changed the cluster.
+struct RecordBaseline: StartRule {
+    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
+        guard run.spec.podCheck?.recordsBaseline == true, !run.session.hasBaseline, run.currentWave != nil,
+            !run.recorded.hasBegunWave
+        else { return nil }
+        let reason = "the run records what works before the maintenance"
+        return .wait(Wait(reason, since: run.startOfWait(for: reason), deadline: nil), doing: [.recordBaseline])
+    }
+}
+
 /// The gates of waves are asked only while no node is in maintenance, because they must see that node's effect.
 struct WaitForStartGates: StartRule {
     func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {

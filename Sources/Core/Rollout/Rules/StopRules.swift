@@ -54,6 +54,12 @@ struct ReleaseNode: NodeRule {
     }
 }
 
+struct IsolateFailedNode: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        run.cluster.flatMap { run.isolate(node.name, node.progress, $0) }
+    }
+}
+
 struct CleanUpFailedNode: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
         guard let cluster = run.cluster else {
@@ -76,7 +82,7 @@ extension RunStateMachine {
         let reason =
             switch effect {
             case .undoStep: "its steps are taken back"
-            case .runProbePod: UncordonBlocker.probePodNotStarted(reason: session.probes[node.name]?.reason).text()
+            case .runProbePod: probeBlocker(of: node.name).text()
             case .checkGate(let gate, _): "gate \u{201C}\(gate)\u{201D}"
             case .cordon: "its cordon"
             case .evict, .delete, .evacuate: "its last pods"

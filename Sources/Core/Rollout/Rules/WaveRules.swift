@@ -73,9 +73,11 @@ extension RunStateMachine {
     mutating func work(on wave: Wave, _ cluster: WatchedClusterCache) -> Decision {
         trackFirstNode(in: wave, cluster)
         if isPausedByWindow(at: now) { return pause(wave) }
+        let test = testFirstNode(before: wave, cluster)
         let decisions = decide(for: wave.nodes, in: .normal)
+        let mayBeDeadlocked = decisions.actions.isEmpty && session.firstNodeTest == nil
         return Decision(
-            effects: decisions.effects + (decisions.actions.isEmpty ? uncordonBlockedNode(in: wave, cluster) : [])
+            effects: test + decisions.effects + (mayBeDeadlocked ? uncordonBlockedNode(in: wave, cluster) : [])
         )
     }
 

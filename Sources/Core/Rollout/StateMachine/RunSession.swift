@@ -3,17 +3,11 @@ import Planning
 
 /// The state of a run that lives only in this process. A resume or an abort begins with a new one.
 struct RunSession: Sendable {
-    /// A probe pod that has not started yet. A probe pod is a small test pod that checks whether a node can start pods.
+    /// A probe pod that has not passed yet. A probe pod is a small test pod that checks whether a node can start pods.
     struct AwaitedTestPod: Sendable {
         var since: Instant
         var reason: String
-    }
-
-    /// The first pod on a node after its maintenance. The pod has not started yet. When it starts, the node counts as
-    /// working.
-    struct AwaitedFirstPodAfterMaintenance: Sendable {
-        var pod: PodID
-        var since: Instant
+        var hasStarted = false
     }
 
     /// What the run as a whole waited for at the last decision.
@@ -85,8 +79,21 @@ struct RunSession: Sendable {
     var tasksWithoutScript: Set<BetweenWavesTask> = []
     /// The probe pods that have not started yet, by node.
     var probes: [String: AwaitedTestPod] = [:]
-    /// For each maintained node: the first pod that was scheduled to it, until that pod starts.
-    var firstPods: [String: AwaitedFirstPodAfterMaintenance] = [:]
+    /// What the pods on maintained nodes do.
+    var maintainedPods = MaintainedPodTracker()
+    /// The last outage of another workload or of the API, while a pod on a maintained node was a suspect.
+    var otherOutage: (since: Instant, last: Instant, isOpen: Bool)?
+    /// True if this process has recorded a baseline.
+    var hasBaseline = false
+    /// What the test of the first node waits for. Nil if no node waits for that test.
+    var firstNodeTest: WaitDescription?
+    /// For each maintained node: the pods that were evicted so that their successors test it.
+    var spareMoves: [String: [Pod]] = [:]
+    /// The nodes of the canary that have got a pod, or for which none can be spared.
+    var canaryNodesWithPods: Set<String> = []
+    /// When the canary got its pods. Its time counts from then.
+    var canaryFilledAt: Instant?
+    var isFillingCanary = false
     /// For each cordoned node: its former pods whose replacements may stay Pending until the uncordon.
     var waitingPods: [String: [Pod]] = [:]
     /// For each node: the kubelet's last heartbeat time, read when its last step or undo script ended.

@@ -27,6 +27,9 @@ extension RunStateMachine {
         if !spec.returnsNodes, progress.isMaintained { return "it has left service for good" }
         guard let liveNode = cluster.node(node) else { return nil }
         if let reason = pendingSkips[node] { return reason.text }
+        if let workload = progress.failedWorkload, progress.isCordoned {
+            return "a pod of \(workload) has failed there"
+        }
         if progress.isMaintained {
             if !liveNode.ready { return "its service is done, but it is not Ready" }
             guard let wantedVersion, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) else { return nil }

@@ -31,9 +31,11 @@ extension RunStateMachine {
         return [.record(.replanned(reason: "\(reason)\(canary.count == 1 ? "es" : "") first", waves: [first] + rest))]
     }
 
+    /// The maintained nodes of the canary, while it is watched.
+    var canaryNodes: [String] { spec.waves[..<waveIndex].last.map(recorded.maintainedNodes) ?? [] }
+
     func canaryProblem(in cluster: WatchedClusterCache) -> String? {
-        let canary = spec.waves[..<waveIndex].last.map(recorded.maintainedNodes) ?? []
-        if spec.returnsNodes, let node = canary.first(where: { cluster.node($0)?.ready != true }) {
+        if spec.returnsNodes, let node = canaryNodes.first(where: { cluster.node($0)?.ready != true }) {
             return "\(node) is not Ready"
         }
         return shortfall(in: cluster).map { text($0) }

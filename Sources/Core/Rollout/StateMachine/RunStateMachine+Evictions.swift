@@ -25,6 +25,9 @@ extension RunStateMachine {
         if case .wait(let limit) = spec.jobs { progress.phaseStartedAt + limit } else { nil }
     }
 
+    /// True while an eviction request has no answer.
+    var isEvicting: Bool { session.inFlight.nodeEffects.contains { if case .evict = $0 { true } else { false } } }
+
     /// Returns how many more evictions may start, under the limit for concurrent evictions.
     func freeEvictionSlots() -> Int {
         guard let limit = spec.maxConcurrentEvictions else { return .max }

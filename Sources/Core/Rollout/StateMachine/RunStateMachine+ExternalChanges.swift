@@ -13,7 +13,8 @@ extension RunStateMachine {
     }
 
     private func needsCleanup(_ node: String, _ progress: NodeProgress) -> Bool {
-        hasEffectInFlight(node) || (cluster.map { !cleanUpFailedNode(node, progress, $0).isEmpty } ?? true)
+        guard let cluster, !hasEffectInFlight(node) else { return true }
+        return isolate(node, progress, cluster) != nil || !cleanUpFailedNode(node, progress, cluster).isEmpty
     }
 
     /// Skips unstarted nodes that a user or another tool has deleted, upgraded, cordoned or annotated with
@@ -73,7 +74,7 @@ extension RunStateMachine {
     /// `undoesFailures`, and an undo script for each step.
     func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
-        if progress.hasFailedInService { return isolate(node, progress, cluster) }
+        if progress.hasFailedInService { return isolate(node, progress, cluster)?.effects ?? [] }
         guard progress.isCordoned else { return [] }
         // Uncordon an unchanged node. A node with a rolled-back step also counts as unchanged, but needs
         // `undoesFailures`.

@@ -23,7 +23,9 @@ extension RunStateMachine {
         wanted = withTaintUpdates(before: wanted).filter { !session.inFlight.contains($0) }
         for effect in wanted where !effect.isImmediate { session.inFlight.insert(effect) }
         if wanted.contains(where: \.isProof) { session.validationRequestedAt = now }
-        let timers = [decision.wait?.timer(after: now), nextAvailability].compactMap(\.self).filter { $0 > now }
+        let timers = [decision.wait?.timer(after: now), nextAvailability, nextSuspicion].compactMap(\.self).filter {
+            $0 > now
+        }
         return wanted + [.wake(at: timers.reduce(now + Self.maxDecisionInterval, min))]
     }
 

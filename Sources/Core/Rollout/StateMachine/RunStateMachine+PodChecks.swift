@@ -38,7 +38,7 @@ extension RunStateMachine {
         guard nodes[node]?.phase == .verifying, !isAborting else { return nil }
         guard let cluster else { return .kubelet }
         return switch uncordonBlocker(of: node, cluster) {
-        case nil, .probePodNotStarted, .staleReady: nil
+        case nil, .probePodNotStarted, .lostConnection, .staleReady: nil
         case .gone, .notReady, .noReportSinceReboot: .kubelet
         case .missingComponent, .outdatedAPIServer, .oldKubelet: .otherChecks
         }
@@ -71,57 +71,11 @@ extension RunStateMachine {
         return isNew && (pod.phase == .running || pod.isPendingWithAddress)
     }
 
-    /// Starts a timeout when the first pod on a maintained node is Pending without a network. If the timeout expires,
-    /// the node counts as broken.
-    mutating func watchFirstPods(_ cluster: WatchedClusterCache) {
-        for node in recorded.podStartTracker.nodesAwaitingFirstPod {
-            guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
-            if let pod = podsWithoutNetwork(on: node, cluster).first {
-                let since = session.firstPods[node]?.since ?? now
-                session.firstPods[node] = RunSession.AwaitedFirstPodAfterMaintenance(
-                    pod: pod.id,
-                    since: since
-                )
-            } else if session.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
-                // Cancel the timeout only when all workloads have their pods. A vanished Pending pod does not prove
-                // that the node works. Docker Swarm and ECS remove tasks that cannot start.
-                session.firstPods[node] = nil
-            }
-        }
-    }
-
-    private func podsWithoutNetwork(on node: String, _ cluster: WatchedClusterCache) -> [Pod] {
-        cluster.pods(on: node).filter {
-            $0.isEvictable && $0.phase == .pending && !$0.isPendingWithAddress && !$0.isInHostNetwork && !$0.terminating
-        }
-    }
-
-    /// The wait for the first pod that was scheduled to a maintained node. The node fails if that pod does not start.
-    var waitForFirstPod: Wait? {
-        guard let (node, first) = session.firstPods.min(by: { ($0.value.since, $0.key) < ($1.value.since, $1.key) })
-        else { return nil }
-        let failure =
-            "was uncordoned, but no pod has started there in \(DurationFormatter.text(spec.timeouts.nodeReady)): "
-            + "\(first.pod) has no network: check the network plugin and the container runtime"
-        let end = session.watchGaps.deadline(for: spec.timeouts.nodeReady, since: first.since)
-        let deadline = Wait.Deadline(before: end, then: .nodeFailed(node: node, phase: .verifying, reason: failure))
-        return Wait("\(first.pod) has to start on \(node) first", since: first.since, deadline: deadline)
-    }
-
-    /// Cordons a node that failed after its uncordon. Evicts the pods that are stuck in Pending on that node, so that
-    /// they start elsewhere.
-    func isolate(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        if !progress.isCordoned { return progress.mayBeCordoned ? [.cordon(node: node)] : [] }
-        return podsWithoutNetwork(on: node, cluster)
-            .filter { progress.leaving[$0.uid] == nil && progress.refusedSince[$0.uid] == nil }
-            .map { .evict(node: node, pod: $0.id, uid: $0.uid) }
-    }
-
     /// The wait for a successor that could be the first pod on a maintained node, and would show whether it works.
     var waitForUnscheduledPods: Wait? {
         let since = recorded.podStartTracker.lastEviction
         let end = since + Self.schedulingTimeout
-        guard hasUnprovenNodesInService, now < end, let cluster, hasUnscheduledReplacements(cluster) else { return nil }
+        guard now < end, !unprovenNodes.isEmpty, let cluster, hasUnscheduledReplacements(cluster) else { return nil }
         return Wait("its pods have to get a node first", since: since, deadline: nil, recheckAt: [end])
     }
 
@@ -142,8 +96,12 @@ extension RunStateMachine {
         return nil
     }
 
-    var hasUnprovenNodesInService: Bool {
-        recorded.podStartTracker.nodesAwaitingFirstPod.contains { [.returned, .recovered].contains(nodes[$0]?.phase) }
+    /// The nodes in service whose new pods must serve before another node starts its playbook.
+    var unprovenNodes: [String] {
+        let withoutPod = recorded.podStartTracker.nodesAwaitingFirstPod.filter {
+            [.returned, .recovered].contains(nodes[$0]?.phase)
+        }
+        return withoutPod.sorted() + [onlyChangedNode].compactMap(\.self)
     }
 
     /// True if a replacement pod is not scheduled yet. That pod could be the first test of a maintained node.
@@ -162,15 +120,8 @@ extension RunStateMachine {
     /// True if this pod's replacement could be the first pod on a maintained node. Its start would show that the node
     /// works. A `hostNetwork` pod does not show that.
     private func mayTestMaintainedNode(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
-        if pod.isInHostNetwork || pod.drainBehavior == .leavesWithNode { return false }
-        let requirements = SchedulingRequirements(
-            of: pod,
-            images: ContainerImageRequirements(),
-            volumes: cluster.snapshot.volumes(of: pod)
-        )
-        return recorded.podStartTracker.nodesAwaitingFirstPod.lazy.compactMap(cluster.node).contains { node in
-            nodes[node.name]?.isCordoned == false && requirements.mismatch(with: node, afterMaintenance: true) == nil
-        }
+        !pod.isInHostNetwork
+            && unprovenNodes.compactMap(cluster.node).contains { cluster.allowsSuccessor(of: pod, on: $0) }
     }
 
     /// Saves the pods of this node whose replacements may stay Pending until the uncordon. Their specs are needed
@@ -184,33 +135,5 @@ extension RunStateMachine {
     /// The time from which a probe pod that has not started makes its node a suspect.
     func slowProbeTime(on node: String) -> Instant? {
         session.probes[node].map { session.watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.since) }
-    }
-}
-
-/// Keeps a workload's last healthy pod from being evicted, because maintenance might have broken the uncordoned nodes.
-/// The protection ends once each of them has started a pod.
-struct LastReplicaGuard {
-    private var healthy: [WorkloadID: Int]
-
-    /// Counts the healthy pods of each workload, without the pods that are being evicted.
-    ///
-    /// - Parameter leaving: the pods that the run has evicted, by UID. The cluster might still show them as healthy.
-    init(_ cluster: WatchedClusterCache, leaving: [String: PodID]) {
-        healthy = cluster.healthyPods
-        for (uid, id) in leaving {
-            if let pod = cluster.pod(id), pod.uid == uid { count(evictionOf: pod) }
-        }
-    }
-
-    func isLast(_ pod: Pod) -> Bool {
-        guard pod.isHealthy, !pod.isBatch, !pod.startsFirst, !pod.waitsForReplacement, let workload = pod.workload
-        else {
-            return false
-        }
-        return healthy[workload, default: 0] <= 1
-    }
-
-    mutating func count(evictionOf pod: Pod) {
-        if pod.isHealthy, let workload = pod.workload { healthy[workload, default: 0] -= 1 }
     }
 }

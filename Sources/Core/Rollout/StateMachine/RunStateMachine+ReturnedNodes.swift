@@ -26,7 +26,9 @@ extension RunStateMachine {
     }
 
     /// The wait for a maintained node that seems broken. Nil if there is none.
-    var waitForSuspectNode: Wait? {
+    var waitForSuspectNode: Wait? { Wait.firstToExpire(of: [waitForFailingPod, waitForBrokenNode].compactMap(\.self)) }
+
+    private var waitForBrokenNode: Wait? {
         if let (node, since) = session.notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
             let message = cluster?.node(node)?.notReadyMessage.map { ": \($0)" } ?? ""
             let failure = "was back in service, and has not been Ready for \(DurationFormatter.text(now.since(since)))"

@@ -12,6 +12,7 @@ extension RunStateMachine {
             session = RunSession()
             session.uncheckedCordons = Set(nodes.filter(\.value.isCordoned).keys)
         case .waveAdmitted, .waveFinished: session.waitingSince = nil
+        case .baselineRecorded: session.hasBaseline = true
         case .replanned:
             // The old wave waited to become safe. If that wait has timed out, the new wave gets a fresh timeout.
             if let validationDeadline, now > validationDeadline { session.waitingSince = nil }
@@ -24,7 +25,6 @@ extension RunStateMachine {
             forgetAnswersOfWaveGates()
         default: if let node = event.node { updateSession(of: node, after: event, at: instant) }
         }
-        session.firstPods = session.firstPods.filter { recorded.podStartTracker.nodesAwaitingFirstPod.contains($0.key) }
     }
 
     private mutating func updateSession(of node: String, after event: RunEvent, at instant: Instant) {
@@ -49,11 +49,13 @@ extension RunStateMachine {
             forgetAnswersOfWaveGates()
         case .uncordoned, .leftCordoned:
             if case .uncordoned = event { expectReopening(of: node, at: instant) }
-            session.waitingPods[node] = nil
+            (session.waitingPods[node], session.spareMoves[node]) = (nil, nil)
+            session.canaryNodesWithPods.remove(node)
+            trackPods(on: node)
             session.openGates = session.openGates.filter { $0.point != .node(node) }
             resetEarlyStartDelay()
-        case .podStarted, .probeUnavailable: (session.probes[node], session.firstPods[node]) = (nil, nil)
-        case .nodeFailed: (session.probes[node], session.firstPods[node], session.notReadySince[node]) = (nil, nil, nil)
+        case .podStarted, .probeUnavailable: session.probes[node] = nil
+        case .nodeFailed: (session.probes[node], session.notReadySince[node]) = (nil, nil)
         case .skipped: (session.lostCordons[node], session.notReadySince[node]) = (nil, nil)
         default: break
         }

@@ -32,8 +32,9 @@ package struct RunStateMachine: Sendable {
         case noEarlyStart
         /// The next playbook step starts on the node. From now on, the step might be half done.
         case stepStarted(node: String)
-        /// The test pod on the node has not started yet. `reason` says why.
-        case probePodPending(node: String, reason: String)
+        /// The test pod on the node has not started yet, or lacks a connection. `reason` says why.
+        case probePodPending(node: String, reason: String, hasStarted: Bool = false)
+        case podsChecked([PodReachability])
         /// A gate is closed, and its check continues.
         case gateClosed(gate: String, point: HealthGateTrigger, WaitDescription)
         /// The preparation steps of the next task have ended. They might have taken a long time.
@@ -89,9 +90,10 @@ package struct RunStateMachine: Sendable {
             session.closedGates[TriggeredHealthGate(gate: gate, point: point)] = wait
         case .scriptEnded(let task): session.tasksWithoutScript.insert(task)
         case .taskPrepared: forgetAnswersOfWaveGates()
-        case .probePodPending(let node, let reason):
-            session.probes[node, default: RunSession.AwaitedTestPod(since: now, reason: reason)].reason =
-                reason
+        case .probePodPending(let node, let reason, let hasStarted):
+            let since = session.probes[node]?.since ?? now
+            session.probes[node] = RunSession.AwaitedTestPod(since: since, reason: reason, hasStarted: hasStarted)
+        case .podsChecked(let answers): track(answers)
         case .dropped(let effect): session.inFlight.remove(effect)
         case .observed(let snapshot):
             session.lastKnownReplicas.extendDeadlines(by: session.watchGaps.end(at: now))
@@ -101,10 +103,12 @@ package struct RunStateMachine: Sendable {
             session.earlyStartSearchPausedUntil = now
             trackReturnedPods()
             watchReturned()
+            trackAllPods()
             trackConfirmedCordons()
             checkCordonOwners()
         case .clusterChanged(let change):
             invalidateBlockingLimits(after: change)
+            trackPods(before: change)
             if applyChange(change) { session.earlyStartSearchPausedUntil = now }
             if case .node(let node) = change {
                 trackNotReadyTime(of: node.name)

@@ -157,4 +157,10 @@ extension Playbook {
     }
 
     package var needsSSH: Bool { mainLocation == .node || onceSteps.contains { $0.step.location == .node } }
+
+    /// How long the first node is watched by default. A script can leave a timer, or a service that fails after its
+    /// first half minute. A playbook whose steps all end with a reboot is not watched.
+    package var defaultFirstNodeWatch: Duration {
+        mainLocation == .node && stages.contains { !$0.steps.allSatisfy(\.reboot) } ? .seconds(40) : .zero
+    }
 }

@@ -100,6 +100,8 @@ extension PolicySettingDefinition {
             )
         ),
         PolicySettingDefinition("pullImages", \.pullImages, .toggle),
+        PolicySettingDefinition("checkConnections", \.checkConnections, .toggle),
+        PolicySettingDefinition("watchFirstNode", \.watchFirstNode, PolicyValueParser<Duration>.duration.optional()),
         PolicySettingDefinition("waivers", \.waivers, .waivers),
         PolicySettingDefinition(
             "maxFailures",

@@ -100,6 +100,10 @@ package struct PolicySettings: Hashable, Sendable {
     package var startFirst = false
     /// If true, other nodes pull the images of a workload's last healthy pod before its node is drained.
     package var pullImages = true
+    /// If true, a run compares connections to pods and from pods before and after the maintenance.
+    package var checkConnections = true
+    /// How long the first maintained node is watched after its last step. Nil for the playbook's default.
+    package var watchFirstNode: Duration?
     package var waivers: [Waiver] = []
     /// After this many failed nodes, the run starts no further node.
     package var maxFailures = 1

@@ -41,6 +41,10 @@ extension PolicyValueParser<Bool> {
     static let toggle = Self(.toggle, read: { $0.boolean() }, typed: { $0 == "true" })
 }
 
+extension PolicyValueParser<Duration> {
+    static let duration = Self(read: { $0.duration(min: .zero) })
+}
+
 extension PolicyValueParser<Int> {
     static let count = Self(
         read: { $0.integer(in: 1...10_000) },

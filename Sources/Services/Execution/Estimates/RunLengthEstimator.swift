@@ -13,6 +13,8 @@ package struct RunLengthEstimator {
     package var measuredMaintenance: [String: Double] = [:]
     /// True if a node may start before the previous wave is done.
     package var overlapsWaves = false
+    /// How long the first node and the first worker are watched before the next node gets a step.
+    package var firstNodeWatch = Duration.zero
 
     /// Reading the cluster and taking the Lease.
     private static let startOfRun = 1.0
@@ -133,12 +135,17 @@ package struct RunLengthEstimator {
             for part in parts where !part.isEmpty {
                 let isAlone = hasFirstWorker && part.first == nodes.first || part.contains { roles[$0] != .worker }
                 let isObserved = wave.isCanary && part.last == nodes.last
+                let isFirst = hasFirstWorker || index == 0 || plan.waves[index - 1].version != wave.version
+                let hasNext =
+                    part.last != nodes.last
+                    || plan.waves.dropFirst(index + 1).first.map { $0.version == wave.version } == true
+                let watch = isFirst && isAlone && hasNext ? firstNodeWatch.seconds : 0
                 result.append(
                     TimedWave(
                         moves: pods.times(of: wave.limited(to: part), policy: plan.policy, maxMoves: maxMoves),
                         maintenance: part.map { maintenance(of: $0, role: roles[$0] ?? .worker, &times) },
                         runsAlone: !overlapsWaves || wave.isCanary || isAlone,
-                        soak: isObserved ? plan.policy.canary?.soak.seconds ?? 0 : 0
+                        soak: max(watch, isObserved ? plan.policy.canary?.soak.seconds ?? 0 : 0)
                     )
                 )
             }

@@ -20,6 +20,8 @@ extension RunExecutor {
         case .runStep(let node, let step, let bootID): try await performStep(step, on: node, rebootedFrom: bootID)
         case .undoStep(let node, let step): try await undo(step, on: node)
         case .runProbePod(let node): try await probe(node)
+        case .recordBaseline: try await recordBaseline()
+        case .retestNode(let node): try await retest(node)
         case .uncordon(let node): try await uncordon(node)
         case .copyNodeMetadata(let node, let replacementNode):
             try await copyNodeMetadata(from: node, to: replacementNode)

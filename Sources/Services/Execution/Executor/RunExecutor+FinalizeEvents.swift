@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 import Rollout
 import Support
 
@@ -16,6 +17,20 @@ extension RunExecutor {
                 let note = try await earlierScript(of: job, step: progress.stepsDone, terminate: false).text
             else { return event }
             return .leftCordoned(node: node, reason: "\(reason), and \(note)")
+        case .nodeFailed(let node, let phase, _):
+            guard let (pod, workloads) = stateMachine.failingPod(on: node) else { return event }
+            try await recordEvent(.podFailed(node: node, pod: pod.id, workloads: workloads))
+            guard !pod.ready, pod.startProblem == nil, pod.lastExitReason == nil,
+                let warning = await tryOrLog({ try await probePods?.kubeletWarning(about: pod.id, uid: pod.uid) })
+            else { return event }
+            return .nodeFailed(
+                node: node,
+                phase: phase,
+                reason: "was uncordoned, but \(pod.id) fails there: \(warning)"
+            )
+        case .firstNodeTested(let node, nil) where stateMachine.cluster?.snapshot.controlPlane.contains(node) == false:
+            try await skip(.realPod, because: "no pod that can be spared has moved to \(node)")
+            return event
         case .finished, .aborted:
             guard let reason = try await awaitReturns() else { return event }
             return .halted(reason: reason)

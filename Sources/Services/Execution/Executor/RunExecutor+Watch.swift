@@ -39,7 +39,7 @@ extension RunExecutor {
         }
     }
 
-    private func recordSamples(_ samples: [RunHealthSample]) async throws {
+    func recordSamples(_ samples: [RunHealthSample]) async throws {
         if !samples.isEmpty { try await journal.recordSamples(samples, run: setup.run.id) }
     }
 }

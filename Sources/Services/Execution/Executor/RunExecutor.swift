@@ -22,6 +22,7 @@ package actor RunExecutor {
     let deadNodes: (any DeadNodeCleanupOperations)?
     let quorum: (any QuorumChecker)?
     let probePods: (any ProbePodAPI)?
+    let connectionChecks: ConnectionChecks
     let switchOver: PrimarySwitchover?
     let report: @Sendable (RunProgressUpdate) -> Void
     /// Waits until a burst of inputs is fully queued, so that the state machine decides once for all of them.
@@ -30,6 +31,8 @@ package actor RunExecutor {
     var stateMachine: RunStateMachine
     /// Nil if the orchestrator's pods show no images, and in a rehearsal.
     var imagePulls: ImagePullQueue?
+    /// The UIDs of the unreachable pods whose workload was reached on another node. That is asked only once.
+    var podsWithReachedSibling: Set<String> = []
     var healthSampler = WorkloadHealthSampler()
     var clusterEventHandler: (@Sendable (ClusterWatchEvent, Instant) -> Void)?
     private var readiness = NodeReadyConditionTracker()
@@ -86,6 +89,7 @@ package actor RunExecutor {
         deadNodes: (any DeadNodeCleanupOperations)? = nil,
         quorum: (any QuorumChecker)? = nil,
         probePods: (any ProbePodAPI)? = nil,
+        connectionChecks: ConnectionChecks = .unsupported,
         switchOver: PrimarySwitchover? = nil,
         waitForPendingInputs: @escaping @Sendable () async -> Void = {},
         report: @escaping @Sendable (RunProgressUpdate) -> Void
@@ -104,10 +108,12 @@ package actor RunExecutor {
         self.deadNodes = deadNodes
         self.quorum = quorum
         self.probePods = probePods
+        self.connectionChecks = connectionChecks
         self.switchOver = switchOver
         self.report = report
         var spec = setup.spec
         spec.run = setup.run.id
+        if case .made = connectionChecks { spec.podCheck?.checksConnections = true }
         stateMachine = RunStateMachine(spec)
         conditions = MaintenanceNodeConditionTracker(of: setup.run.id)
     }
@@ -251,6 +257,9 @@ package actor RunExecutor {
             group.addTask { await tryOrLog { try await self.watchCluster() } }
             group.addTask { await tryOrLog { try await self.renewLeaseRepeatedly() } }
             group.addTask { await tryOrLog { try await self.watchWaits() } }
+            if connections != nil {
+                group.addTask { do { try await self.watchConnections() } catch { self.enqueue(.failed(error)) } }
+            }
             if let imagePulls { group.addTask { await imagePulls.run() } }
             defer { group.cancelAll() }
             do { return .success(try await loop(in: &group)) } catch { return .failure(error) }
@@ -331,8 +340,8 @@ package actor RunExecutor {
         switch input {
         case .tick: if !ticks.isEmpty { ticks.removeFirst() }
         case .upToDate: break
-        case .testPodPending(let node, let reason):
-            stateMachine.receive(.probePodPending(node: node, reason: reason), at: time.now)
+        case .testPodPending(let node, let reason, let hasStarted):
+            stateMachine.receive(.probePodPending(node: node, reason: reason, hasStarted: hasStarted), at: time.now)
         case .failed(let error): throw error
         case .snapshot(let cluster):
             waitThrottle.watchRestored()

@@ -28,6 +28,7 @@ struct ReportRunTables {
         }
         if !skipped.isEmpty { remarks.append("left out: \(ReportText.first(10, of: skipped))") }
         remarks += [run.unfinishedText, run.unprovenText].compactMap(\.self)
+        remarks += run.evidence?.texts(hasProbes: !report.probes.isEmpty) ?? []
         for inMaintenance in [false, true] {
             let periods = (run.nodesNotReady ?? []).withPaths(path + ".nodesNotReady")
                 .filter { $0.row.inMaintenance == inMaintenance }.sorted { $0.row.seconds > $1.row.seconds }

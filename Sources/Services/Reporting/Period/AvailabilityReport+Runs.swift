@@ -27,6 +27,7 @@ extension AvailabilityReport {
         package var nodesNotReady: [NodeNotReadyPeriod]?
         /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
         package var nodesUnproven: [String]?
+        package var evidence: HealthEvidence?
         /// The lines that playbook steps wrote for the report. Nil if there are none.
         package var notices: [ReportNoteFromPlaybookStep]?
         package var evictions: Int
@@ -49,7 +50,7 @@ extension AvailabilityReport {
             case id, purpose, label, startedBy, startedAt, endedAt, state, reason, seconds, nodes, returned, failed
             case skippedNodes = "leftOut"
             case nodesNotReady, nodesUnproven, notices, evictions, refusals, retries, secondsWaiting, nodeMeanTimeOut,
-                movesPerPod, waves, tasks
+                movesPerPod, waves, tasks, evidence
             case maintenances = "services"
         }
     }
@@ -131,6 +132,7 @@ extension RunAvailabilityData {
             skippedNodes: SkippedNodeEntry.all(of: plan, events).filter { focus.includes(node: $0.node) },
             nodesNotReady: nodesNotReady(about: focus),
             nodesUnproven: timelines.unprovenNodes,
+            evidence: HealthEvidence(events),
             notices: notices.isEmpty ? nil : notices,
             evictions: evicted,
             refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },

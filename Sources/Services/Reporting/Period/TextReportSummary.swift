@@ -125,6 +125,9 @@ struct TextReportSummary {
         ]
         for case let text? in warnings { lines.append((text, .warning)) }
         if let text = notReady(run, inMaintenance: true) { lines.append((text, .plain)) }
+        for text in run.evidence?.texts(hasProbes: !report.probes.isEmpty) ?? [] {
+            lines.append((writer.write(text), .plain))
+        }
         lines.append(("\(run.id) on \(report.cluster) by \(run.startedBy), \(times)", .dim))
         let playbook: String? = report.maintained.first { $0.run == run.id }?.playbook
         let prefix = playbook.map { "playbook \(writer.write(.name($0))): " } ?? ""

@@ -35,6 +35,7 @@ package struct VoluntaryDisruptions {
             guard let time = Self.disruptionInterval(of: evictedPod, seen) else { continue }
             times[id, default: []].append(time)
             causes[id, default: []].append((time, evictedPod.cause))
+            if evictedPod.leavesFailedNode { failures[id, default: []].append((time, evictedPod.cause.node)) }
         }
         let losses = recordedCauses.filter { $0.reason.code == .nodeNotReady }
         let notReady: [String: [RecordedOutageCause]] = Dictionary(grouping: losses) { $0.reason.subject ?? "" }
@@ -58,12 +59,12 @@ package struct VoluntaryDisruptions {
 
     private mutating func add(_ failure: MaintenanceFailure, to workloads: [WorkloadID: HealthTimeline]) {
         for (id, seen) in workloads {
-            guard let outage = failure.prolongedOutage(in: seen) else { continue }
+            guard let outage = failure.prolongedOutage(of: id, in: seen) else { continue }
             let isByEviction = causes[id, default: []].contains {
                 $0.cause.run == failure.run && $0.cause.node == failure.subject && $0.time.containsInstant(outage.start)
             }
             let isByTask = failure.isTask && task(affecting: id, at: outage.start)?.run == failure.run
-            guard isByEviction || isByTask else { continue }
+            guard isByEviction || isByTask || failure.failedWorkloads.contains(id) else { continue }
             // A probe sees the outage of a pod on a rebooting node earlier than the cluster does.
             let stay = onDrainedNodes[id, default: []].first { $0.plannedTime.containsInstant(outage.start) }
             let time = TimeRange(from: stay?.plannedTime.start ?? outage.start, to: outage.end)
@@ -167,6 +168,8 @@ private struct RecordedEviction {
     /// When the run's work on the pod's node ended or was interrupted.
     var workedUntil: Instant
     var cause: AvailabilityReport.OutageCause
+    /// True if the pod had to go back, because its node failed after the uncordon.
+    var leavesFailedNode = false
 }
 
 extension RunAvailabilityData {
@@ -190,6 +193,10 @@ extension RunAvailabilityData {
                         cause: AvailabilityReport.OutageCause(run: run.id, node: node)
                     )
                 )
+            case .nodeFailed(let node, .verifying, _):
+                for index in moves.indices where moves[index].cause.node == node && moves[index].at <= end {
+                    moves[index].leavesFailedNode = true
+                }
             case .podGone(_, _, let uid): gone[uid] = entry.at
             case .retired where isManualDrain: break
             case .uncordoned(let node), .leftCordoned(let node, _), .skipped(let node, _, _), .retired(let node),

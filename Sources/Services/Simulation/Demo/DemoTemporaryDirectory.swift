@@ -41,7 +41,7 @@ package struct DemoTemporaryDirectory: Sendable {
             ssh:
               {user: \(NSUserName()), port: \(port), identity: client_key, knownHosts: known_hosts, become: none, jump: [],
               config: none}
-            policy: {defaultBudget: 1\(policy.map { ", \($0)" } ?? "")}
+            policy: {defaultBudget: 1, checkConnections: false\(policy.map { ", \($0)" } ?? "")}
             \(more)
 
             """

@@ -236,6 +236,8 @@ struct VirtualTimeRun {
             let pause = Duration.seconds(1 + Int64(script.below(20)))
             steps.append((cluster.now + pause, .stepFinished(node: node, step: step, report: report)))
             return []
+        case .recordBaseline: return [.baselineRecorded(baseline: RunBaseline())]
+        case .retestNode(let node): return [.firstNodeTested(node: node, pod: machine.servingPod(on: node)?.id)]
         case .runProbePod(let node):
             // Every second node has no probe pod, so its first regular pod proves that pods can start.
             let hasProbe = (node.utf8.last ?? 0).isMultiple(of: 2)

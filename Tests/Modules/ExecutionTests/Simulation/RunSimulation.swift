@@ -29,6 +29,7 @@ struct RunSimulation {
     var gates: (any HealthGateChecker)?
     var quorum: (any QuorumChecker)?
     var probePods: (any ProbePodAPI)?
+    var connectionChecks = ConnectionChecks.unsupported
     /// The steps of the machines that are no Nodes, by machine name.
     var machineJobs: [String: NodePlaybookSteps] = [:]
     /// The steps that run once, by name.
@@ -193,6 +194,7 @@ struct RunSimulation {
             gates: gates.map { ObservedGates(gates: $0, backend: ports) },
             quorum: quorum,
             probePods: probePods,
+            connectionChecks: connectionChecks,
             report: report
         )
     }

@@ -12,6 +12,8 @@ struct ServiceSelectorAndExposure {
     /// Empty in the snapshots of earlier releases.
     private(set) var ports: [Int] = []
     private(set) var nodePorts: [Int] = []
+    /// The TCP ports of the pods, as numbers or names.
+    private(set) var targetPorts: [String] = []
     /// True if a node passes requests from outside only to its own pods (`externalTrafficPolicy: Local`).
     private(set) var keepsTrafficLocal = false
 
@@ -48,13 +50,17 @@ struct ServiceSelectorAndExposure {
     }
 
     private mutating func readPort(_ cursor: inout JSONCursor) throws {
+        var (target, isTCP): (String?, Bool) = (nil, true)
         try cursor.object { cursor, key in
             switch key {
             case "port": if let port = Int(try cursor.text()) { ports.append(port) }
             case "nodePort": if let port = Int(try cursor.text()) { nodePorts.append(port) }
+            case "targetPort": target = try cursor.scalar()
+            case "protocol": isTCP = try cursor.text() == "TCP"
             default: try cursor.skip()
             }
         }
+        if isTCP, let target { targetPorts.append(target) }
     }
 
     private mutating func readLoadBalancer(_ cursor: inout JSONCursor) throws {

@@ -101,6 +101,12 @@ struct RunLogFormatter {
             "\(node): starts pods: \(pod.map { "\($0)" } ?? "the probe pod") has started"
         case .probeUnavailable(let node, let reason):
             reason.map { "\(node): no probe pod, so the first pod that starts there is the proof: \($0)" }
+        case .baselineRecorded(let baseline):
+            baseline.workloads.isEmpty
+                ? nil : "workloads that must be reached after the maintenance too: \(baseline.workloads.count)"
+        case .checkSkipped(let check, let reason): "not checked: \(check.text): \(reason)"
+        case .firstNodeTested(let node, let pod): pod.map { "\(node): has passed its test: \($0) serves there" }
+        case .nodeCleared(let node, let reason): "\(node): is not the cause: \(reason)"
         case .stepNotice(let node, let step, let text): "\(node): \(step): notice: \(text)"
         case .stepRetried(let node, let step, let attempt, let attempts, let reason):
             "\(node): \(step): attempt \(attempt) of \(attempts) failed, and is retried: \(reason)"
@@ -152,7 +158,7 @@ struct RunLogFormatter {
     }
 
     private func isMaintained(_ node: String) -> Bool {
-        followed?.run.nodes[node].map { [.returned, .recovered].contains($0.phase) } ?? true
+        followed?.run.nodes[node].map { [.returned, .recovered].contains($0.phase) || $0.hasFailedInService } ?? true
     }
 
     /// A wave is called done only if it had the planned nodes, and none is left over. Otherwise the line counts nodes.

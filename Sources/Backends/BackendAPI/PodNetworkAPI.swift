@@ -1,0 +1,51 @@
+package import ClusterModel
+
+/// Reads the addresses and ports at which pods and Services are reached.
+package protocol PodNetworkAPI: Sendable {
+    func serviceTargets() async throws -> ServiceTargets
+    /// Returns the pods of the node that have an address, including the probe pod.
+    func podAddresses(on node: String) async throws -> [PodAddress]
+}
+
+package struct PodAddress: Sendable {
+    package var id: PodID
+    package var uid: String
+    package var host: String
+    /// The numbers of the container ports that have a name.
+    package var namedPorts: [String: Int] = [:]
+    /// The ports of the readiness probes, as numbers or names.
+    package var readinessPorts: [String] = []
+
+    package init(id: PodID, uid: String, host: String) { (self.id, self.uid, self.host) = (id, uid, host) }
+
+    package func port(_ numberOrName: String) -> Int? { Int(numberOrName) ?? namedPorts[numberOrName] }
+}
+
+/// The TCP ports to which the cluster's Services send their connections.
+package struct ServiceTargets: Sendable {
+    /// The Service through which pods reach the API.
+    package var api: TCPEndpoint?
+    private var byNamespace: [String: [(selector: Labels, ports: [String])]] = [:]
+
+    package init() {}
+
+    /// - Parameter ports: the Service's target ports, as numbers or names.
+    package mutating func add(selector: Labels, ports: [String], in namespace: String) {
+        if !selector.isEmpty { byNamespace[namespace, default: []].append((selector, ports)) }
+    }
+
+    /// The target ports that are given as numbers, the most frequent first.
+    package var usualPorts: [Int] {
+        let all = byNamespace.values.joined().flatMap(\.ports).compactMap { Int($0) }
+        return Dictionary(grouping: all, by: \.self).sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }.map(
+            \.key
+        )
+    }
+
+    package func ports(of pod: Pod, at address: PodAddress) -> [Int] {
+        let services = byNamespace[pod.id.namespace, default: []].filter { service in
+            service.selector.allSatisfy { pod.labels[$0.key] == $0.value }
+        }
+        return Set(services.flatMap(\.ports).compactMap(address.port)).sorted()
+    }
+}

@@ -1,0 +1,63 @@
+package import ClusterModel
+
+/// The connections that worked before the maintenance. Only these are required afterwards.
+package struct RunBaseline: Hashable, Sendable, Codable {
+    /// The nodes from which connections to pods have worked.
+    package var sources: [String] = []
+    /// For each workload: the ports of its Services that were open on all its pods.
+    package var workloads: [WorkloadID: Set<Int>] = [:]
+    /// Most nodes are alike, so their result is stored once. The copy of a run in the cluster has a limited size.
+    private var usual = ProbePodConnections()
+    private var exceptions: [String: ProbePodConnections] = [:]
+
+    package init(nodes: [String: ProbePodConnections] = [:]) {
+        let groups = Dictionary(grouping: nodes.sorted { $0.key < $1.key }, by: \.value)
+        let largest = groups.max { ($0.value.count, $1.value[0].key) < ($1.value.count, $0.value[0].key) }
+        let usual = largest?.key ?? ProbePodConnections()
+        (self.usual, exceptions) = (usual, nodes.filter { $0.value != usual })
+    }
+
+    package func connections(on node: String) -> ProbePodConnections { exceptions[node] ?? usual }
+}
+
+/// What works for the probe pod of one node.
+package struct ProbePodConnections: Hashable, Sendable, Codable {
+    /// The ports on which another machine gets an answer from the pod. A refused connection is such an answer.
+    package var ports: [Int] = []
+    /// The address of the pod's DNS server. Nil if that server does not answer.
+    package var dnsServer: String?
+    package var reachesAPI = false
+
+    package init() {}
+}
+
+/// A part of the comparison that a run could not make. The journal and the reports store the raw values.
+package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
+    case podStart, connectionsToPods, connectionsFromPods, realPod
+
+    package var text: String {
+        switch self {
+        case .podStart: "whether nodes start a probe pod"
+        case .connectionsToPods: "connections to pods"
+        case .connectionsFromPods: "connections from pods to DNS and the API"
+        case .realPod: "a real pod on the first node"
+        }
+    }
+}
+
+/// The result of the connections from another machine to one Ready pod.
+package struct PodReachability: Hashable, Sendable {
+    package enum Result: Hashable, Sendable {
+        case reached
+        /// No connection could be tried, or its failure says nothing about the pod's node.
+        case unknown
+        /// `mayOpenLater` is true if the pod itself has refused a port that its readiness probe does not cover.
+        case failed(reason: String, mayOpenLater: Bool)
+    }
+
+    package var pod: PodID
+    package var uid: String
+    package var result: Result
+
+    package init(of pod: Pod, _ result: Result) { (self.pod, uid, self.result) = (pod.id, pod.uid, result) }
+}

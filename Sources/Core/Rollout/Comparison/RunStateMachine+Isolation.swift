@@ -1,0 +1,65 @@
+import ClusterModel
+
+/// Takes a node out of service again that has failed after its uncordon, so that its pods go back to other nodes.
+///
+/// The failing pods go first. If their successors fail on a node without maintenance too, the node is not the cause. It
+/// then keeps its other pods.
+extension RunStateMachine {
+    /// The run halts if no pod has left the node for this time.
+    private static let isolationTimeout: Duration = .seconds(180)
+
+    /// Nil if nothing is left to do.
+    func isolate(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> Decision? {
+        guard progress.hasFailedInService, progress.failure?.phase != .returning, progress.remark == nil else {
+            return nil
+        }
+        var wait = Wait("its pods go back to other nodes", since: progress.phaseStartedAt, deadline: nil)
+        if hasEffectInFlight(node) { return .wait(wait) }
+        if !progress.isCordoned { return progress.mayBeCordoned ? .wait(wait, doing: [.cordon(node: node)]) : nil }
+        let gone = progress.leaving.filter { cluster.pod($0.value)?.uid != $0.key }.min { $0.value < $1.value }
+        if let (uid, pod) = gone { return .record(.podGone(node: node, pod: pod, uid: uid)) }
+        if let workload = progress.failedWorkload, let other = session.maintainedPods.failsElsewhere[workload] {
+            let reason =
+                "new pods of \(workload) also fail on \(other), which has had no maintenance: repair the workload"
+            return .record(.nodeCleared(node: node, reason: reason))
+        }
+        let lastEviction = recorded.evictedPods[node]?.last?.at
+        let (start, limit) = (
+            max(wait.since, lastEviction ?? wait.since), min(Self.isolationTimeout, spec.timeouts.recover)
+        )
+        guard !recorded.stopsAfterCurrentStep, now < start + limit else { return nil }
+        wait.recheckAt = [start + limit, start + limit / 2] + progress.retryAt.values
+        let pods = cluster.pods(on: node).filter { !$0.terminating && mayGoBack($0, cluster) }
+        let isRecovering = lastEviction != nil && shortfall(in: cluster, nodesAreOut: true) != nil
+        guard !pods.isEmpty || isRecovering else { return nil }
+        let due = pods.filter { progress.leaving[$0.uid] == nil && progress.retryAt[$0.uid] ?? now <= now }
+        let isCauseOpen =
+            pods.contains(where: isFailing)
+            || progress.failedWorkload.flatMap { shortfall(of: $0, in: cluster, nodesAreOut: true) } != nil
+        var budgets = makeBudgetTracker(cluster)
+        let leaving = due.filter { pod in
+            isFailing(pod)
+                || (!isCauseOpen || now >= start + limit / 2) && budgets.reserveEviction(of: pod) == .mayBeEvicted
+        }
+        return .wait(wait, doing: leaving.map { .evict(node: node, pod: $0.id, uid: $0.uid) })
+    }
+
+    private func isFailing(_ pod: Pod) -> Bool {
+        if case .unreachable = session.maintainedPods.entries[pod.id]?.state { true } else { !pod.ready }
+    }
+
+    /// A pod that serves must not be traded for one that stays Pending.
+    private func mayGoBack(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
+        guard pod.isEvictable, pod.owner != nil, !pod.toleratesCordon, !staysWithNode(pod) else { return false }
+        if pod.isWithoutNetwork { return true }
+        guard !pod.isBatch, pod.doNotEvictAnnotation == nil, pod.hold == nil,
+            siblingWithoutImage(of: pod, cluster) == nil
+        else { return false }
+        let needsOwnNode = !isFailing(pod) && !(pod.podAntiAffinity.isEmpty && pod.hostPorts.isEmpty)
+        return cluster.nodes.contains { other in
+            other.ready && nodes[other.name]?.phase != .failed && (!other.unschedulable || ownsCordon(other))
+                && cluster.allowsSuccessor(of: pod, on: other)
+                && !(needsOwnNode && cluster.pods(on: other.name).contains { $0.workload == pod.workload })
+        }
+    }
+}

@@ -1,0 +1,38 @@
+import ClusterModel
+package import Rollout
+
+/// What a run knows about the health of workloads, besides their Ready pods and the user's probes.
+package struct HealthEvidence: Hashable, Sendable, Codable {
+    package struct Gap: Hashable, Sendable, Codable {
+        package var check: SkippedCheck
+        package var reason: String
+    }
+
+    /// The workloads whose pods on maintained nodes got connections from another machine.
+    package var connectedWorkloads: [String] = []
+    package var notChecked: [Gap] = []
+
+    /// Nil for a run without a baseline, such as one of an earlier release.
+    init?(_ events: [TimestampedRunEvent]) {
+        var baseline: RunBaseline?
+        for entry in events {
+            if case .baselineRecorded(let recorded) = entry.event { baseline = recorded }
+            if case .checkSkipped(let check, let reason) = entry.event,
+                !notChecked.contains(where: { $0.check == check })
+            {
+                notChecked.append(Gap(check: check, reason: reason))
+            }
+        }
+        guard let baseline else { return nil }
+        connectedWorkloads = baseline.workloads.keys.sorted().map { "\($0.namespace)/\($0.name)" }
+    }
+
+    func texts(hasProbes: Bool) -> [ReportText] {
+        var sources: [ReportText] = ["Ready pods"]
+        if hasProbes { sources.append("probes from outside") }
+        if !connectedWorkloads.isEmpty { sources.append("connections to \(ReportText.names(connectedWorkloads))") }
+        let basis: ReportText = "health is judged by \(ReportText.list(sources, separator: "; "))"
+        if notChecked.isEmpty { return [basis] }
+        return [basis, "not checked, or only in part: \(ReportText.list(notChecked.map { .words($0.check.text) }))"]
+    }
+}

@@ -1,0 +1,190 @@
+import ClusterModel
+import Planning
+import Rollout
+import Testing
+
+/// Real pods test the first node, and a pod that does not serve fails its node.
+struct RealPodTests {
+    private static let solo = WorkloadID.shop("Deployment", "solo")
+    private static let only = Pod.named("only", on: "b", of: solo)
+    private static let lost = PodReachability.Result.failed(reason: "no answer", mayOpenLater: false)
+
+    private static func crashing(_ name: String, on node: String) -> Pod {
+        .named(name, on: node, ready: false) { $0.startProblem = PodStartProblem(code: PodStartProblem.crashLoop) }
+    }
+
+    /// `a` is back from its maintenance, and its wave has ended.
+    private func afterFirstNode(
+        pods: [Pod],
+        _ change: (inout RunStateMachineConfiguration) -> Void = { _ in }
+    ) -> StateMachineHarness {
+        var machine = StateMachineHarness([["a"], ["b"], ["c"]], pods: pods) {
+            ($0.startsWithOneNode, $0.podCheck) = (true, PodStartCheckOptions(notReadyDelay: .zero))
+            $0.podCheck?.checksConnections = true
+            change(&$0)
+        }
+        machine.workloads.append(Workload(id: Self.solo, replicas: 1))
+        var baseline = RunBaseline()
+        (baseline.sources, baseline.workloads) = (["c"], [StateMachineHarness.web: [80]])
+        machine.observe()
+        machine.replay([.baselineRecorded(baseline: baseline), .admitted(2)] + .maintained())
+        machine.replay([.podStarted(node: "a", pod: nil), .waveFinished(wave: 1)])
+        return machine
+    }
+
+    /// `b` is cordoned.
+    private func inSecondWave(pods: [Pod], watch: Duration = .zero) -> StateMachineHarness {
+        var machine = afterFirstNode(pods: pods) { $0.podCheck?.defaultFirstNodeWatch = watch }
+        let healthy = Dictionary(grouping: pods.compactMap(\.workload), by: \.self).map {
+            WorkloadHealth(workload: $0.key, healthy: $0.value.count)
+        }
+        machine.replay([.waveAdmitted(wave: 2, healthy: healthy), .cordoned(node: "b")])
+        return machine
+    }
+
+    /// The replica on `b` has left, and `successor` has come to `a`. The only pod of `solo` is still on `b`.
+    private func with(_ successor: Pod, watch: Duration = .zero) -> StateMachineHarness {
+        var machine = inSecondWave(pods: .web(on: "b", "c") + [Self.only], watch: watch)
+        #expect(machine.observe() == [.eviction(of: "p", from: "b")])
+        machine.replay([.evicted("p", from: "b"), .gone("p", from: "b")])
+        machine.pods[0] = successor
+        return machine
+    }
+
+    /// `a` has failed because of a crashing pod, which is evicted. `a` also has a healthy pod.
+    private func isolated() -> StateMachineHarness {
+        var machine = with(Self.crashing("new", on: "a"))
+        machine.pods[2].node = "a"
+        machine.replay([.podFailed(node: "a", pod: .shop("new"), workloads: [StateMachineHarness.web])])
+        machine.replay([.failed(.verifying, "crash"), .uncordoned(node: "b"), .cordoned(node: "a")])
+        #expect(machine.observe() == [.eviction(of: "new")])
+        machine.replay([.evicted("new"), .gone("new")])
+        return machine
+    }
+
+    @Test func `the first wave waits for the baseline`() {
+        var machine = StateMachineHarness {
+            $0.podCheck = PodStartCheckOptions(notReadyDelay: .zero)
+            $0.podCheck?.recordsBaseline = true
+        }
+        #expect(machine.observe() == [.recordBaseline])
+        #expect(machine.record(.baselineRecorded(baseline: RunBaseline())) == [.validateWave(wave: 1)])
+    }
+
+    @Test func `a last pod leaves only when a replica is Ready and reached on the first node`() {
+        var machine = with(.named("new", on: "a", ready: false))
+        #expect(machine.observe(after: .seconds(100)).isEmpty)
+        machine.pods[0].ready = true
+        #expect(machine.observe().isEmpty)
+        let tested = RunEvent.firstNodeTested(node: "a", pod: .shop("new"))
+        #expect(machine.handle(.podsChecked([PodReachability(of: machine.pods[0], .reached)])) == [.record(tested)])
+        #expect(machine.record(tested) == [.eviction(of: "only", from: "b")])
+    }
+
+    @Test func `the first node is tested again at the end of its watch`() {
+        var machine = with(.named("new", on: "a"), watch: .seconds(40))
+        machine.observe()
+        #expect(
+            machine.handle(.podsChecked([PodReachability(of: machine.pods[0], .reached)]), after: .seconds(39)).isEmpty
+        )
+        #expect(machine.observe(after: .seconds(1)) == [.retestNode(node: "a")])
+    }
+
+    @Test func `a replica of a later node moves if the second node has only a last pod`() {
+        var machine = inSecondWave(pods: .web(on: "c", "c") + [Self.only])
+        #expect(machine.observe() == [.eviction(of: "p", from: "c")])
+    }
+
+    @Test func `without a replica to spare, last pods leave one at a time`() {
+        var machine = inSecondWave(pods: [Self.only, .named("p", on: "b")])
+        machine.workloads[0].replicas = 1
+        let tested = RunEvent.firstNodeTested(node: "a", pod: nil)
+        #expect(machine.observe() == [.record(tested)])
+        #expect(machine.record(tested).evictedPods == ["only"])
+    }
+
+    @Test func `the time of a canary counts from when it has a pod`() {
+        var machine = afterFirstNode(pods: .web(on: "b", "c")) {
+            ($0.waves[0].isCanary, $0.soak) = (true, .seconds(30))
+        }
+        #expect(machine.observe() == [.eviction(of: "p", from: "b")])
+        machine.replay([.evicted("p", from: "b"), .gone("p", from: "b")])
+        machine.pods[0] = .named("new", on: "a")
+        machine.observe(after: .seconds(20))
+        machine.handle(.podsChecked([PodReachability(of: machine.pods[0], .reached)]))
+        #expect(machine.observe(after: .seconds(29)).isEmpty)
+        #expect(machine.observe(after: .seconds(1)) == [.validateWave(wave: 2)])
+    }
+
+    @Test func `a pod that crashes fails its node, even if it is Ready in between`() {
+        var machine = with(Self.crashing("new", on: "a"))
+        machine.observe()
+        machine.handle(.clusterChanged(.pod(.named("new", on: "a"))), after: .seconds(30))
+        #expect(machine.observe(after: .seconds(29)).isEmpty)
+        let reason = "was uncordoned, but shop/new fails there: CrashLoopBackOff"
+        #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
+    }
+
+    @Test func `a slow start after one crash does not fail the node`() {
+        var machine = with(Self.crashing("new", on: "a"))
+        machine.observe()
+        machine.pods[0].startProblem = nil
+        #expect(machine.observe(after: .seconds(300)).isEmpty)
+    }
+
+    @Test func `a Ready pod that cannot be reached fails its node`() {
+        var machine = with(.named("new", on: "a"))
+        machine.observe()
+        #expect(machine.handle(.podsChecked([PodReachability(of: machine.pods[0], Self.lost)])).isEmpty)
+        let reason = "was uncordoned, but shop/new cannot be reached there: no answer"
+        #expect(machine.observe(after: .seconds(15)) == [.record(.failed(.verifying, reason))])
+    }
+
+    @Test func `tasks that end again and again fail their node`() {
+        var machine = with(.named("task-1", on: "a", ready: false))
+        for number in 2...4 {
+            #expect(machine.observe(after: .seconds(5)).isEmpty)
+            machine.pods[0] = .named("task-\(number)", on: "a", ready: false)
+        }
+        let reason = "was uncordoned, but shop/task-3 fails there: it has ended 3 times"
+        #expect(machine.observe(after: .seconds(5)) == [.record(.failed(.verifying, reason))])
+    }
+
+    @Test(arguments: ["crashes elsewhere", "new rollout", "database is down"])
+    func `a crash with another cause does not fail the node`(cause: String) {
+        var machine = with(Self.crashing("new", on: "a"))
+        switch cause {
+        case "crashes elsewhere": machine.pods[1] = Self.crashing("q", on: "c")
+        case "new rollout": machine.pods[0].owner?.name = "web-2"
+        default: machine.pods[2].ready = false
+        }
+        machine.observe()
+        machine.observe(after: .seconds(120))
+        #expect(machine.stateMachine.failingPod(on: "a") == nil)
+    }
+
+    @Test func `the healthy pods leave a failed node when the failed workload runs elsewhere`() {
+        var machine = isolated()
+        machine.pods[0] = .named("newer", on: "b", ready: false)
+        #expect(machine.observe().isEmpty)
+        machine.pods[0].ready = true
+        #expect(machine.observe() == [.eviction(of: "only")])
+    }
+
+    @Test func `a workload that also fails without maintenance is the cause, and the node returns`() {
+        var machine = isolated()
+        machine.pods[0] = Self.crashing("newer", on: "b")
+        let reason =
+            "new pods of \(StateMachineHarness.web) also fail on b, which has had no maintenance: repair the workload"
+        #expect(machine.observe() == [.record(.nodeCleared(node: "a", reason: reason))])
+        #expect(machine.record(.nodeCleared(node: "a", reason: reason)) == [.runProbePod(node: "a")])
+        #expect(machine.record(.podStarted(node: "a", pod: nil), .verified(node: "a")) == [.uncordon(node: "a")])
+        #expect(machine.record(.uncordoned(node: "a")) == [.halt(reason)])
+    }
+
+    @Test func `an abort keeps a node cordoned on which a pod has failed`() {
+        var machine = isolated()
+        let reason = "a pod of \(StateMachineHarness.web) has failed there"
+        #expect(machine.record(.aborting(by: "kim")) == [.record(.leftCordoned(node: "a", reason: reason))])
+    }
+}
