@@ -51,7 +51,7 @@ def parse_options() -> argparse.Namespace:
 
 def schedule(contenders: Sequence[Contender], rounds: int, bad_patches: int) -> Iterator[ScheduledTrial]:
     """Each round begins with another contender."""
-    for kind, count, step in (("reboot", rounds, REBOOT), ("bad-patch", bad_patches, BAD_PATCH.script)):
+    for kind, count, step in (("reboot", rounds, REBOOT), ("bad-patch", bad_patches, BAD_PATCH)):
         for index in range(count):
             first = index % len(contenders)
             for contender in (*contenders[first:], *contenders[:first]):

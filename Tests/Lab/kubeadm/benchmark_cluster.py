@@ -8,13 +8,13 @@ from itertools import cycle
 from typing import Any
 
 from ansible_step import install_python
-from cases import DAMAGES
+from bad_steps import MARK, NO_FORWARDING, changed_nodes
 from checks import expect_equal
 from cluster import Cluster, wait_until
 
 SLOW_NODE = "worker-2"
 SLOW_NODE_SECONDS = 10
-BAD_PATCH = DAMAGES["network"]
+BAD_PATCH = f"touch {MARK}; {NO_FORWARDING.script}"
 WORKLOAD_KINDS = {"web": "deployment", "db": "statefulset", "cart": "deployment", "solo": "deployment"}
 
 # The nodes of each workload's pods.
@@ -116,11 +116,6 @@ def boot_ids(cluster: Cluster) -> set[str]:
     return {node["status"]["nodeInfo"]["bootID"] for node in cluster.get("nodes", *cluster.workers)["items"]}
 
 
-def harmed_nodes(cluster: Cluster) -> list[str]:
-    """Reads the nodes' disks directly, because SSH would take CPU time from the contender."""
-    return [node for node in cluster.workers if (cluster.folder / "nodes" / node / "upper/root/bridge").exists()]
-
-
 def repair(cluster: Cluster) -> None:
-    for node in harmed_nodes(cluster):
-        cluster.ssh(node, BAD_PATCH.repair)
+    for node in changed_nodes(cluster):
+        cluster.ssh(node, f"rm {MARK}; {NO_FORWARDING.repair}")

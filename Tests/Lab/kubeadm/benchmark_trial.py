@@ -4,8 +4,9 @@ import time
 from contextlib import ExitStack
 from dataclasses import dataclass
 
+from bad_steps import changed_nodes
 from benchmark_audit import AuditCounts, AuditLog
-from benchmark_cluster import boot_ids, fewest_evictions, harmed_nodes, repair, restore_placement, starting_placement
+from benchmark_cluster import boot_ids, fewest_evictions, repair, restore_placement, starting_placement
 from benchmark_contenders import REBOOT, Contender, Started, Task
 from checks import expect, expect_equal
 from client import ServiceCounts
@@ -54,7 +55,7 @@ def run_trial(contender: Contender, task: Task, round_number: int) -> Trial:
             expect_equal("exit code", exit_code, 0)
             # A contender may end before the pods that it has moved are Ready. Their failed requests count too.
             cluster.wait_until_healthy()
-        counts, harmed, down = audit.counts(), harmed_nodes(cluster), workloads_down(cluster)
+        counts, harmed, down = audit.counts(), changed_nodes(cluster), workloads_down(cluster)
     audit.save(task.logs / "audit.log")
     repair(cluster)
     if has_bad_patch:
@@ -84,7 +85,7 @@ def wait_while_active(started: Started, cluster: Cluster, audit: AuditLog) -> in
     while started.process.poll() is None and time.monotonic() - last_change < IDLE_SECONDS:
         time.sleep(0.5)
         counts = audit.counts()
-        progress = counts.evictions + counts.deletions + len(harmed_nodes(cluster))
+        progress = counts.evictions + counts.deletions + len(changed_nodes(cluster))
         if progress != last_progress:
             last_progress, last_change = progress, time.monotonic()
     return started.process.returncode

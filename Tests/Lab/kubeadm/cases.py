@@ -7,6 +7,18 @@ from functools import partial
 from pathlib import Path
 
 from ansible_step import ansible_step
+from bad_steps import (
+    AFTER_UNCORDON,
+    BEFORE_UNCORDON,
+    MARK,
+    Damage,
+    bad_steps,
+    changed_nodes,
+    healthy_rounds,
+    no_false_halt,
+    other_causes,
+    plan_step,
+)
 from certificates import renew_certificates
 from checks import (
     expect,
@@ -232,15 +244,6 @@ def etcd_fix(cluster: Cluster, evenkeel: Evenkeel) -> str:
     return "after the printed command, doctor and plan accept the cluster without a waiver"
 
 
-@dataclass(frozen=True)
-class Damage:
-    # A script that exits with 0, but leaves the node unable to run pods.
-    script: str
-    repair: str
-    # What `evenkeel status` must say, as a regular expression.
-    cause: str
-
-
 DAMAGES = {
     "runtime": Damage(
         "echo '[broken' >>/etc/containerd/config.toml; systemctl restart containerd || true",
@@ -253,16 +256,13 @@ DAMAGES = {
 
 
 def broken_node(damage: Damage, timeout: str, cluster: Cluster, evenkeel: Evenkeel) -> str:
-    mark = "/run/got-the-step"
-    playbook = cluster.logs / "change.yaml"
-    playbook.write_text(f"name: change\nsteps:\n- name: change\n  run: |\n    touch {mark}\n    {damage.script}\n")
     evenkeel.add_settings(f"timeouts: {{nodeReady: {timeout}}}")
-    evenkeel.plan("maintenance", *WORKERS, "--max-out", "1", playbook=playbook)
+    plan_step(evenkeel, damage.script, *WORKERS, "--max-out", "1")
     with cluster.client() as seen:
         code, log = evenkeel.attempt("run", "plan.json")
     _, status = evenkeel.attempt("status")
 
-    changed = [node for node in cluster.workers if cluster.ssh(node, f"ls {mark} 2>/dev/null || :")]
+    changed = changed_nodes(cluster)
     expect(len(changed) == 1, f"exactly one node must get the step, and these got it: {changed}")
     expect_equal("cordoned nodes", [node for node in cluster.nodes if cluster.is_cordoned(node)], changed)
     # Only a pod can detect a broken network plugin. Without a probe pod, the node must be uncordoned for that.
@@ -274,7 +274,7 @@ def broken_node(damage: Damage, timeout: str, cluster: Cluster, evenkeel: Evenke
     expect(any(re.search(damage.cause, line) for line in lines), f"the status does not name the cause: {lines}")
     expect_no_failed_request(seen)
 
-    cluster.ssh(changed[0], f"rm {mark}; {damage.repair}")
+    cluster.ssh(changed[0], f"rm {MARK}; {damage.repair}")
     abort_code, _ = evenkeel.attempt("abort")
     expect(abort_code in (0, 4), f"evenkeel abort: exit code {abort_code}")
     cluster.kubectl("uncordon", changed[0])
@@ -292,6 +292,7 @@ class Case:
 
 TINY = Shape(1, 1, (OLD, NEW), has_workloads=False)
 SMALL = Shape(1, 2, (OLD, NEW))
+THREE_WORKERS = Shape(1, 3, (OLD,))
 LARGE = Shape(3, 3, (OLD, NEW))
 BARE = Shape(1, 2, (OLD,), has_workloads=False)
 WITHOUT_PROBE = (HERE / "rbac-without-probe.yaml",)
@@ -315,6 +316,11 @@ CASES = [
         Case(f"broken-{name}-without-probe", SMALL, partial(broken_node, damage, "75s"), WITHOUT_PROBE)
         for name, damage in DAMAGES.items()
     ),
+    Case("bad-steps-cordoned", THREE_WORKERS, partial(bad_steps, BEFORE_UNCORDON, WORKERS)),
+    Case("bad-steps-in-service", THREE_WORKERS, partial(bad_steps, AFTER_UNCORDON, WORKERS)),
+    Case("healthy-rounds", THREE_WORKERS, partial(healthy_rounds, WORKERS)),
+    Case("no-false-halt", SMALL, partial(no_false_halt, WORKERS)),
+    Case("other-causes", SMALL, partial(other_causes, WORKERS)),
     Case("etcd-fix", SMALL, etcd_fix),
     Case("renew-certificates", Shape(3, 1, (OLD,), has_workloads=False), renew_certificates),
     Case("etcd-snapshots", Shape(3, 1, (OLD,), has_workloads=False), etcd_snapshots),

@@ -126,9 +126,12 @@ class Cluster:
 
         wait_until("all nodes and pods are Ready", is_healthy, 240)
         if self.shape.has_workloads:
-            script = f"import client, sys; sys.exit(any(map(client.request_error, {list(SERVICES.values())})))"
-            command = ["env", f"PYTHONPATH={HERE}", "python3", "-B", "-c", script]
-            wait_until("all Services answer", lambda: self.attempt(*command).returncode == 0)
+            self.wait_until_services_answer()
+
+    def wait_until_services_answer(self, times: int = 1) -> None:
+        script = f"import client, sys; sys.exit(any(map(client.request_error, {list(SERVICES.values()) * times})))"
+        command = ["env", f"PYTHONPATH={HERE}", "python3", "-B", "-c", script]
+        wait_until("all Services answer", lambda: self.attempt(*command).returncode == 0)
 
     def grant(self, files: Sequence[Path]) -> None:
         """Leaves the user `evenkeel` with the rights of these files, and no others."""

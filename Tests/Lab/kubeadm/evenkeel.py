@@ -75,6 +75,10 @@ class Evenkeel:
         period = json.loads(self.succeed("report", "--last", "2h", "--output", "json"))
         return {each["workload"]: [outage["seconds"] for outage in each["outages"]] for each in period["workloads"]}
 
+    def add_policy(self, line: str) -> None:
+        settings = self.folder / "evenkeel.yaml"
+        settings.write_text(settings.read_text().replace("\npolicy:\n", f"\npolicy:\n  {line}\n"))
+
     def add_settings(self, text: str) -> None:
         with (self.folder / "evenkeel.yaml").open("a") as settings:
             print(text, file=settings)

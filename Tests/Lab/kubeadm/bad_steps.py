@@ -1,0 +1,198 @@
+"""The cases about steps that end well and break their node, and about runs that must not halt."""
+
+import json
+import re
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from checks import expect, expect_equal, expect_in_service, expect_no_failed_request
+from cluster import HERE, CaseError, Cluster
+from evenkeel import Evenkeel
+
+MARK = "/root/got-the-step"
+TIMEOUTS = "timeouts: {nodeReady: 15s, recover: 30s}"
+KUBELET_CONFIG = "/var/lib/kubelet/config.yaml"
+
+
+@dataclass(frozen=True)
+class Damage:
+    # A script that exits with 0, but leaves the node unable to serve.
+    script: str
+    repair: str
+    # What Evenkeel must say about the node, as a regular expression.
+    cause: str
+
+
+def firewall(rule: str, cause: str, table: str = "mangle") -> Damage:
+    return Damage(f"iptables -t {table} -I {rule}", f"iptables -t {table} -D {rule}", cause)
+
+
+def later(damage: Damage, cause: str) -> Damage:
+    timer = "systemd-run --collect --on-active=30 --timer-property=AccuracySec=100ms"
+    return Damage(f"{timer} {damage.script}", damage.repair, cause)
+
+
+NO_FORWARDING = Damage("iptables -P FORWARD DROP", "iptables -P FORWARD ACCEPT", "probe pod cannot be reached")
+NO_DNS = firewall("FORWARD -p udp --dport 53 -j DROP", "no answer from the DNS server")
+
+# The probe pod finds these while the node is still cordoned.
+BEFORE_UNCORDON = {
+    "network-in": NO_FORWARDING,
+    "network-out": firewall("FORWARD -i cni0 -m conntrack --ctstate NEW -j DROP", "cannot reach the Service of the API"),
+    "dns": NO_DNS,
+    "mounts": Damage("mv /usr/bin/mount /root", "mv /root/mount /usr/bin", "MountVolume"),
+    "no-ip-forwarding": Damage(
+        "sysctl net.ipv4.conf.eth0.forwarding=0", "sysctl net.ipv4.conf.eth0.forwarding=1", "cannot be reached"
+    ),
+    "wrong-cluster-dns": Damage(
+        f"sed -i s/10.96.0.10$/10.96.0.99/ {KUBELET_CONFIG}; systemctl restart kubelet",
+        f"sed -i s/10.96.0.99$/10.96.0.10/ {KUBELET_CONFIG}; systemctl restart kubelet",
+        "DNS server 10.96.0.99",
+    ),
+    "no-service-addresses": firewall("PREROUTING -d 10.96.0.0/12 -j NOTRACK", "Service of the API", table="raw"),
+}
+
+# Only a real pod, or the time, shows these.
+AFTER_UNCORDON = {
+    "one-application": Damage(
+        # The start script of `cart` is the only one that waits for two seconds.
+        "systemd-run --collect --unit scanner sh -c 'while sleep 0.5; do pkill -9 -f \"[s]leep 2; mkdir\"; done'",
+        "systemctl stop scanner",
+        "shop/cart-\\S+ fails there",
+    ),
+    "late-network": later(NO_FORWARDING, "cannot be reached"),
+    "rejected-port": firewall(
+        "FORWARD -p tcp --dport 8080 -j REJECT --reject-with tcp-reset", "port 8080 refuses", table="filter"
+    ),
+    "no-readiness-probes": firewall("OUTPUT -o cni0 -p tcp -j DROP", "fails there"),
+    "late-dns": later(NO_DNS, "second test: .*DNS server"),
+    "late-runtime": later(Damage("systemctl stop containerd", "systemctl restart containerd kubelet", ""), "second test"),
+}
+
+
+def plan_step(evenkeel: Evenkeel, script: str, *arguments: str) -> None:
+    playbook = evenkeel.folder / "change.yaml"
+    playbook.write_text(f"name: change\nsteps:\n- name: change\n  run: |\n    touch {MARK}\n    {script}\n")
+    evenkeel.plan("maintenance", *arguments, playbook=playbook)
+
+
+def changed_nodes(cluster: Cluster) -> list[str]:
+    """Reads the nodes' disks directly, because SSH would take CPU time from a benchmark."""
+    return [node for node in cluster.workers if (cluster.folder / "nodes" / node / f"upper{MARK}").exists()]
+
+
+def bad_steps(damages: dict[str, Damage], workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) -> str:
+    evenkeel.add_settings(TIMEOUTS)
+    results, are_right = [], True
+    for index, (name, damage) in enumerate(damages.items()):
+        plan_step(evenkeel, damage.script, *workers, "--max-out", str(1 + index % 2))
+        try:
+            results.append(f"{name}: {expect_one_harmed_node(damage, cluster, evenkeel)}")
+        except CaseError as error:
+            results.append(f"{name}: WRONG: {error}")
+            are_right = False
+        for node in changed_nodes(cluster):
+            cluster.ssh(node, f"rm {MARK}; {damage.repair}")
+        evenkeel.attempt("abort")
+        cluster.kubectl("uncordon", *cluster.workers)
+        cluster.wait_until_healthy()
+    expect(are_right, "; ".join(results))
+    return "; ".join(results)
+
+
+def expect_one_harmed_node(damage: Damage, cluster: Cluster, evenkeel: Evenkeel) -> str:
+    start = time.monotonic()
+    with cluster.client() as seen:
+        code, log = evenkeel.attempt("run", "plan.json")
+    seconds, changed = time.monotonic() - start, changed_nodes(cluster)
+    expect(len(changed) == 1, f"exactly one node must get the step, and these got it: {changed}")
+    expect_equal("exit code", code, 4)
+    expect(bool(re.search(f"{changed[0]}: FAILED .*{damage.cause}", log)), "the log does not name node and cause")
+    expect_equal("cordoned nodes", [node for node in cluster.nodes if cluster.is_cordoned(node)], changed)
+    cluster.wait_until_services_answer(times=10)
+    failed = sum(counts["failed"] for counts in seen["services"].values())
+    return f"{changed[0]} after {seconds:.0f} s, {failed} failed requests"
+
+
+def healthy_rounds(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) -> str:
+    """The first round has the default time for the first node, and the last one has a canary."""
+    rounds = [("--max-out", "1"), ("--max-out", "2"), ("--max-out", "1"), ("--max-out", "2"), ("--canary", "1:5s")]
+    for index, arguments in enumerate(rounds):
+        if index == 1:
+            evenkeel.add_policy("watchFirstNode: 5s")
+        plan_step(evenkeel, "true", *workers, *arguments)
+        with cluster.client() as seen:
+            log = evenkeel.run()
+        expect("has passed its test" in log, "no real pod has tested the first node")
+        evidence = evenkeel.report()["evidence"]
+        expect_equal("checks that were not made", evidence["notChecked"], [])
+        expect("shop/solo" in evidence["connectedWorkloads"], f"solo got no connections: {evidence}")
+        expect_no_failed_request(seen)
+        expect_in_service(cluster)
+    return f"{len(rounds)} rounds have finished"
+
+
+def no_false_halt(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) -> str:
+    def expect_finish(not_checked: Sequence[str], *arguments: str) -> None:
+        plan_step(evenkeel, "true", *arguments)
+        evenkeel.run()
+        gaps = [gap["check"] for gap in evenkeel.report()["evidence"]["notChecked"]]
+        expect_equal("checks that were not made", gaps, list(not_checked))
+
+    evenkeel.add_settings(TIMEOUTS)
+    evenkeel.add_policy("watchFirstNode: 5s")
+    crash = ("deployment", "crash", "--namespace", "shop")
+    cluster.kubectl("create", *crash, "--image", "registry.k8s.io/lab/busybox:1", "--replicas", "2", "--", "false")
+    state = "jsonpath={.status.containerStatuses[0].restartCount}=1"
+    cluster.kubectl("wait", "pods", "--namespace", "shop", "--selector", "app=crash", "--for", state)
+    expect_finish([], *workers)
+    cluster.kubectl("delete", *crash)
+
+    # The lab's network plugin has no NetworkPolicies. This rule does to pods what a default-deny policy does.
+    deny = firewall("FORWARD -m conntrack --ctstate NEW -j DROP", "")
+    for node in cluster.workers:
+        cluster.ssh(node, deny.script)
+    expect_finish(["connectionsToPods", "connectionsFromPods"], *workers)
+    for node in cluster.workers:
+        cluster.ssh(node, deny.repair)
+
+    cluster.grant([HERE / "rbac-without-probe.yaml"])
+    expect_finish(["podStart"], *workers)
+    cluster.grant([HERE / "rbac-2516fdf3.yaml"])
+    cluster.kubectl("delete", "services", "--all", "--namespace", "shop")
+    expect_finish([], *workers)
+
+    cluster.kubectl("delete", "poddisruptionbudgets", "--all", "--namespace", "shop")
+    cluster.kubectl("delete", "statefulset/db", "deployment/solo", "--namespace", "shop")
+    cluster.kubectl("drain", "worker-2", "--ignore-daemonsets")
+    cluster.kubectl("delete", "node", "worker-2")
+    expect_finish([], *workers)
+    return "a crashing workload, blocked connections, old rights, no Services and one worker halt no run"
+
+
+def other_causes(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) -> str:
+    """A node that was broken before, and a workload whose new pods fail everywhere, are named as the cause."""
+    evenkeel.add_settings(TIMEOUTS)
+    cluster.ssh("worker-2", "mv /opt/cni/bin/bridge /root")
+    plan_step(evenkeel, "true", "--node", "worker-1")
+    _, log = evenkeel.attempt("run", "plan.json")
+    expect(bool(re.search("halted: worker-2 would get pods.*bridge", log)), "the log does not name worker-2")
+    expect_equal("nodes that got the step", changed_nodes(cluster), [])
+    cluster.ssh("worker-2", "mv /root/bridge /opt/cni/bin")
+    evenkeel.succeed("resume")
+
+    # All pods are on worker-2 now. The running pods of `cart` have read a ConfigMap that new ones will not find.
+    cluster.kubectl("cordon", "worker-1")
+    cluster.kubectl("create", "configmap", "cart", "--namespace", "shop")
+    patch = [{"op": "add", "path": "/spec/template/spec/containers/0/envFrom", "value": [{"configMapRef": {"name": "cart"}}]}]
+    cluster.kubectl("patch", "deployment/cart", "--namespace", "shop", "--type", "json", "--patch", json.dumps(patch))
+    cluster.kubectl("rollout", "status", "deployment/cart", "--namespace", "shop")
+    cluster.kubectl("delete", "configmap", "cart", "--namespace", "shop")
+    cluster.kubectl("uncordon", "worker-1")
+    cluster.wait_until_healthy()
+    plan_step(evenkeel, "true", *workers, "--canary", "1:5s")
+    _, log = evenkeel.attempt("run", "plan.json")
+    expect(bool(re.search("halted: .*shop/cart", log)) and "halted: worker-" not in log, "the log blames a node")
+    expect_equal("cordoned nodes", [node for node in cluster.nodes if cluster.is_cordoned(node)], [])
+    return "the run names the broken receiver before any cordon, and the broken workload in place of a node"

@@ -1,0 +1,213 @@
+# The rights that Evenkeel needs in a cluster, and nothing more. `make conformance` tests a run with exactly these rights.
+#
+#   kubectl apply -f docs/rbac.yaml
+#
+# The rights are for the user `evenkeel`. For another user, change the subjects at the end of each binding. Parts marked
+# as optional can be deleted. Rights that not every cluster needs have files of their own, which `security.md`
+# lists.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: evenkeel
+rules:
+# To make a plan, and to follow a run.
+- apiGroups: [""]
+  resources: [nodes, pods, namespaces, persistentvolumeclaims, persistentvolumes, replicationcontrollers]
+  verbs: [get, list, watch]
+- apiGroups: [apps]
+  resources: [deployments, replicasets, statefulsets, daemonsets, controllerrevisions]
+  verbs: [list, watch]
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [list, watch]
+- apiGroups: [policy]
+  resources: [poddisruptionbudgets]
+  verbs: [list, watch]
+- apiGroups: [storage.k8s.io]
+  resources: [storageclasses, csinodes]
+  verbs: [list, watch]
+# Optional: to find single pods behind the same Service, exceeded quotas, and webhooks that have only one pod.
+- apiGroups: [""]
+  resources: [services, resourcequotas]
+  verbs: [list]
+# Optional: to find an image registry that runs in the cluster, behind an Ingress.
+- apiGroups: [networking.k8s.io]
+  resources: [ingresses]
+  verbs: [list]
+- apiGroups: [admissionregistration.k8s.io]
+  resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
+  verbs: [list]
+# Optional: to know the storage capacity for ephemeral volumes, and which `ReadWriteOnce` volumes can be on several
+# nodes.
+- apiGroups: [storage.k8s.io]
+  resources: [csidrivers, csistoragecapacities]
+  verbs: [list]
+# Optional: to know the requests that a VerticalPodAutoscaler gives a replacement pod, and which workloads are
+# autoscaled.
+- apiGroups: [autoscaling.k8s.io]
+  resources: [verticalpodautoscalers]
+  verbs: [list]
+- apiGroups: [autoscaling]
+  resources: [horizontalpodautoscalers]
+  verbs: [list]
+# Optional: if your pods claim devices (ResourceClaims).
+- apiGroups: [resource.k8s.io]
+  resources: [resourceclaims, resourceclaimtemplates, resourceslices, deviceclasses, devicetaintrules]
+  verbs: [list, watch]
+# Optional: for `evenkeel doctor`, and for warnings about removed APIs. Without it, both say that they could not check.
+- nonResourceURLs: [/readyz, /livez, /metrics]
+  verbs: [get]
+# To cordon nodes, steer pods and evict them.
+- apiGroups: [""]
+  resources: [nodes]
+  verbs: [patch]
+- apiGroups: [""]
+  resources: [pods/eviction]
+  verbs: [create]
+# Optional: for Events on nodes and workloads, which `kubectl describe` shows.
+- apiGroups: [""]
+  resources: [events]
+  verbs: [create]
+# Optional: for the conditions of nodes in maintenance, from Kubernetes 1.37 on.
+- apiGroups: [""]
+  resources: [nodes/status]
+  verbs: [patch]
+# Optional: for waivers that evict a pod in spite of its PodDisruptionBudget. Without it, such a pod stays.
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [delete]
+# Optional: for `plan replace --delete-node` and `drain --powered-off NODE --delete-node`. Delete it if Evenkeel must not
+# delete nodes.
+- apiGroups: [""]
+  resources: [nodes]
+  verbs: [delete]
+- apiGroups: [storage.k8s.io]
+  resources: [volumeattachments]
+  verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: evenkeel
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: evenkeel
+subjects:
+- apiGroup: rbac.authorization.k8s.io
+  kind: User
+  name: evenkeel
+---
+# A Lease ensures that only one run is active. Evenkeel also reads the Leases to find the leaders of the control plane.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: evenkeel
+  namespace: kube-system
+rules:
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [list, watch, create]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [evenkeel]
+  verbs: [get, update]
+# Optional: the state of a run, so that another machine can take over. Without it, only this machine can resume.
+- apiGroups: [""]
+  resources: [configmaps]
+  verbs: [create]
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [evenkeel-campaign]
+  verbs: [get, update]
+# Optional, for `evenkeel maintain` in a pod: the outcomes of its windows, and its count of dead machines.
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [evenkeel-maintenance]
+  verbs: [get, update]
+# Optional, for `evenkeel plan upgrade`: the configuration of kubeadm, kubelet and kube-proxy, as kubeadm keeps it.
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [kubeadm-config, kubelet-config, kube-proxy]
+  verbs: [get]
+# Optional, for `--delete-node` and `evenkeel copy-node-metadata`: the labels, taints and annotations of deleted nodes.
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [evenkeel-nodes]
+  verbs: [get, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: evenkeel
+  namespace: kube-system
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: evenkeel
+subjects:
+- apiGroup: rbac.authorization.k8s.io
+  kind: User
+  name: evenkeel
+---
+# Optional: the last heartbeat of a lost node, which dates the start of an outage. Without it, that start is up to a minute late.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: evenkeel
+  namespace: kube-node-lease
+rules:
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: evenkeel
+  namespace: kube-node-lease
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: evenkeel
+subjects:
+- apiGroup: rbac.authorization.k8s.io
+  kind: User
+  name: evenkeel
+---
+# Optional, from here to the end: the probe pod, which shows that a node starts pods before Evenkeel uncordons it. Without it, a
+# node can wait a minute longer, and your own pods are the test. Pod Security keeps pods of this namespace away from the nodes'
+# files and network. Put no Secrets here, and give its service account no rights.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: evenkeel-probe
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: evenkeel
+  namespace: evenkeel-probe
+rules:
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [create, delete]
+- apiGroups: [""]
+  resources: [events]
+  verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: evenkeel
+  namespace: evenkeel-probe
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: evenkeel
+subjects:
+- apiGroup: rbac.authorization.k8s.io
+  kind: User
+  name: evenkeel
