@@ -19,6 +19,9 @@ inputs:
   FORCE:
     description: yes reboots all nodes, even if they need no reboot
     default: "no"
+  TRIAL_BOOT:
+    description: yes tries a new kernel with a way back; a time such as 8m is how long it waits for Evenkeel; or no
+    default: "yes"
 
 needed: test "$FORCE" = yes || test -n "$(reboot_reason)"
 

@@ -27,6 +27,9 @@ inputs:
   LOCK_WAIT:
     description: how many seconds to wait if another package manager is active
     default: "120"
+  TRIAL_BOOT:
+    description: yes tries a new kernel with a way back; a time such as 8m is how long it waits for Evenkeel; or no
+    default: "yes"
   RELEASE:
     description: only for Amazon Linux 2023, the release to go to, for example 2023.9.20251208 or latest
 

@@ -34,6 +34,9 @@ inputs:
   LOCK_WAIT:
     description: how many seconds to wait if another package manager is active
     default: "120"
+  TRIAL_BOOT:
+    description: yes tries a new kernel with a way back; a time such as 8m is how long it waits for Evenkeel; or no
+    default: "yes"
 
 # The files of PACKAGES are not on the node yet, so every node may need them.
 needed: test -n "$PACKAGES" || answer_whether_needed updates_from_folder

@@ -237,13 +237,18 @@ apt_archives() {
   apt_request apt_dry "$@" --print-uris --option Dir::Cache::Archives="$scratch/empty" 2>/dev/null | grep "^'"
 }
 
-# apt also keeps back Ubuntu's phased updates. These install when requested by name, so they are not reported.
+# apt also keeps back Ubuntu's phased updates. These install when requested by name, so only a kernel is reported.
 apt_stuck() (
   held=$(deb_holds)
   for name in $(apt_dry --simulate --with-new-pkgs upgrade | sed -n '/kept back:$/,/^[^ ]/s/^  //p'); do
     if echo "$held" | grep -qxF "${name%:*}"; then continue; fi
     apt_dry --simulate --ignore-hold --allow-change-held-packages install "$name" 2>&1 | apt_reason |
-      grep -v '^E:' || :
+      grep -v '^E:' || case $name in linux-image-*)
+      apt_dry --simulate --no-install-recommends --with-new-pkgs upgrade | sed -n \
+        "s/^Inst $name .*/apt keeps $name back, because the source lacks packages that it recommends/p" | grep . ||
+        echo "$held" | grep -q '^linux-' || echo "apt keeps $name back"
+      ;;
+    esac
   done
 )
 

@@ -174,3 +174,14 @@ as_one_line() {
   sed -e 's,://[^/ ]*@,://,g' -e 's,\(://[^ ?]*\)?[^ ]*,\1,g' -e 's,/[a-z/]*/evenkeel\.[A-Za-z0-9]\{6\}/,,g' |
     tr -s '\n\t ' '   ' | cut -c 1-400 | sed -e 's/^ //' -e 's/[ .]*$//'
 }
+
+# Prints the last error from the output of a Kubernetes program. Removes the node's name and the time, so that equal
+# errors can be grouped. Also removes the text of a patch, which may contain a secret.
+last_error() {
+  awk '/^(To see the stack trace|[IW][0-9]+ |$)/ { next }
+    /^(error|E[0-9]+ |panic)/ { text = $0; found = 1; next }
+    { text = found ? text " " $0 : $0 } END { print text }' |
+    sed -e 's/^E[0-9]* .*\] //; s/^"command failed" err="\(.*\)".*/\1/; s/^error: //; s/ goroutine .*//' \
+      -e 's/, path: &TypeMeta.*//; s/\\"/"/g; s/current time [^ ]* //; s/\(to target "[^"]*"\):.*/\1/' \
+      -e "s/\([ \"]\)$NODE\([ \"]\)/\1NODE\2/g" | as_one_line
+}

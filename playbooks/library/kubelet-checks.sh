@@ -141,10 +141,9 @@ kubelet_option() {
 try_kubelet() (
   program=$1
   shift
-  sort_kubeadm_flags "$program"
   more=$#
   while IFS= read -r word; do
-    case "$unknown_flags " in *" $word "*) ;; *) set -- "$@" "$word" ;; esac
+    case "${unknown_flags:-} " in *" $word "*) ;; *) set -- "$@" "$word" ;; esac
   done <"$work/arguments"
   for _ in $(seq "$more"); do set -- "$@" "$1" && shift; done
   timeout 30 "$program" "$@" --exit-on-lock-contention --lock-file= --cert-dir "$work/kubelet/pki" \
@@ -208,12 +207,12 @@ check_needed_files() {
   done
 }
 
-# The kubelet takes its name from the host name at its start, and its certificate is valid only for the old name.
+# check_node_name [HOST-NAME]: the kubelet takes that name at its start, and its certificate is valid only for the old one.
 check_node_name() {
   case $(kubelet_option --cloud-provider) in '' | external) ;; *) return 0 ;; esac
   name=$(kubelet_option --hostname-override)
   case $name in *%*) return 0 ;; esac
-  if [ "$(echo "${name:-$(uname -n)}" | tr '[:upper:]' '[:lower:]')" != "$NODE" ]; then
+  if [ "$(echo "${name:-${1:-$(uname -n)}}" | tr '[:upper:]' '[:lower:]')" != "$NODE" ]; then
     report_problem kubelet/node-name "after a restart, the kubelet would not have the name of its Node" \
       "set the host name back, or give the kubelet --hostname-override with the Node's name"
   fi
@@ -251,21 +250,28 @@ check_kubelet() {
 check_kubelet_start() {
   settings=$(next_kubelet_settings)
   check_swap "$settings"
-  check_policy cpu "$settings"
-  check_policy memory "$settings"
-  check_needed_files "$settings"
-  check_node_name
+  sort_kubeadm_flags "$1"
+  check_present_kubelet "$1" "$settings"
+  [ "$UPGRADE_STEP" != trial ] || return 0
+  { kubelet=$(unpack_program kubelet "$TARGET_VERSION") && "$kubelet" --version; } >/dev/null 2>&1 || return 0
+  sort_kubeadm_flags "$kubelet"
+  error=$(try_kubelet "$kubelet" ${settings:+--config "$settings"})
+  if [ -n "$error" ] && [ "$error" != "$present_error" ]; then
+    report_problem kubelet/start "the kubelet ${TARGET_VERSION#v} would not start: $error" \
+      "change the ConfigMap kubelet-config, or the flags in /etc/default/kubelet, /etc/sysconfig/kubelet or the unit"
+  fi
+}
+
+# check_present_kubelet PROGRAM SETTINGS [HOST-NAME]: for an upgrade and for a reboot. Sets $present_error.
+check_present_kubelet() {
+  check_policy cpu "$2"
+  check_policy memory "$2"
+  check_needed_files "$2"
+  check_node_name "${3:-}"
   present_error=
   if "$1" --version >/dev/null 2>&1; then present_error=$(try_kubelet "$1"); fi
   if [ -n "$present_error" ]; then
     report_problem kubelet/start "the kubelet would not start again: $present_error" \
       "repair its settings file, or its flags in /etc/default/kubelet, /etc/sysconfig/kubelet or the unit"
-  fi
-  [ "$UPGRADE_STEP" != trial ] || return 0
-  { kubelet=$(unpack_program kubelet "$TARGET_VERSION") && "$kubelet" --version; } >/dev/null 2>&1 || return 0
-  error=$(try_kubelet "$kubelet" ${settings:+--config "$settings"})
-  if [ -n "$error" ] && [ "$error" != "$present_error" ]; then
-    report_problem kubelet/start "the kubelet ${TARGET_VERSION#v} would not start: $error" \
-      "change the ConfigMap kubelet-config, or the flags in /etc/default/kubelet, /etc/sysconfig/kubelet or the unit"
   fi
 }

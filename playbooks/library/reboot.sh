@@ -10,13 +10,27 @@ reboot_reason() (
   for file in /run/reboot-required /var/run/reboot-required /run/reboot-needed; do
     if [ -e $file ]; then echo "$file exists"; exit 0; fi
   done
-  { new_kernel; other_default_kernel; new_core_package; old_code_in_use; dnf_wants_reboot; } 2>/dev/null | head -n 1
+  { newer_kernel; new_kernel; other_default_kernel; new_core_package; old_code_in_use; dnf_wants_reboot; } 2>/dev/null | head -n 1
 )
 
 # Adds 2 seconds, because the boot time is rounded and shifts slightly when the clock is set.
 boot_time() { echo $(($(sed -n 's/^btime //p' /proc/stat) + 2)); }
 
-# Only kernels that were installed since the boot count, because some systems have kernels that they never boot.
+# newest_kernel [VERSION]: prints the newest kernel of the same kind as this one, or as the running one. The kind is the
+# end of the name, such as `-cloud-amd64`. Red Hat's names have none, so their letters tell it.
+newest_kernel() {
+  printf '%s\n' "${1:-$(uname -r)}" /boot/vmlinuz-[0-9]* /boot/Image-[0-9]* | awk '!/[*]/ {
+    sub(/.*\/[A-Za-z]*-/, ""); kind = number = $0
+    if (match(kind, /-[a-z]/)) kind = substr(kind, RSTART); else gsub(/[^a-z]/, "", kind)
+    sub(/[.+-]*[a-z].*/, "", number)
+    if (NR == 1) wanted = kind
+    if (kind == wanted) print number, $0
+  }' | sort -k 1,1V -k 2V | sed -n '$s/.* //p'
+}
+
+newer_kernel() { newest_kernel "$(uname -r)" | grep -vxF "$(uname -r)" | sed 's/.*/the newer kernel & is installed/'; }
+
+# Other kernels count only if they came since the boot, because some systems have kernels that they never boot.
 # Raspberry Pi OS has one for each model. An update may also replace the running kernel under the same name.
 new_kernel() {
   stat -c '%Z %n' /boot/vmlinuz-* /boot/Image-* | grep -v rescue | while read -r changed file; do
@@ -75,27 +89,46 @@ dnf_wants_reboot() {
 check_reboot() (
   units="kubelet containerd crio docker k3s k3s-agent rke2-server rke2-agent k0sworker k0scontroller"
   case ${ROLE:-} in etcd | controller) units="$units etcd kube-apiserver" ;; esac
-  for unit in $units; do
-    state=$(systemctl show --property ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy "$unit" 2>/dev/null) ||
-      continue
-    echo "$state" | grep -qx ActiveState=active || continue
-    if echo "$state" | grep -qx UnitFileState=masked ||
-      { echo "$state" | grep -qx UnitFileState=disabled && ! echo "$state" | grep -q 'By=.'; }; then
-      report_problem "not-enabled/$unit" "$unit runs, but does not start at boot" \
-        "run \`systemctl unmask $unit && systemctl enable $unit\`"
-    fi
-  done
+  # shellcheck disable=SC2086  # Each unit is one argument.
+  check_enabled $units
   check_fstab
   # A full /boot leaves a kernel without its initial RAM disk.
   newest=$(find /boot/ -maxdepth 1 -name 'vmlinuz-*' ! -name '*rescue*' 2>/dev/null | sort -V | tail -n 1)
   for pattern in initrd.img-%s initramfs-%s.img initrd-%s; do
     disk=/boot/$(echo $pattern | sed "s/%s/${newest#/boot/vmlinuz-}/")
     if [ -n "$newest" ] && [ -s "/boot/$(echo $pattern | sed "s/%s/$(uname -r)/")" ] && [ ! -s "$disk" ]; then
-      report_problem initrd-missing "$disk is missing or empty, so the newest kernel may not boot" \
-        "make it with \`update-initramfs\` or \`dracut\`"
+      report_missing_initrd "$disk"
     fi
   done
 )
+
+report_missing_initrd() {
+  report_problem initrd-missing "$1 is missing or empty, so its kernel may not boot" \
+    "make it with \`update-initramfs\` or \`dracut\`"
+}
+
+# check_enabled UNIT...
+check_enabled() {
+  for unit; do
+    is_started_by_hand "$unit" || continue
+    report_problem "not-enabled/$unit" "$unit runs, but does not start at boot" \
+      "run \`systemctl unmask $unit && systemctl enable $unit\`"
+  done
+}
+
+# is_started_by_hand UNIT: true if it runs, and neither the boot nor an enabled socket would start it.
+is_started_by_hand() (
+  state=$(systemctl show --property ActiveState,UnitFileState,WantedBy,RequiredBy "$1" 2>/dev/null) || exit 1
+  case $state in *ActiveState=active*) ;; *) exit 1 ;; esac
+  case $state in *UnitFileState=masked*) exit 0 ;; *UnitFileState=disabled*) ;; *) exit 1 ;; esac
+  ! echo "$state" | grep -q 'By=.' && ! systemctl show --property UnitFileState "$1.socket" | grep -q =enabled
+)
+
+# Prints the programs that forbid a shutdown. Before version 240, systemd prints four lines for each.
+shutdown_inhibitors() {
+  LC_ALL=C systemd-inhibit --list --no-pager 2>/dev/null | awk '$1 ~ /^(Who|What|Why):$/ { text = text $0; next }
+    { $0 = text $0; text = ""; $1 = $1 } /[ :]shutdown[ :].* block$/'
+}
 
 check_fstab() (
   grep -sEv '^[[:space:]]*(#|$)' /etc/fstab | tr -d '"' | while read -r device point type options _; do

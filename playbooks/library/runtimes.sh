@@ -59,8 +59,7 @@ check_containerd_package() {
 
 # check_containerd_settings PROGRAM: checks that the new containerd accepts the service's current configuration.
 check_containerd_settings() (
-  settings=$(unit_option containerd --config)
-  [ -n "$settings" ] || settings=$(unit_option containerd -c)
+  settings=$(containerd_settings_file)
   if ! "$1" --version >/dev/null 2>"$work/reason"; then
     report_problem containerd-does-not-run "the new containerd does not run here: $(as_one_line <"$work/reason")" \
       "bring the package for this release of the operating system"

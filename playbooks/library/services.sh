@@ -36,6 +36,9 @@ unit_option() {
   unit_property "$1" ExecStart | sed -n "s/.*argv\[\]=[^;]* $2[= ]\([^ ;]*\).*/\1/p" | tail -n 1
 }
 
+# Prints nothing if containerd reads its default file.
+containerd_settings_file() { unit_option containerd --config | grep . || unit_option containerd -c; }
+
 # unit_of_program NAME USUAL: prints the service that starts the program NAME, or else USUAL. Installers can give it any
 # name, and a failed step can leave it stopped. A running service wins over an enabled one, and that over any other.
 unit_of_program() (

@@ -73,6 +73,9 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/apt.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/apt.sh" suffix(, 0)
     }},
+    {"library/boot-checks.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/boot-checks.sh" suffix(, 0)
+    }},
     {"library/certificate-checks.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/certificate-checks.sh" suffix(, 0)
     }},
@@ -91,6 +94,9 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/files.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/files.sh" suffix(, 0)
     }},
+    {"library/grub.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/grub.sh" suffix(, 0)
+    }},
     {"library/helm.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/helm.sh" suffix(, 0)
     }},
@@ -102,6 +108,9 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"library/k0s.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/k0s.sh" suffix(, 0)
+    }},
+    {"library/kernel-checks.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/kernel-checks.sh" suffix(, 0)
     }},
     {"library/kubeadm-binaries.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/kubeadm-binaries.sh" suffix(, 0)
@@ -123,6 +132,9 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"library/kubespray.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/kubespray.sh" suffix(, 0)
+    }},
+    {"library/machine-state.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/machine-state.sh" suffix(, 0)
     }},
     {"library/packages.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/packages.sh" suffix(, 0)
@@ -165,6 +177,9 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"library/talos.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/talos.sh" suffix(, 0)
+    }},
+    {"library/trial-boot.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/trial-boot.sh" suffix(, 0)
     }},
     {"library/updates.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/updates.sh" suffix(, 0)

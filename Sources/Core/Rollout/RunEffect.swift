@@ -29,6 +29,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case recordBaseline
     /// Test the first maintained node once more, with a probe pod and with connections to its pods.
     case retestNode(node: String)
+    /// Compare the machine with its record from before the steps. If nothing is lost, keep its new kernel.
+    case compareMachine(node: String)
     case uncordon(node: String)
     /// Copy the user-set labels, taints and annotations from `node` to `replacementNode`.
     case copyNodeMetadata(node: String, replacementNode: String)
@@ -61,7 +63,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case runStep = "perform"
         case undoStep = "undo"
         case runProbePod = "probe"
-        case recordBaseline, retestNode, uncordon
+        case recordBaseline, retestNode, compareMachine, uncordon
         case copyNodeMetadata = "inherit"
         case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, wake, conclude
     }
@@ -90,7 +92,7 @@ extension RunEffect {
         case .prepare(let node), .cordon(let node), .evict(let node, _, _), .delete(let node, _, _, _),
             .runStep(let node, _, _),
             .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
-            .deleteNode(let node), .runProbePod(let node), .retestNode(let node):
+            .deleteNode(let node), .runProbePod(let node), .retestNode(let node), .compareMachine(let node):
             node
         case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record, .wake,
             .conclude, .recordBaseline:
@@ -113,6 +115,7 @@ extension RunEffect {
         case (.validateWave(let wave), .waveAdmitted(let admitted, _)): wave == admitted
         case (.validateWave, .replanned), (.validateWave, .drifted), (.recordBaseline, .baselineRecorded): true
         case (.retestNode(let node), .firstNodeTested(let other, _)): node == other
+        case (.compareMachine(let node), .machineCompared(let other, _, _)): node == other
         case (.validateEarlyStart, .startedEarly), (.rebalance, .relocating), (.rebalance, .rebalanced): true
         case (.checkGate(let gate, let point), .gatePassed(let other, let otherPoint)):
             gate == other && point == otherPoint

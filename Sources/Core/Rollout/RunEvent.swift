@@ -30,6 +30,10 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case podFailed(node: String, pod: PodID, workloads: [WorkloadID])
     /// The workload of a failed pod fails on other nodes too, so the node is not the cause.
     case nodeCleared(node: String, reason: String)
+    /// The machine has saved a list of what it has. `node` can also be a machine that is no Node.
+    case machineRecorded(node: String)
+    /// The machine was compared with that list. `hasPassed` is false if it has lost something.
+    case machineCompared(node: String, changes: [MachineChange], hasPassed: Bool)
     /// The run has cordoned the node.
     case cordoned(node: String)
     /// The API server has accepted the eviction of the pod.
@@ -158,6 +162,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case prepared
         case readinessRecorded = "measured"
         case ownerHealthRecorded, baselineRecorded, checkSkipped, firstNodeTested, podFailed, nodeCleared
+        case machineRecorded, machineCompared
         case cordoned, evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished,
             podStarted, probeUnavailable, stepNotice, stepRetried, verified, uncordoned
         case foundUncordoned = "foundOpen"
@@ -232,7 +237,8 @@ extension RunEvent {
             .etcdMemberRemoved(let node, _), .evacuated(let node), .readinessRecorded(let node, _),
             .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
             .podStarted(let node, _), .probeUnavailable(let node, _), .firstNodeTested(let node, _),
-            .podFailed(let node, _, _), .nodeCleared(let node, _),
+            .podFailed(let node, _, _), .nodeCleared(let node, _), .machineRecorded(let node),
+            .machineCompared(let node, _, _),
             .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .leftCordoned(let node, _),
             .skipped(let node, _, _), .skipRequested(let node, _, _),
             .startedEarly(let node, _), .gatePassed(_, .node(let node)), .gateFailed(_, .node(let node), _):

@@ -153,6 +153,9 @@ extension TimestampedRunEvent {
         if case .probeUnavailable(let node, _) = event {
             return TimestampedRunEvent(at: at, event: .probeUnavailable(node: node, reason: nil))
         }
+        if case .machineCompared(let node, _, let hasPassed) = event {
+            return TimestampedRunEvent(at: at, event: .machineCompared(node: node, changes: [], hasPassed: hasPassed))
+        }
         if case .taskStepFinished(let task, let step, var report) = event {
             report.output = ""
             return TimestampedRunEvent(at: at, event: .taskStepFinished(task: task, step: step, report: report))

@@ -1,3 +1,4 @@
+import BuiltInPlaybooks
 package import Config
 import Execution
 package import SSH
@@ -41,16 +42,16 @@ extension SSHNodeShell {
 
         /// Reboots with `systemctl`. Falls back to `reboot` only if systemd is not usable.
         ///
-        /// A package manager can block reboots with an inhibitor lock. `reboot` ignores that lock. Since systemd 257,
-        /// `systemctl` respects it even for root (org.freedesktop.login1(5)).
+        /// A package manager can block reboots with an inhibitor lock. Only since systemd 257 does `systemctl` respect
+        /// it for root (org.freedesktop.login1(5)), so the script asks first.
         package static let defaultRebootScript = """
             export LC_ALL=C
+            \(BuiltInPlaybooks.text(of: "library/reboot.sh") ?? "")
+            shutdown_inhibitors | grep . && exit \(rebootInhibitedExitCode)
             words=$(systemctl reboot 2>&1) && exit 0
             case $words in
             *"already"*"in progress"*) exit 0 ;;
-            *inhibit*)
-                systemd-inhibit --list --no-pager --no-legend | grep "shutdown.*block" | tr -s " "
-                exit \(rebootInhibitedExitCode) ;;
+            *inhibit*) echo "$words"; exit \(rebootInhibitedExitCode) ;;
             esac
             exec reboot
             """

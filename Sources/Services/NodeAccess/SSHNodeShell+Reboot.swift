@@ -14,23 +14,46 @@ extension SSHNodeShell {
         _ tail: ScriptOutputTail,
         _ stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> String? {
-        let deadline = time.now + work.rebootTimeout
+        var deadline = time.now + work.rebootTimeout
         work.reportActivity(.reboot(limit: work.rebootTimeout))
         if let before = work.bootID {
             // Wait until the node answers: a reboot that was requested earlier might still be in progress.
             let answer = try await waitForBootID(from: work.node, stepGuard, until: deadline) { _ in true }
             guard let current = answer else { return Self.notBackMessage(work) }
-            if current != before { return nil }
+            if current != before {
+                // A user who resumes after a failed trial wants another one.
+                let boot = try await run(.confirm, work, stepGuard)
+                if !boot.isKnownFailure { return boot.failure }
+            }
         }
         try await stepGuard.waitForPermission(clock: time)
+        let next = try await run(.prepare, work, stepGuard)
+        if let failure = next.failure { return "not rebooted: \(failure)" }
+        if stepGuard.bootCheck != nil {
+            // The checks have taken time.
+            try await stepGuard.waitForPermission(clock: time)
+            deadline = time.now + work.rebootTimeout
+        }
         guard let current = try await bootID(of: work.node) else {
             return "reboot: no boot id in \(options.bootIDFile)"
         }
         try await stepGuard.willReboot(current)
         work.bootID = current
-        if let failure = try await requestReboot(work, tail, stepGuard, until: deadline) { return failure }
-        let next = try await waitForBootID(from: work.node, stepGuard, until: deadline) { $0 != current }
-        return next == nil ? Self.notBackMessage(work) : nil
+        if next.isTrial, let failure = try await run(.startTrial, work, stepGuard).failure { return failure }
+        if let failure = try await requestReboot(work, tail, stepGuard, until: deadline) {
+            if next.isTrial { try await run(.cancelTrial, work, stepGuard) }
+            return failure
+        }
+        if next.isTrial {
+            // The way back needs the time of the trial, and a second boot.
+            let trialTime = MachineScript.trialTime(input: work.variables["TRIAL_BOOT"], work.rebootTimeout)
+            deadline = deadline + trialTime
+            work.reportActivity(.reboot(limit: deadline.since(time.now)))
+        }
+        let bootID = try await waitForBootID(from: work.node, stepGuard, until: deadline) { $0 != current }
+        guard bootID == nil else { return try await run(.confirm, work, stepGuard).failure }
+        let advice = next.isTrial ? "; a reset at its console starts the old kernel" : ""
+        return Self.notBackMessage(work) + advice
     }
 
     private static func notBackMessage(_ work: PlaybookStepExecution) -> String {

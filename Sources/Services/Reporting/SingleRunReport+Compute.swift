@@ -50,6 +50,7 @@ extension SingleRunReport {
         leftOut = SkippedNodeEntry.all(of: plan, events)
         nodesNotReady = history.runs[0].nodesNotReady(about: .everything) ?? []
         nodesUnproven = timelines.unprovenNodes ?? []
+        changes = ChangeOnMachines.all(in: events)
         evidence = HealthEvidence(events)
         notices = ReportNoteFromPlaybookStep.all(in: events)
         evictions = Self.evictions(events)

@@ -25,6 +25,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     /// The nodes that are back in service, but have not yet shown that they can start a pod.
     package var nodesUnproven: [String]
     package var evidence: HealthEvidence?
+    package var changes: [ChangeOnMachines]?
     /// The lines that playbook steps wrote for the report.
     package var notices: [ReportNoteFromPlaybookStep]
     /// The number of pods whose eviction or deletion the API server accepted.
@@ -160,8 +161,8 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var duration: Double
     }
 
-    /// Encodes nil values as `null`. The synthesized encoding would omit their keys. Only `madeBy`, `tasks` and
-    /// `evidence` are omitted.
+    /// Encodes nil values as `null`. The synthesized encoding would omit their keys. Only `madeBy`, `tasks`,
+    /// `evidence` and `changes` are omitted.
     package func encode(to encoder: any Encoder) throws {
         var container = encoder.container(keyedBy: CodingKeys.self)
         try container.encode(run, forKey: .run)
@@ -174,6 +175,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         try container.encode(nodesNotReady, forKey: .nodesNotReady)
         try container.encode(nodesUnproven, forKey: .nodesUnproven)
         try container.encodeIfPresent(evidence, forKey: .evidence)
+        try container.encodeIfPresent(changes, forKey: .changes)
         try container.encode(notices, forKey: .notices)
         try container.encode(evictions, forKey: .evictions)
         try container.encode(refusals, forKey: .refusals)

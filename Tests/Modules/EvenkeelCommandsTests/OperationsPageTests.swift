@@ -13,6 +13,7 @@ struct OperationsPageTests {
         "no pod has started there … after its service": "the probe pod keeps the node cordoned",
         "a connection that worked before its maintenance fails: …": "a node whose probe pod has lost a connection",
         "… would get pods, but cannot start one: …": "a node that could start no pod before the run",
+        "its machine has lost: …": "a loss keeps the first node cordoned",
         "was uncordoned, but …": "without the right to create pods, the first pod finds it",
         "was back in service, and has not been Ready for …": "a maintained node that stays NotReady fails",
         "the maintenance window has closed: …":

@@ -33,10 +33,14 @@ import Testing
     private static let forbidden =
         "echo 'Call to Reboot failed: Operation denied due to active block inhibitor' >&2; exit 1"
 
+    private static let obeys = "echo told >>~/trace; echo new >~/boot"
+    private static let lockOfApt = "apt   0 root 9 apt-get shutdown Packages are installed block\n"
+
     /// Uses the default reboot command, with a fake `systemctl` and a fake `systemd-inhibit`.
-    private static func systemd(_ node: SSHTestNode, says answer: String) throws {
+    private static func systemd(_ node: SSHTestNode, says answer: String = obeys, locks: String = "") throws {
         try node.install(answer, as: "systemctl")
-        try node.install("echo 'apt   0 root 9 apt-get shutdown Packages are installed block'", as: "systemd-inhibit")
+        try node.write(locks, to: "locks")
+        try node.install("cat ~/locks", as: "systemd-inhibit")
         try node.install("echo forced >>~/trace", as: "reboot")
         node.options.rebootCommand = "PATH='\(node.path("bin"))':$PATH\n\(SSHNodeShell.Options.defaultRebootScript)"
     }
@@ -128,20 +132,20 @@ import Testing
         RebootScenario(
             testDescription: "it waits until the package manager on the machine has ended",
             given: { node, _ in try systemd(node, says: forbidden) },
-            during: [2: { try $0.install("echo told >>~/trace; echo new >~/boot", as: "systemctl") }],
+            during: [2: { try $0.install(obeys, as: "systemctl") }],
             trace: "run old told verify",
             waits: [10, 10]
         ),
         RebootScenario(
             testDescription: "whoever forbids it to the end is named, and it is not forced",
-            given: { node, _ in try systemd(node, says: forbidden) },
+            given: { node, _ in try systemd(node, locks: lockOfApt) },
             trace: "run old",
             waits: Array(repeating: 10, count: 6) + [1],
             report: refused
         ),
         RebootScenario(
             testDescription: "a run that does not want the node any more waits for nobody who forbids it",
-            given: { node, _ in try systemd(node, says: forbidden) },
+            given: { node, _ in try systemd(node, locks: lockOfApt) },
             mayRetry: false,
             trace: "run old",
             report: refused

@@ -22,6 +22,7 @@ struct RunReportSchemaTests {
             1: .checkSkipped(check: .realPod, reason: "why"), 2: .baselineRecorded(baseline: RunBaseline()),
         ])
         members["evidence"] = try TestJSON(of: try #require(compared.report().evidence))
+        members["changes"] = .array([try TestJSON(of: try #require(MachineChangeTests.journal.report().changes?.last))])
         #expect(Self.differences(.object(members), schema, at: "report") == [])
     }
 

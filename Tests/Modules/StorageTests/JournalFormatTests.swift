@@ -87,6 +87,12 @@ struct JournalFormatTests {
         .baselineRecorded(baseline: RunBaseline()),
         .checkSkipped(check: .realPod, reason: "why"),
         .firstNodeTested(node: "w-1", pod: nil),
+        .machineRecorded(node: "w-1"),
+        .machineCompared(
+            node: "w-1",
+            changes: [MachineChange(.package, name: "a", before: "1", after: "2")],
+            hasPassed: true
+        ),
         .podFailed(node: "w-1", pod: pod, workloads: []),
         .nodeCleared(node: "w-1", reason: "why"),
         .stepNotice(node: "w-1", step: "kernel", text: "note"),
@@ -178,6 +184,10 @@ struct JournalFormatTests {
             #"{"baselineRecorded":{"baseline":{"exceptions":{},"sources":[],"#
                 + #""usual":{"ports":[],"reachesAPI":false},"workloads":[]}}}"#
         case .checkSkipped: #"{"checkSkipped":{"check":"realPod","reason":"why"}}"#
+        case .machineRecorded: #"{"machineRecorded":{"node":"w-1"}}"#
+        case .machineCompared:
+            #"{"machineCompared":{"changes":[{"after":"2","before":"1","kind":"package","name":"a"}],"#
+                + #""hasPassed":true,"node":"w-1"}}"#
         case .firstNodeTested: #"{"firstNodeTested":{"node":"w-1"}}"#
         case .podFailed: #"{"podFailed":{"node":"w-1","pod":"shop/web-0","workloads":[]}}"#
         case .nodeCleared: #"{"nodeCleared":{"node":"w-1","reason":"why"}}"#
@@ -255,6 +265,7 @@ struct JournalFormatTests {
         .runProbePod(node: "w-1"),
         .recordBaseline,
         .retestNode(node: "w-1"),
+        .compareMachine(node: "w-1"),
         .uncordon(node: "w-1"),
         .copyNodeMetadata(node: "w-1", replacementNode: "w-9"),
         .evacuate(node: "w-1"),
@@ -280,6 +291,7 @@ struct JournalFormatTests {
         case .runStep: #"{"perform":{"node":"w-1","rebootedFrom":"b","step":1}}"#
         case .undoStep: #"{"undo":{"node":"w-1","step":1}}"#
         case .recordBaseline: #"{"recordBaseline":{}}"#
+        case .compareMachine: #"{"compareMachine":{"node":"w-1"}}"#
         case .retestNode: #"{"retestNode":{"node":"w-1"}}"#
         case .runProbePod: #"{"probe":{"node":"w-1"}}"#
         case .uncordon: #"{"uncordon":{"node":"w-1"}}"#

@@ -81,6 +81,9 @@ struct PreparedRun {
         outline.podCheck?.recordsBaseline = offNode == nil
         outline.podCheck?.firstNodeWatch = launch.settings.policy.watchFirstNode
         outline.podCheck?.defaultFirstNodeWatch = work.playbook.defaultFirstNodeWatch
+        // What a machine loses shows only after the plan is made, so the settings can waive it later.
+        let policy = tryOrLog { try MaintenancePolicy(launch.settings.policy, file: launch.settingsPath ?? "") }
+        outline.waivers += policy?.waivers.filter { $0.rule == .machineCheck } ?? []
         self.spec = outline
         (self.choice, self.poweredOffNode, inputs) = (choice, offNode, work.publicInputs)
         let steps = machines.jobs.byNode.mapValues { job in

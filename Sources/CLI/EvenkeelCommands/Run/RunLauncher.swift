@@ -353,6 +353,7 @@ struct RunLauncher: Sendable {
             quorum: quorum,
             probePods: context.backend.probePods,
             connectionChecks: connectionChecks(for: run, at: context, over: tester),
+            machines: shell,
             switchOver: settings.switchOver?.switchOver,
             report: report
         )

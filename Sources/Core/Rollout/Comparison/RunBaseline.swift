@@ -33,13 +33,14 @@ package struct ProbePodConnections: Hashable, Sendable, Codable {
 
 /// A part of the comparison that a run could not make. The journal and the reports store the raw values.
 package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
-    case podStart, connectionsToPods, connectionsFromPods, realPod
+    case podStart, connectionsToPods, connectionsFromPods, realPod, machine
 
     package var text: String {
         switch self {
         case .podStart: "whether nodes start a probe pod"
         case .connectionsToPods: "connections to pods"
         case .connectionsFromPods: "connections from pods to DNS and the API"
+        case .machine: "the machines before and after"
         case .realPod: "a real pod on the first node"
         }
     }

@@ -13,6 +13,8 @@ extension RecordedRun {
         case .ownerHealthRecorded(let health): ownerHealthBefore.merge(health)
         case .baselineRecorded(let baseline): self.baseline = baseline
         case .checkSkipped(let check, _): skippedChecks.insert(check)
+        case .machineRecorded(let node): machinesToCompare.insert(node)
+        case .machineCompared(let node, _, let hasPassed): if hasPassed { machinesToCompare.remove(node) }
         case .stopRequested: break
         case .interrupted: stopOnRequest()
         case .quickStopRequested:
@@ -91,7 +93,10 @@ extension RecordedRun {
             // The node counts as done although it stays cordoned. Usually it was already cordoned before the run. It is
             // not done if it failed halfway, or if the run is aborting.
             let isHalfMaintained =
-                nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podStartCheck == .probeIsDue) } ?? false
+                nodes[node].map {
+                    $0.phase == .failed
+                        && (!$0.isUntouched || $0.podStartCheck == .probeIsDue || machinesToCompare.contains(node))
+                } ?? false
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
             nodes[node]?.remark = reason
         default: break
@@ -206,6 +211,7 @@ extension RecordedRun {
     private mutating func applyUncordon(of node: String, at instant: Instant) {
         guard let before = nodes[node] else { return }
         drainedAt[node] = nil
+        machinesToCompare.remove(node)
         update(node, at: instant) { progress in
             (progress.isCordoned, progress.mayBeCordoned) = (false, false)
             (progress.leaving, progress.leavingSince) = ([:], [:])

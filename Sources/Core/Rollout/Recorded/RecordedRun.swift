@@ -15,6 +15,8 @@ package struct RecordedRun: Sendable {
     /// Nil until the run has recorded what works before the maintenance.
     package internal(set) var baseline: RunBaseline?
     package internal(set) var skippedChecks: Set<SkippedCheck> = []
+    /// The machines that have a record from before their steps, and have not passed the comparison with it.
+    package internal(set) var machinesToCompare: Set<String> = []
     /// The end of the observation period after a canary wave. The next wave waits until then.
     package internal(set) var soakEnd: Instant?
     /// For each target version: the number of nodes in the plan's canary waves. A canary wave is a small wave that

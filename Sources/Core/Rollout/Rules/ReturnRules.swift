@@ -38,6 +38,16 @@ struct WaitForNodeChecks: NodeRule {
     }
 }
 
+struct CompareMachine: NodeRule {
+    static let reason = "its machine is compared with its earlier state"
+
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard run.recorded.machinesToCompare.contains(node.name) else { return nil }
+        if node.wave.mode == .stopSoon { return .idle }
+        return .wait(node.wait(for: Self.reason), doing: [.compareMachine(node: node.name)])
+    }
+}
+
 struct RecordVerification: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
         .record(.verified(node: node.name))

@@ -73,6 +73,7 @@ enum Rules {
         WaitForWatch(),
         CordonFailedNode(),
         WaitForNodeChecks(),
+        CompareMachine(),
         RecordVerification(),
     ]
 

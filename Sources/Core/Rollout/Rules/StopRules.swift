@@ -84,6 +84,7 @@ extension RunStateMachine {
             case .undoStep: "its steps are taken back"
             case .runProbePod: probeBlocker(of: node.name).text()
             case .checkGate(let gate, _): "gate \u{201C}\(gate)\u{201D}"
+            case .compareMachine: CompareMachine.reason
             case .cordon: "its cordon"
             case .evict, .delete, .evacuate: "its last pods"
             default: "its uncordon"

@@ -16,6 +16,11 @@ extension RunStateMachine {
             let reason = "no pod has started there since its maintenance"
             return [progress.isCordoned ? .record(.leftCordoned(node: node, reason: reason)) : .cordon(node: node)]
         }
+        if progress.isMaintained || progress.isUntouched, recorded.machinesToCompare.contains(node),
+            cluster.node(node) != nil
+        {
+            return [.compareMachine(node: node)]
+        }
         if progress.isMaintained { return awaitGates(beforeReturnOf: node)?.effects ?? [.uncordon(node: node)] }
         if progress.isUntouched { return [.uncordon(node: node)] }
         return [.undoStep(node: node, step: progress.stepsToUndo.last ?? 0)]

@@ -80,8 +80,9 @@ extension RunStateMachine {
         // `undoesFailures`.
         if progress.isUntouched {
             if progress.isStepUndone, !spec.undoesFailures { return [] }
-            guard needsProbe(progress) else { return [.uncordon(node: node)] }
-            return wantsProbe(on: node) ? [.runProbePod(node: node)] : []
+            if needsProbe(progress) { return wantsProbe(on: node) ? [.runProbePod(node: node)] : [] }
+            guard recorded.machinesToCompare.contains(node) else { return [.uncordon(node: node)] }
+            return recorded.stopsAfterCurrentStep ? [] : [.compareMachine(node: node)]
         }
         let steps = progress.stepsToUndo
         guard spec.undoesFailures, let step = steps.last else { return [] }

@@ -22,6 +22,7 @@ extension RunExecutor {
         case .runProbePod(let node): try await probe(node)
         case .recordBaseline: try await recordBaseline()
         case .retestNode(let node): try await retest(node)
+        case .compareMachine(let node): try await compareMachine(of: node)
         case .uncordon(let node): try await uncordon(node)
         case .copyNodeMetadata(let node, let replacementNode):
             try await copyNodeMetadata(from: node, to: replacementNode)
@@ -105,8 +106,8 @@ extension RunExecutor {
         return parts.prefix(3).joined(separator: "; ") + (parts.count > 3 ? "; and \(parts.count - 3) more" : "")
     }
 
-    static func list(_ names: [String]) -> String {
-        names.prefix(6).joined(separator: ", ") + (names.count > 6 ? " and \(names.count - 6) more" : "")
+    static func list(_ names: [String], limit: Int = 6) -> String {
+        names.prefix(limit).joined(separator: ", ") + (names.count > limit ? " and \(names.count - limit) more" : "")
     }
 
     /// Runs `body` outside the actor. Validating a large wave takes seconds, and the actor must stay free to renew the
@@ -179,6 +180,9 @@ extension RunExecutor {
         guard let job = setup.jobs[node], !job.steps.isEmpty else { return nil }
         do {
             _ = try await requireMachine(of: job)
+            if let machines, job.steps.contains(where: \.reboot) {
+                await tryOrLog { try await machines.recordPodSettings(of: job) }
+            }
             return nil
         } catch is CancellationError {
             throw CancellationError()
@@ -274,7 +278,7 @@ extension RunExecutor {
             return [.skipped(node: node, because: .gone)]
         }
         let version = stateMachine.currentWave?.version
-        let stepGuard = makeStepGuard(for: "\(version.map { "\($0)/" } ?? "")\(step)", step: step, on: node)
+        var stepGuard = makeStepGuard(for: "\(version.map { "\($0)/" } ?? "")\(step)", step: step, on: node)
         do {
             var before = MachineIdentity(bootID: rebootedFrom ?? "")
             if rebootedFrom == nil {
@@ -282,7 +286,9 @@ extension RunExecutor {
                 before = try await requireMachine(of: job)
                 if let events = resetIfMachineReplaced(before, on: node) { return events }
                 if step == 0 { try await control.closeForMaintenance(node: node, owner: setup.run.id) }
+                try await recordMachine(of: job)
             }
+            stepGuard.bootCheck = bootCheck(for: node)
             guard shouldRunSteps(on: node) else { return [] }
             stateMachine.receive(.stepStarted(node: node), at: time.now)
             let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)

@@ -19,6 +19,7 @@ extension RunExecutor {
             if stateMachine.recorded.progress(of: task).startedAt == nil {
                 if !preparedTasks.contains(task), let events = try await prepare(task, job) { return events }
                 try await makeStepGuard(for: task, step: 0).requestPermission()
+                if task.machine != nil { try await recordMachine(of: job) }
                 guard stateMachine.stopReason == nil else { return [] }
                 try await recordEvent(.taskStarted(task: task))
             }
@@ -32,8 +33,10 @@ extension RunExecutor {
                 guard shouldRunSteps(on: task.name) else { return [] }
                 return [.taskFailed(task: task, reason: task.machine == nil ? report.cause : report.failureMessage)]
             }
-            if task.machine != nil { try await waitUntilRejoined(task.name) }
-            return [.taskFinished(task: task)]
+            guard task.machine != nil else { return [.taskFinished(task: task)] }
+            try await waitUntilRejoined(task.name)
+            let loss = try await lossOfMachine(task.name) { shouldRunSteps(on: task.name) }
+            return [loss.map { .taskFailed(task: task, reason: $0) } ?? .taskFinished(task: task)]
         } catch let refusedError as PlaybookStepRefusedError {
             return refusedError.events
         } catch is PlaybookStepSkippedError {
@@ -120,6 +123,7 @@ extension RunExecutor {
             on: task.name,
             isInService: task.machine == nil
         )
+        stepGuard.bootCheck = bootCheck(for: task.name)
         stepGuard.willReboot = { bootID in try await self.recordEvent(.taskRebooting(task: task, bootID: bootID)) }
         return stoppingAfterSkip(stepGuard, on: task.name)
     }

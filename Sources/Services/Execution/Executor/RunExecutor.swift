@@ -23,6 +23,7 @@ package actor RunExecutor {
     let quorum: (any QuorumChecker)?
     let probePods: (any ProbePodAPI)?
     let connectionChecks: ConnectionChecks
+    let machines: (any MachineInspector)?
     let switchOver: PrimarySwitchover?
     let report: @Sendable (RunProgressUpdate) -> Void
     /// Waits until a burst of inputs is fully queued, so that the state machine decides once for all of them.
@@ -90,6 +91,7 @@ package actor RunExecutor {
         quorum: (any QuorumChecker)? = nil,
         probePods: (any ProbePodAPI)? = nil,
         connectionChecks: ConnectionChecks = .unsupported,
+        machines: (any MachineInspector)? = nil,
         switchOver: PrimarySwitchover? = nil,
         waitForPendingInputs: @escaping @Sendable () async -> Void = {},
         report: @escaping @Sendable (RunProgressUpdate) -> Void
@@ -109,6 +111,7 @@ package actor RunExecutor {
         self.quorum = quorum
         self.probePods = probePods
         self.connectionChecks = connectionChecks
+        self.machines = machines
         self.switchOver = switchOver
         self.report = report
         var spec = setup.spec

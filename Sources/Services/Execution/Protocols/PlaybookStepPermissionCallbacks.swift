@@ -14,6 +14,13 @@ package struct PlaybookStepPermissionCallbacks: Sendable {
     package var willReboot: @Sendable (_ bootID: String) async throws -> Void
     /// Returns the boot ID that the cluster shows for the node. Nil if the caller does not watch the cluster.
     package var bootIDInCluster: (@Sendable () async -> String?)?
+    /// Nil for a plain reboot, without the last checks and without the trial of a new kernel.
+    package var bootCheck: BootCheck?
+
+    package struct BootCheck: Sendable {
+        /// The codes of the findings that the user has accepted. A node's name accepts all its findings.
+        package var waivedCodes: Set<String>
+    }
     /// Returns whether a failed step may be retried, if its playbook asks for retries.
     package var mayRetry: @Sendable () async -> Bool
     /// Called when the playbook step starts a new activity, such as a script, a reboot or a retry.

@@ -54,6 +54,7 @@ extension SSHNodeShell {
             try await checkNeeded(job, &result)
             guard !result.needsNoMaintenance else { return result }
             try await runChecks(of: job, &result)
+            try await checkNextBoot(of: job, &result)
             if job.readsBootTime { result.observation.boot = await lastBoot(of: job) }
         } catch {
             try Task.checkCancellation()
@@ -61,6 +62,24 @@ extension SSHNodeShell {
             result.add(.init(.unknown, code: "ssh", redacted("the checks broke off: \(error)"), fix: fix))
         }
         return result
+    }
+
+    /// A playbook that does not call `check_reboot` gets only warnings, because its steps might repair what is found.
+    private func checkNextBoot(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
+        guard job.steps.contains(where: \.reboot) else { return }
+        let isAsked = job.checks.contains { $0.run?.contains("check_reboot") == true }
+        let call = isAsked ? "check_next_boot" : "check_reboot; check_next_boot"
+        let script = MachineScript(
+            "the next boot",
+            call,
+            from: .preflight,
+            variables: job.variablesPerVersion.first ?? [:]
+        )
+        var own = PlaybookPreflightResult()
+        try await run(script.step, on: job.target, script.variables, &own)
+        for finding in own.findings {
+            result.add(isAsked ? finding : .init(.warning, code: finding.code, finding.text, fix: finding.fix))
+        }
     }
 
     /// Nil if the machine does not tell. That only makes the estimate less exact, so it is no finding.
@@ -169,8 +188,12 @@ extension SSHNodeShell {
     }
 
     /// Runs one of Evenkeel's own scripts on the node, and returns its output. Throws if the script fails.
-    func output(of step: PlaybookStep, on node: NodeSSHTarget) async throws -> String {
-        let (end, tail) = try await executeWithoutLock(step, on: node, [:])
+    func output(
+        of step: PlaybookStep,
+        on node: NodeSSHTarget,
+        _ variables: [String: String] = [:]
+    ) async throws -> String {
+        let (end, tail) = try await executeWithoutLock(step, on: node, variables)
         guard let failure = end.failure(limit: step.timeout) else { return tail.text }
         throw UserError("\(step.name): \(failure): \(tail.text.split(whereSeparator: \.isNewline).last ?? "no output")")
     }

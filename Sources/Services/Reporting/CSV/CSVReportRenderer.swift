@@ -1,7 +1,8 @@
 import ClusterModel
+import Rollout
 
-/// Renders a report as one combined CSV table. The cluster and each objective, workload, outage, run, zone, node, probe
-/// and task has a row. Times are in the report's time zone.
+/// Renders a report as one combined CSV table. The cluster and each objective, workload, outage, run, zone, node, probe,
+/// task and change of a machine has a row. Times are in the report's time zone.
 package enum CSVReportRenderer {
     package static func render(_ report: AvailabilityReport) -> String {
         let writer = ReportTextWriter(.plain, report)
@@ -34,6 +35,9 @@ package enum CSVReportRenderer {
         }
         for task in report.runs.flatMap({ $0.tasks ?? [] }) {
             add("task", task.label, kind: task.role?.rawValue ?? "once", Row(task))
+        }
+        for (_, node, change) in report.changesByMachine {
+            add("change", node, kind: change.kind.rawValue, Row(change))
         }
         return text(rows, report)
     }
@@ -76,6 +80,8 @@ package enum CSVReportRenderer {
         private init(cells: [String: String]) { self.cells = cells }
 
         private init(_ cells: [String: String?]) { self.cells = cells.compactMapValues(\.self) }
+
+        init(_ change: MachineChange) { cells = ["reason": change.text] }
 
         init(_ figures: AvailabilityReport.AvailabilityStatistics, out: Double? = nil) {
             self.init([

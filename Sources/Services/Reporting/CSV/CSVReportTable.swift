@@ -5,7 +5,7 @@ import Rollout
 /// One kind of row of a report, as a CSV table of its own. Times are RFC 3339 in the report's time zone, and an empty
 /// cell means that a figure is not known.
 package enum CSVReportTable: String, Sendable, CaseIterable {
-    case objectives, incidents, outages, days, workloads, nodes, zones, runs, tasks, probes
+    case objectives, incidents, outages, days, workloads, nodes, zones, runs, tasks, probes, changes
 
     package func render(_ report: AvailabilityReport) -> String { CSVText.of(CSVTableBuilder(report).rows(of: self)) }
 }
@@ -36,6 +36,7 @@ private struct CSVTableBuilder {
         case .runs: runs
         case .tasks: tasks
         case .probes: probes
+        case .changes: changes
         }
     }
 
@@ -139,6 +140,14 @@ private struct CSVTableBuilder {
             ("reason", { $0.task.reason }),
         ]
         return table(columns, report.runs.flatMap { run in (run.tasks ?? []).map { (run: run.id, task: $0) } })
+    }
+
+    private var changes: [[String]] {
+        let columns: [Column<(run: String, node: String, change: MachineChange)>] = [
+            ("run", { $0.run }), ("node", { $0.node }), ("kind", { $0.change.kind.rawValue }),
+            ("name", { $0.change.name }), ("before", { $0.change.before }), ("after", { $0.change.after }),
+        ]
+        return table(columns, report.changesByMachine)
     }
 
     /// The probes of workloads, and that of the cluster's API.

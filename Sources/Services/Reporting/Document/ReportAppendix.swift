@@ -18,7 +18,7 @@ struct ReportAppendix {
                 blocks: workloads + timeBetweenOutages + controlPlane + outages + notes + gaps
             ),
             .init(title: "Length of the incidents", blocks: [.chart(.incidents)]),
-            .init(title: "What was done", blocks: work.runs + work.notices + nodes + work.tasks),
+            .init(title: "What was done", blocks: work.runs + work.notices + nodes + work.changes + work.tasks),
             .init(title: "Nodes over time", blocks: report.runs.withPaths("runs").flatMap { phases(of: $1, at: $0) }),
             .init(title: "Readiness of the affected workloads", blocks: [.chart(.readiness)]),
             .init(title: "Error budget over time", blocks: errorBudgets + [.chart(.errorBudgets)]),

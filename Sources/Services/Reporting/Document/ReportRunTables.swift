@@ -56,6 +56,21 @@ struct ReportRunTables {
         return Table(caption: "Notices of steps", headings: headings, textColumns: 3, rows: rows).titledBlocks
     }
 
+    var changes: [ReportDocument.Block] {
+        let rows = report.runs.flatMap { run in
+            (run.changes ?? []).map { line -> [ReportText] in
+                [
+                    (line.change.name.map(ReportText.name) ?? .words(line.change.kind.rawValue)).with(.name(run.id)),
+                    line.change.before.map(ReportText.verbatim) ?? .empty,
+                    line.change.after.map(ReportText.verbatim) ?? .empty,
+                    .names(line.nodes, limit: line.nodes.count),
+                ]
+            }
+        }
+        let headings = ["Part", "Before the run", "After the run", "Nodes"]
+        return Table(caption: "Changes on the machines", headings: headings, textColumns: 4, rows: rows).titledBlocks
+    }
+
     /// The steps that run once, and the machines that are no Nodes.
     var tasks: [ReportDocument.Block] {
         let rows = report.runs.withPaths("runs").flatMap { path, run in

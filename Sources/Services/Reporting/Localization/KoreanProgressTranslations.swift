@@ -141,6 +141,16 @@ package enum KoreanProgressTranslations {
         Phrase("not checked: connections to pods: …", "확인하지 않음: 파드로의 연결: $1"),
         Phrase("not checked: connections from pods to DNS and the API: …", "확인하지 않음: 파드에서 DNS와 API로의 연결: $1"),
         Phrase("not checked: a real pod on the first node: …", "확인하지 않음: 첫 노드의 실제 파드: $1"),
+        Phrase("not checked: the machines before and after: …", "확인하지 않음: 작업 전후의 머신 상태: $1"),
+        Phrase("… has no systemd, or cannot save its state", "$1에 systemd가 없거나 상태를 저장할 수 없습니다"),
+        Phrase("the earlier state of … cannot be read", "$1의 이전 상태를 읽을 수 없습니다"),
+        Phrase("…: runs the new kernel …", "$1: 새 커널 $2 버전으로 실행 중입니다"),
+        Phrase("its machine is compared with its earlier state", "머신을 이전 상태와 비교합니다"),
+        Phrase("its machine cannot be compared: …", "머신을 비교할 수 없습니다: $1"),
+        Phrase(
+            "its machine has lost: …; restore it, or waive … in policy.waivers",
+            "머신에서 사라진 항목: $1. 복구하거나 policy.waivers에서 $2 항목을 예외로 승인하세요"
+        ),
         Phrase("… has to answer on … first", "$1 파드가 먼저 $2 노드에서 응답해야 합니다"),
         Phrase("a pod has to move to … first", "파드가 먼저 $1 노드로 이동해야 합니다"),
         Phrase("… is watched for … after its last step", "$1 노드를 마지막 단계 후 $2 동안 관찰합니다"),

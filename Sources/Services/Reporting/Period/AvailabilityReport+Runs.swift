@@ -28,6 +28,7 @@ extension AvailabilityReport {
         /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
         package var nodesUnproven: [String]?
         package var evidence: HealthEvidence?
+        package var changes: [ChangeOnMachines]?
         /// The lines that playbook steps wrote for the report. Nil if there are none.
         package var notices: [ReportNoteFromPlaybookStep]?
         package var evictions: Int
@@ -50,7 +51,7 @@ extension AvailabilityReport {
             case id, purpose, label, startedBy, startedAt, endedAt, state, reason, seconds, nodes, returned, failed
             case skippedNodes = "leftOut"
             case nodesNotReady, nodesUnproven, notices, evictions, refusals, retries, secondsWaiting, nodeMeanTimeOut,
-                movesPerPod, waves, tasks, evidence
+                movesPerPod, waves, tasks, evidence, changes
             case maintenances = "services"
         }
     }
@@ -112,9 +113,8 @@ extension RunAvailabilityData {
     ) -> AvailabilityReport.Run {
         let moves = events.filter { focus.includes($0.event, owners) }
         let evicted = SingleRunReport.evictions(moves)
-        let notices = ReportNoteFromPlaybookStep.all(
-            in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false }
-        )
+        let nodeEvents = events.filter { $0.event.node.map(focus.includes(node:)) ?? false }
+        let notices = ReportNoteFromPlaybookStep.all(in: nodeEvents)
         return AvailabilityReport.Run(
             id: run.id,
             purpose: isManualDrain
@@ -133,6 +133,7 @@ extension RunAvailabilityData {
             nodesNotReady: nodesNotReady(about: focus),
             nodesUnproven: timelines.unprovenNodes,
             evidence: HealthEvidence(events),
+            changes: ChangeOnMachines.all(in: nodeEvents),
             notices: notices.isEmpty ? nil : notices,
             evictions: evicted,
             refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },

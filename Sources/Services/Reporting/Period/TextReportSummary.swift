@@ -1,5 +1,6 @@
 import Availability
 import ClusterModel
+import Rollout
 
 /// The lines of the text report above its tables.
 struct TextReportSummary {
@@ -9,6 +10,7 @@ struct TextReportSummary {
     private let writer: ReportTextWriter
 
     private static let maxNotices = 20
+    private static let maxChanges = 6
 
     init(_ report: AvailabilityReport) {
         self.report = report
@@ -36,7 +38,7 @@ struct TextReportSummary {
         if report.run == nil, report.overall.measured.availability == nil {
             lines.append(("`evenkeel watch` records the time between runs", .warning))
         }
-        return lines + notices
+        return lines + changes + notices
     }
 
     private func line(_ text: ReportText, _ style: TextStyle) -> Line { (writer.write(text), style) }
@@ -167,6 +169,17 @@ struct TextReportSummary {
             parts.append("a node was out for \(length(mean)) on average")
         }
         return parts.joined(separator: ", ")
+    }
+
+    private var changes: [Line] {
+        let all = report.runs.flatMap { $0.changes ?? [] }.filter {
+            $0.change.kind == .kernel || $0.change.before != $0.change.after
+        }
+        var texts = all.prefix(Self.maxChanges).map { "\(writer.write(.names($0.nodes))): \($0.change.text)" }
+        if all.count > texts.count {
+            texts.append("and \((all.count - texts.count).counted("more change")): see --output csv --table changes")
+        }
+        return texts.map { ($0, .plain) }
     }
 
     private var notices: [Line] {

@@ -237,6 +237,7 @@ struct VirtualTimeRun {
             steps.append((cluster.now + pause, .stepFinished(node: node, step: step, report: report)))
             return []
         case .recordBaseline: return [.baselineRecorded(baseline: RunBaseline())]
+        case .compareMachine(let node): return [.machineCompared(node: node, changes: [], hasPassed: true)]
         case .retestNode(let node): return [.firstNodeTested(node: node, pod: machine.servingPod(on: node)?.id)]
         case .runProbePod(let node):
             // Every second node has no probe pod, so its first regular pod proves that pods can start.

@@ -30,6 +30,7 @@ struct RunSimulation {
     var quorum: (any QuorumChecker)?
     var probePods: (any ProbePodAPI)?
     var connectionChecks = ConnectionChecks.unsupported
+    var inspector: (any MachineInspector)?
     /// The steps of the machines that are no Nodes, by machine name.
     var machineJobs: [String: NodePlaybookSteps] = [:]
     /// The steps that run once, by name.
@@ -195,6 +196,7 @@ struct RunSimulation {
             quorum: quorum,
             probePods: probePods,
             connectionChecks: connectionChecks,
+            machines: inspector,
             report: report
         )
     }

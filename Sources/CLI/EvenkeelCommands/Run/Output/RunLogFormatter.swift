@@ -106,6 +106,10 @@ struct RunLogFormatter {
                 ? nil : "workloads that must be reached after the maintenance too: \(baseline.workloads.count)"
         case .checkSkipped(let check, let reason): "not checked: \(check.text): \(reason)"
         case .firstNodeTested(let node, let pod): pod.map { "\(node): has passed its test: \($0) serves there" }
+        case .machineCompared(let node, let changes, _):
+            changes.first { $0.kind == .kernel && $0.before != $0.after }?.after.map {
+                "\(node): runs the new kernel \($0)"
+            }
         case .nodeCleared(let node, let reason): "\(node): is not the cause: \(reason)"
         case .stepNotice(let node, let step, let text): "\(node): \(step): notice: \(text)"
         case .stepRetried(let node, let step, let attempt, let attempts, let reason):
@@ -219,6 +223,8 @@ struct RunLogFormatter {
 
     private func details(of event: RunEvent) -> [String] {
         switch event {
+        case .machineCompared(let node, let changes, _):
+            changes.map { "\(node): \($0.text)" }
         case .podGone(let node, let pod, _): ["\(node): \(pod) is gone"]
         case .stepFinished(let node, _, let report): output(of: report, on: node)
         case .taskStepFinished(let task, _, let report) where task.machine != nil: output(of: report, on: task.name)

@@ -11,8 +11,13 @@ package struct PlaybookShellLibrary: Codable, Hashable, Sendable {
     static let variablePrefix = "_evenkeel_functions_"
 
     /// The environment variable that defines the shell functions with which preflight scripts report their findings.
-    package static var preflightVariables: [String: String] {
-        ["\(variablePrefix)preflight": BuiltInPlaybooks.text(of: "library/preflight.sh") ?? ""]
+    package static var preflightVariables: [String: String] { variables(ofBuiltIn: ["preflight"]) }
+
+    /// The environment variables that define the functions of these files of `library/`.
+    package static func variables(ofBuiltIn names: [String]) -> [String: String] {
+        names.reduce(into: [:]) {
+            $0[variablePrefix + $1.replacing("-", with: "_")] = BuiltInPlaybooks.text(of: "library/\($1).sh")
+        }
     }
 }
 

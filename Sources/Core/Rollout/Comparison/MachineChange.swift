@@ -1,0 +1,29 @@
+/// One line of the record of a machine's maintenance. The journal and the reports store it.
+package struct MachineChange: Hashable, Sendable, Codable {
+    package enum Kind: String, Hashable, Sendable, Codable, CaseIterable {
+        /// The record has these versions also if they have not changed.
+        case kernel, system, kubelet, runtime
+        /// `after` is the reason for the reboot.
+        case reboot
+        case package
+    }
+
+    package var kind: Kind
+    /// The name of a package.
+    package var name: String?
+    /// Nil for a new package.
+    package var before: String?
+    /// Nil for a removed package.
+    package var after: String?
+
+    package init(_ kind: Kind, name: String? = nil, before: String?, after: String?) {
+        (self.kind, self.name, self.before, self.after) = (kind, name, before, after)
+    }
+
+    /// For example, `package libc6: 2.36-8 -> 2.36-9`.
+    package var text: String {
+        let subject = [kind.rawValue, name].compactMap(\.self).joined(separator: " ")
+        if kind == .reboot { return "\(subject): \(after ?? "")" }
+        return "\(subject): \(before ?? "none")" + (before == after ? ", as before" : " -> \(after ?? "none")")
+    }
+}

@@ -1,0 +1,16 @@
+package import ClusterModel
+
+/// Compares a machine before and after its steps. The machine itself keeps the earlier state, so a takeover has it too.
+package protocol MachineInspector: Sendable {
+    /// Records the kernel settings that the node's pods make, so that their loss does not count. Call it before the drain.
+    func recordPodSettings(of job: NodePlaybookSteps) async throws
+
+    /// - Returns: false if the machine cannot tell its state.
+    func recordMachine(of job: NodePlaybookSteps, node: Node?) async throws -> Bool
+
+    /// - Returns: nil if the record is gone, for example because a step has installed the system again.
+    func compareMachine(of job: NodePlaybookSteps, node: Node?) async throws -> MachineComparison?
+
+    /// Makes the kernel on trial the default, if it runs.
+    func finishKernelTrial(of job: NodePlaybookSteps) async throws
+}

@@ -1,0 +1,46 @@
+import Config
+
+/// A call of Evenkeel's own shell functions. They come from this program, so saved plans and all playbooks get them.
+struct MachineScript {
+    let step: PlaybookStep
+    let variables: [String: String]
+
+    /// The files of `library/` that a script needs.
+    enum Library {
+        case state, boot, preflight
+
+        fileprivate var files: [String] {
+            switch self {
+            case .state: ["machine-state", "reboot", "kernel-checks", "grub", "trial-boot"]
+            case .boot: Self.state.files + ["preflight", "boot-checks"]
+            case .preflight: Self.boot.files + ["files", "services", "kubelet-checks"]
+            }
+        }
+    }
+
+    private static let passedVariables: Set = [
+        "NODE", "NODE_ADDRESS", "ROLE", "TRIAL_BOOT", "KUBELET_VERSION", "RUNTIME_VERSION",
+    ]
+
+    /// The script does nothing on a machine without systemd.
+    init(
+        _ name: String,
+        _ call: String,
+        from library: Library,
+        become: Bool = true,
+        variables: [String: String],
+        rebootTimeout: Duration = .zero
+    ) {
+        let script = "[ -d /run/systemd/system ] || exit 0; export LC_ALL=C; \(call)"
+        step = PlaybookStep(name: name, run: script, become: become)
+        var all = variables.filter { Self.passedVariables.contains($0.key) }
+        all["TRIAL_SECONDS"] = "\(Self.trialTime(input: variables["TRIAL_BOOT"], rebootTimeout).components.seconds)"
+        self.variables = all.merging(PlaybookShellLibrary.variables(ofBuiltIn: library.files)) { $1 }
+    }
+
+    /// How long a new kernel waits for Evenkeel's login. Zero if the input turns the trial off.
+    static func trialTime(input: String?, _ rebootTimeout: Duration) -> Duration {
+        if ["no", "false", "off"].contains(input?.lowercased()) { return .zero }
+        return input.flatMap { DurationSyntax.parse($0) } ?? max(.seconds(180), rebootTimeout / 3)
+    }
+}

@@ -1,0 +1,100 @@
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Rollout
+import Simulation
+import Synchronization
+import Testing
+
+struct MachineComparisonTests {
+    /// Each machine has a kernel on trial, and lacks a mount in the first `losingAnswers` comparisons.
+    private final class FakeMachines: MachineInspector {
+        let losingAnswers: Mutex<Int>
+        let keptKernels = Mutex<Set<String>>([])
+
+        init(losingAnswers: Int) { self.losingAnswers = Mutex(losingAnswers) }
+
+        var kept: Set<String> { keptKernels.withLock { $0 } }
+
+        func recordPodSettings(of job: NodePlaybookSteps) {}
+        func recordMachine(of job: NodePlaybookSteps, node: Node?) -> Bool { true }
+        func finishKernelTrial(of job: NodePlaybookSteps) { keptKernels.withLock { _ = $0.insert(job.target.node) } }
+
+        func compareMachine(of job: NodePlaybookSteps, node: Node?) -> MachineComparison? {
+            losingAnswers.withLock { left in
+                left -= 1
+                return MachineComparison(lines: left < 0 ? ["trial"] : ["trial", "before\tmount/data\twritable"])
+            }
+        }
+    }
+
+    private func simulation(_ machines: FakeMachines) -> RunSimulation {
+        var simulation = RunSimulation(seed: 1, workers: 3, apps: 2, waveSize: 1)
+        simulation.inspector = machines
+        return simulation
+    }
+
+    @Test(
+        arguments: [
+            ("before|mount/data|writable", "mount /data"),
+            ("before|mount/data|writable after|mount/data|", "mount /data (was writable)"),
+            ("before|mount/data| after|mount/data|writable", nil),
+            ("before|route/10.8.0.0/24", "route 10.8.0.0/24"),
+            ("after|route/10.8.0.0/24", nil),
+            ("before|service/polkit|running|optional", nil),
+            ("before|service/ssh|running after|service/ssh|running|optional", nil),
+            ("before|sysctl/a.b|1 after|sysctl/a.b|0", "sysctl a.b (was 1, is 0)"),
+            ("before|sysctl/a.b|8192 after|sysctl/a.b|8100", nil),
+            ("before|sysctl/a.b|0", nil),
+            ("before|package/vim|9", nil),
+        ] as [(String, String?)]
+    )
+    func `only what the machine had for good, and lacks now, is lost`(lines: String, loss: String?) {
+        let comparison = MachineComparison(
+            lines: lines.replacing("|", with: "\t").split(separator: " ").map(String.init)
+        )
+        #expect(comparison.losses.first?.text == loss)
+    }
+
+    @Test func `a loss keeps the first node cordoned and its old kernel the default, also in an abort`() throws {
+        let machines = FakeMachines(losingAnswers: .max)
+        let simulation = simulation(machines)
+        #expect(try simulation.runProcess()?.whyHalted?.contains("has lost: mount /data") == true)
+        #expect(try simulation.runProcess(aborts: true) == .aborted)
+        let changed = Set(simulation.state.hosts.filter { !$0.value.done.isEmpty }.keys)
+        #expect(
+            changed.count == 1 && simulation.cordoned == changed.union(simulation.externallyCordoned)
+                && machines.kept == []
+        )
+    }
+
+    @Test(arguments: ["lost", "lost/mount", "lost/mount/data", "lost/mount/dat"])
+    func `a halted run goes on if a waiver names the loss or its kind`(code: String) throws {
+        var simulation = simulation(FakeMachines(losingAnswers: .max))
+        try #require(try simulation.runProcess()?.whyHalted != nil)
+        simulation.outline.waivers = [try Waiver(text: "machine-check \(code) until 2999-01-01: not needed")]
+        #expect((try simulation.runProcess() == .finished) == (code != "lost/mount/dat"))
+    }
+
+    @Test func `a machine that is no Node is compared too`() throws {
+        var simulation = simulation(FakeMachines(losingAnswers: .max))
+        simulation.addTasks()
+        let reason = try #require(try simulation.runProcess()?.whyHalted)
+        #expect(
+            reason.contains("etcd-1") && reason.contains("mount /data")
+                && simulation.cordoned == simulation.externallyCordoned
+        )
+    }
+
+    @Test func `a late mount halts nothing, and each kernel is kept wherever the process dies`() throws {
+        let whole = simulation(FakeMachines(losingAnswers: 3))
+        try #require(try whole.runProcess() == .finished)
+        for point in 1..<whole.crashPoints {
+            let machines = FakeMachines(losingAnswers: 3)
+            let simulation = simulation(machines)
+            if try simulation.runProcess(dyingAt: point) == nil { try simulation.finish() }
+            #expect(machines.kept == Set(simulation.outline.waves.flatMap(\.nodes)), "\(point)")
+        }
+    }
+}

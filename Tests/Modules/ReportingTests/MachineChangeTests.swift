@@ -1,0 +1,33 @@
+import FoundationEssentials
+import Reporting
+import Rollout
+import Testing
+
+struct MachineChangeTests {
+    static var journal: TestJournal {
+        let kernel = MachineChange(.kernel, before: "6.1.47", after: "6.1.50")
+        let library = MachineChange(.package, name: "libc6", before: "2.36.8", after: "2.36.9")
+        return TestJournal(
+            waves: [["w-1", "w-2"]],
+            [
+                0.2: .admission, 1: .machineCompared(node: "w-2", changes: [kernel, library], hasPassed: true),
+                2: .machineCompared(node: "w-1", changes: [kernel], hasPassed: true),
+            ]
+        )
+    }
+
+    @Test func `equal changes are listed once with their nodes`() {
+        #expect(
+            Self.journal.text().contains("w-1, w-2: kernel: 6.1.47 -> 6.1.50\nw-2: package libc6: 2.36.8 -> 2.36.9\n")
+        )
+    }
+
+    @Test(arguments: ["6.1.47", "6.1.50", "libc6", "2.36.8", "2.36.9"])
+    func `every form of the report has both versions`(text: String) {
+        let report = RunReportBuilder(Self.journal.entry, now: TestJournal.at(10)).availabilityReport(in: .gmt)
+        #expect(HTMLReportPage.render(report, language: .ko).contains(text))
+        #expect(MarkdownReportRenderer.render(report, language: .en).contains(text))
+        #expect(CSVReportRenderer.render(report).contains(text))
+        #expect(CSVReportTable.changes.render(report).contains(text))
+    }
+}

@@ -1,0 +1,151 @@
+# shellcheck shell=sh disable=SC2154  # trial-boot.sh sets $trial.
+# Lists what a machine has, so that Evenkeel can compare it before and after each playbook.
+#
+# Each line has KIND/NAME, a value, and `optional` for a thing that comes and goes by itself. Tabs separate them.
+
+# A playbook without root keeps the record in the user's home.
+record=/var/lib/evenkeel/machine
+[ -w /var/lib ] || record=${HOME:-}/.evenkeel-locks/machine
+
+# Runs before the drain, because the runtime forgets the containers of a pod that has left.
+record_pod_settings() {
+  (umask 022 && mkdir -p "${record%/*}")
+  sysctls_in_containers >"$record-pods"
+}
+
+record_machine() {
+  rm -rf "$record"
+  (umask 022 && mkdir -p "$record")
+  machine_state >"$record/before"
+  newest_kernel >"$record/newest"
+  sync "$record/before" "$record/newest" 2>/dev/null || :
+  echo recorded
+}
+
+# Prints the versions and all lines that differ, each after `before` or `after`.
+compare_machine() {
+  [ -s "$record/before" ] || return 0
+  { machine_state; cat "$record/reboots" 2>/dev/null || :; } | awk -F '\t' '
+    FILENAME != "-" { before[$0] = 1; next }
+    $0 in before && $1 ~ /\// { delete before[$0]; next }
+    { print "after\t" $0 }
+    END { for (line in before) print "before\t" line }' "$record/before" -
+  if [ -e "$record/booted" ]; then printf 'before\tkernel/%s\nafter\tkernel/%s\n' "$(cat "$record/booted")" "$(uname -r)"; fi
+  if [ -e "$trial" ]; then echo trial; fi
+  echo compared
+}
+
+machine_state() {
+  {
+    printf '%s\t%s\n' kernel "$(uname -r)" system "$(sed -n 's/^PRETTY_NAME=//p' /etc/os-release | tr -d '"')" \
+      kubelet "$KUBELET_VERSION" runtime "$RUNTIME_VERSION"
+    installed_packages
+    machine_parts "$(cat "$record-pods" 2>/dev/null)"
+  } | sort -u
+}
+
+installed_packages() {
+  if [ -s /var/lib/dpkg/status ]; then
+    dpkg-query --show --showformat '${db:Status-Abbrev}package/${Package}\t${Version}\n' | sed -n 's/^.[^nc].//p'
+  elif command -v rpm >/dev/null; then
+    rpm --query --all --nodigest --nosignature --queryformat 'package/%{NAME}\t%{VERSION}-%{RELEASE}\n'
+  fi
+}
+
+# machine_parts SETTINGS: these kernel settings are left out.
+machine_parts() (
+  set +e
+  own_mounts
+  own_network
+  own_modules
+  running_services
+  sysctls_of_pods | cut -d ' ' -f 1 | grep -vxF -e "$1" | tr . / | (cd /proc/sys && xargs grep -sH .) |
+    tr /: '.\t' | sed 's,^,sysctl/,'
+)
+
+# Leaves out the mounts of the kernel, of pods and containers, of logins, and those that an automounter makes on demand.
+own_mounts() {
+  awk '$3 == "autofs" { automounts[$2 "/"] = 1 }
+    $2 ~ /^\/(proc|sys|dev|run|snap|tmp\/.*|var\/tmp\/.*|var\/snap)(\/|$)/ { next }
+    $2 ~ /\/(kubelet|containerd|docker|containers|longhorn)\/.|\/pods\/[0-9a-f]|\/plugins\/|\/\.(zfs|snapshot)\// { next }
+    $2 != "/" && $3 ~ /^(overlay|nsfs|squashfs|rpc_pipefs|bpf|cgroup2?|fuse\.(gvfsd-fuse|portal|lxcfs))$/ { next }
+    $3 != "autofs" { for (point in automounts) if (index($2 "/", point) == 1) next }
+    { access[$2] = $4 ~ /^rw/ ? "writable" : "" }
+    END { for (point in access) print "mount" point "\t" access[point] }' /proc/self/mounts
+}
+
+default_route_links() { ip route show default 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p'; }
+
+# is_own_link FOLDER: true for a network card, and for a bond, VLAN or bridge on one. Pods get tunnels and virtual functions.
+is_own_link() {
+  if [ -e "$1/device" ]; then [ ! -e "$1/device/physfn" ]; return; fi
+  for lower in "$1"/lower_*; do
+    [ -e "$lower" ] && is_own_link "$lower" && ! grep -q DEVTYPE=vxlan "$1/uevent" && return
+  done
+}
+
+# fixed_addresses LINK: a virtual address moves between machines. It is a second one of its subnet, or has no subnet.
+fixed_addresses() {
+  ip -o address show dev "$1" scope global permanent primary | awk '$4 ~ /\// && $4 !~ /\/(32|128)$/ && !/nodad/ { print $4 }'
+}
+
+# Leaves out the routes that routing daemons and routers announce.
+own_network() {
+  protocols='kernel|static|dhcp'
+  links=$(default_route_links; for link in /sys/class/net/*; do is_own_link "$link" && echo "${link##*/}"; done)
+  # The network plugin of AWS attaches and removes network cards for pods.
+  [ ! -d /run/aws-node ] || links=$(default_route_links)
+  for link in $(echo "$links" | sort -u); do
+    folder=/sys/class/net/$link
+    fixed_addresses "$link" | sed 's,^,address/,'
+    routes=$({ ip -4 route show dev "$link"; ip -6 route show dev "$link"; } | awk -v own="proto ($protocols)" '
+      $1 ~ /^fe80|^169\.254/ || /expires/ || /proto kernel/ && $1 !~ /\// || /proto / && $0 !~ own { next }
+      { print "route/" $1 }')
+    [ -z "$routes" ] || echo "$routes"
+    if [ -n "$routes" ] || [ -e "$folder/master" ] && ! grep -q down "$folder/operstate"; then
+      printf 'link/%s\tMTU %s\n' "$link" "$(cat "$folder/mtu")"
+    fi
+  done 2>/dev/null
+}
+
+# The kernel loads most modules when a pod needs them. It does not do that for br_netfilter and for external drivers.
+own_modules() {
+  [ ! -d /proc/sys/net/bridge ] || echo module/br_netfilter
+  external=$(external_modules)
+  for module in $external; do
+    # The main module of a driver loads its other parts on demand.
+    for other in $external; do [ ! -e "/sys/module/$other/holders/$module" ] || continue 2; done
+    echo "module/$module"
+  done
+  readlink /sys/bus/pci/devices/*/driver /sys/bus/virtio/devices/*/driver | sed -e '/vfio\|uio\|vf$/d' -e 's,.*/,driver/,'
+}
+
+# A service is optional if a socket, a timer, D-Bus, a login or another unit starts it on demand.
+running_services() {
+  systemctl list-units --type service,socket --state running,listening --plain --no-legend --full | awk '{ print $1 }' |
+    xargs -r -d '\n' systemctl show --property Id,UnitFileState,TriggeredBy,Triggers,BusName,WantedBy,RequiredBy -- |
+    awk -v RS= -F '\n' '{
+      split("", unit)
+      for (i = 1; i <= NF; i++) { at = index($i, "="); unit[substr($i, 1, at - 1)] = substr($i, at + 1) }
+      name = unit["Id"] ~ /socket$/ ? unit["Triggers"] : unit["Id"]
+      if (!sub(/\.service$/, "", name) || name ~ / |getty/) next
+      is_by_hand = unit["UnitFileState"] ~ /^(disabled|masked)/ && unit["BusName"] unit["WantedBy"] unit["RequiredBy"] == ""
+      is_needed = unit["Id"] ~ /service$/ && unit["TriggeredBy"] == "" && (unit["UnitFileState"] == "enabled" || is_by_hand)
+      print "service/" name "\t" (is_needed ? "running" : "running\toptional")
+    }'
+}
+
+# Prints the kernel settings that pods need. A second word is the kernel's default, where that is fixed.
+sysctls_of_pods() {
+  printf '%s\n' 'net.ipv4.ip_forward 0' net.ipv6.conf.all.forwarding net.bridge.bridge-nf-call-iptables \
+    'net.ipv4.ip_nonlocal_bind 0' 'vm.max_map_count 65530' vm.nr_hugepages 'fs.inotify.max_user_instances 128' \
+    fs.inotify.max_user_watches 'fs.aio-max-nr 65536' net.core.somaxconn net.core.rmem_max net.core.wmem_max \
+    net.ipv4.neigh.default.gc_thresh3 kernel.pid_max user.max_user_namespaces
+}
+
+# Prints the kernel settings that the command of a container names, such as the init container of Elasticsearch.
+sysctls_in_containers() {
+  grep -ahos -e "$(sysctls_of_pods | cut -d ' ' -f 1 | grep -v forward)" /var/lib/containerd/*.bolt/meta.db \
+    /var/lib/rancher/*/agent/containerd/*.bolt/meta.db /var/lib/k0s/containerd/*.bolt/meta.db \
+    /var/lib/containers/storage/*-containers/*/userdata/config.json | tr / . | sort -u
+}
