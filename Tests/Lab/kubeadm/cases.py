@@ -41,6 +41,7 @@ from needed_pods import needed_pods
 from one_node import one_node
 from owner_health import owner_health
 from planted import planted_defects
+from reboots import reboot_rounds
 from single_pod import start_first
 from unattended import maintain_pod, maintain_service
 from whole_site import whole_site
@@ -319,6 +320,7 @@ CASES = [
     Case("bad-steps-cordoned", THREE_WORKERS, partial(bad_steps, BEFORE_UNCORDON, WORKERS)),
     Case("bad-steps-in-service", THREE_WORKERS, partial(bad_steps, AFTER_UNCORDON, WORKERS)),
     Case("healthy-rounds", THREE_WORKERS, partial(healthy_rounds, WORKERS)),
+    Case("reboot-rounds", SMALL, partial(reboot_rounds, WORKERS)),
     Case("no-false-halt", SMALL, partial(no_false_halt, WORKERS)),
     Case("other-causes", SMALL, partial(other_causes, WORKERS)),
     Case("etcd-fix", SMALL, etcd_fix),
