@@ -1,7 +1,10 @@
 # shellcheck shell=sh disable=SC2154  # grub.sh sets $grub and $grub_folder.
 # Checks the kernel that the next boot loads, with its boot entry, initramfs and modules. Needs grub.sh and reboot.sh.
 
-next_kernel() ( if find_grub; then grub_entry | entry_kernel; else newest_kernel; fi )
+# Prints nothing if the kernel is not known. A container runs that of its host, whatever its /boot has.
+next_kernel() (
+  if find_grub; then grub_entry | entry_kernel; elif [ ! -e /run/systemd/container ]; then newest_kernel; fi
+)
 
 # check_newest_kernel VERSION: reports if the next boot loads this kernel although a newer one of its kind is installed.
 check_newest_kernel() {
