@@ -130,6 +130,17 @@ extension RunExecutor {
             result.pods.append((workload, Set(open.map(\.port))))
             result.workingSources.formUnion(open.map(\.answer.source))
         }
+        // Only a source that has worked is used later. So all of them try one pod on each other.
+        let reached = pods.first { answers[$0.id]?.contains { $0.answer.result == .open } == true }
+        guard let reached, sources.count < all.count else { return result }
+        for source in sources where !result.workingSources.contains(source.name) {
+            let ports = await connections.connect(to: [reached], on: node.name, required: nil, from: [source])[
+                reached.id
+            ]
+            if ports?.contains(where: { $0.answer.result == .open }) == true {
+                result.workingSources.insert(source.name)
+            }
+        }
         return result
     }
 
