@@ -61,6 +61,13 @@ check_talos_system() (
       "write the word SCHEMATIC in place of the ID in IMAGE, or waive this check if you want other extensions"
     ;;
   esac
+  # DefaultEtcdVersion in pkg/machinery/constants is 3.5.26 in Talos 1.10.9, and 3.6 from 1.11 on.
+  case $ROLE:$present:$wanted in *Plane:v1.10.[0-8]:v1.11.*)
+    report_problem etcd/version \
+      "Talos $present has an etcd before 3.5.26: with the etcd 3.6 of $wanted, removed members may come back" \
+      "upgrade the control plane to Talos v1.10.9 first"
+    ;;
+  esac
   if [ "$ROLE" != worker ] && [ "$(talos_etcd_members "$NODE_ADDRESS" | grep -c .)" = 2 ]; then
     report_problem etcd-two-members "etcd has two members, so it stops while one of them reboots" \
       "add a third control-plane node"

@@ -84,8 +84,6 @@ package struct KubernetesBreakingChange: Hashable, Sendable, Decodable {
         /// The minimum version that an etcd member must have. The change applies only to nodes with an older etcd
         /// member.
         package var member: String?
-        /// Distributions such as k3s embed etcd. This lists their first releases with an etcd that is new enough.
-        package var fixedIn: [String]?
         /// If true, the change applies only to a node that runs an API server, in a cluster with several API servers.
         package var servers: Bool?
         /// A Kubernetes minor version. The change applies only to nodes that start the upgrade from an older minor
@@ -110,7 +108,7 @@ package struct KubernetesBreakingChange: Hashable, Sendable, Decodable {
         private enum CodingKeys: String, CodingKey {
             case argument, components, values, except, without, under
             case exceptUnder = "beside"
-            case runtime, before, devices, kernel, cgroups, member, fixedIn, servers, from, lands, objects, addOn, pods,
+            case runtime, before, devices, kernel, cgroups, member, servers, from, lands, objects, addOn, pods,
                 driver, always
         }
     }

@@ -19,6 +19,8 @@ package struct KubernetesBreakingChangeTable: Sendable {
     let kubeadmCleanups: [KubernetesBreakingChange]
     /// The release changes that affect a node itself, for example because of its kernel or container runtime.
     package let nodeChanges: [KubernetesBreakingChange]
+    /// The release changes that need a minimum version of each etcd member.
+    let etcdMemberChanges: [KubernetesBreakingChange]
     /// The release changes that affect pods or other API objects. Also contains general notes that apply to every
     /// upgrade.
     package let objectChanges: [KubernetesBreakingChange]
@@ -50,6 +52,7 @@ package struct KubernetesBreakingChangeTable: Sendable {
         volumes = Dictionary(grouping: facts.filter { $0.kind == .volume }, by: \.name)
         kubeadmCleanups = facts.filter { $0.cleaner != nil && $0.component == "kubeadm" }
         nodeChanges = facts.filter { $0.when?.affectsNodes ?? false }
+        etcdMemberChanges = facts.filter(\.affectsAllEtcdMembers)
         objectChanges = facts.filter { $0.when?.affectsObjects ?? false }
         lastKnownMinor = facts.filter { $0.kind == .gate }.map(\.minor).max() ?? 0
     }
@@ -162,7 +165,7 @@ extension KubernetesBreakingChange {
 
 extension KubernetesBreakingChange.AffectedClusterCriteria {
     fileprivate var affectsNodes: Bool {
-        argument == nil && (runtime ?? kernel ?? member) != nil || cgroups != nil || servers != nil || from != nil
+        argument == nil && (runtime ?? kernel) != nil || cgroups != nil || servers != nil || from != nil
     }
 
     fileprivate var affectsObjects: Bool { objects != nil || pods != nil || addOn != nil || always == true }

@@ -23,9 +23,7 @@ package struct ReleaseCompatibilityCheck: Sendable {
     private let affectedClusterWideArguments: [AffectedArgument]
     /// True if the cluster is known to use kubeadm, or probably uses it (see `looksLikeKubeadm`).
     let mayBeKubeadm: Bool
-    /// The Kubernetes version of each node with embedded etcd, as in k3s. Such an etcd has no pod, so its own version
-    /// is unknown.
-    private let embeddedEtcdNodeVersions: [String: Version]
+    package let etcd: EtcdUpgradeCheck
 
     /// Prepares the check: finds the component arguments in the cluster that the changes in `table` affect.
     ///
@@ -49,18 +47,19 @@ package struct ReleaseCompatibilityCheck: Sendable {
         let reported = Set(affectedArgumentsByNode.values.joined().map { [$0.fact.name, $0.argument.component] })
         affectedClusterWideArguments = shared.filter { !reported.contains([$0.fact.name, $0.argument.component]) }
         mayBeKubeadm = cluster.upgradeCheckData.isKubeadm || cluster.looksLikeKubeadm
-        embeddedEtcdNodeVersions = cluster.embeddedEtcdNodeVersions
+        etcd = EtcdUpgradeCheck(cluster, hasServerNodes: !servers.isEmpty, mayBeKubeadm: mayBeKubeadm, table: table)
     }
 
-    /// Finds the problems of upgrading this node from minor version `old` to `new`.
+    /// Finds the problems of upgrading this node from minor version `old` to `target`.
     ///
     /// - Parameter handled: Whether the playbook takes care of a component argument.
     package func issues(
         of node: Node,
         from old: Int?,
-        to new: Int,
+        to target: Version,
         handled: (String) -> Bool = { _ in false }
     ) -> [UpgradeIssue] {
+        let new = target.minor
         let matches =
             (affectedArgumentsByNode[node.name] ?? [])
             + affectedClusterWideArguments.filter { runs($0.argument.component, on: node) }
@@ -72,43 +71,9 @@ package struct ReleaseCompatibilityCheck: Sendable {
         }
         for change in table.nodeChanges where change.isCrossed(from: old, to: new) {
             guard isMet(change, by: node, old, new), let subject = subject(of: change, node) else { continue }
-            found.append(issue(change, subject.text, weight: subject.weight))
+            found.append(UpgradeIssue(change, subject.text, effect: change.effect ?? "", severity: subject.weight))
         }
-        return found + skippedKubeadmCleanups(node, old, new, handled)
-    }
-
-    /// Creates a single issue for all `nodes`. The issue says that their etcd members are too old for the new
-    /// Kubernetes release.
-    package func issue(_ change: KubernetesBreakingChange, ofMembers nodes: [String]) -> UpgradeIssue {
-        issue(change, subject(of: change, members: nodes), weight: nil)
-    }
-
-    private func subject(of change: KubernetesBreakingChange, members nodes: [String]) -> String {
-        let isBuiltIn = change.when?.fixedIn != nil
-        let found = nodes.compactMap { isBuiltIn ? embeddedEtcdNodeVersions[$0] : etcdVersion(on: $0) }
-        let versions = Set(found).sorted().map { "\($0)" }.joined(separator: " and ")
-        let what = isBuiltIn ? "\(versions), whose etcd is older than \(change.when?.member ?? "")" : "etcd \(versions)"
-        return "\(nodes.joined(separator: ", ")) \(nodes.count == 1 ? "runs" : "run") \(what)"
-    }
-
-    private func issue(
-        _ change: KubernetesBreakingChange,
-        _ subject: String,
-        weight: KubernetesBreakingChange.Severity?
-    ) -> UpgradeIssue {
-        var result = UpgradeIssue(change, subject, effect: change.effect ?? "", severity: weight)
-        if mayBeKubeadm, let own = change.withKubeadm {
-            result.fix = "\(LocalizableMessage(own.remedy)): \(command: LocalizableMessage(own.command))"
-        }
-        return result
-    }
-
-    /// The node's etcd version after the upgrades that are already planned, which might upgrade etcd too.
-    private func etcdVersion(on node: String) -> Version? {
-        guard let present = cluster.etcdVersions[node] else { return nil }
-        let brought = cluster.upgradeCheckData.simulatedMinorsByNode[node, default: []].compactMap(table.etcdMinor)
-            .max()
-        return brought.flatMap { $0.hasLaterMinor(than: present) ? $0 : nil } ?? present
+        return found + etcd.issues(of: node.name, from: old, to: target) + skippedKubeadmCleanups(node, old, new, handled)
     }
 
     /// Whether the node runs this Kubernetes component. If so, the component's cluster-wide configuration applies to
@@ -194,29 +159,9 @@ extension ReleaseCompatibilityCheck {
                 return false
             }
         }
-        if let fixedIn = when.fixedIn {
-            guard hasOldEmbeddedEtcd(node, change, fixedIn: fixedIn.compactMap { Version($0) }) else { return false }
-        } else if let member = when.member {
-            guard let version = etcdVersion(on: node.name), let limit = Version(member) else { return false }
-            // Report nothing if one etcd member already runs a newer minor version. Blocking the other members would
-            // leave that upgrade half done.
-            let hasEtcdUpgradeBegun = cluster.etcdVersions.values.contains { $0.hasLaterMinor(than: limit) }
-            guard version < limit, !hasEtcdUpgradeBegun else { return false }
-        }
         if when.servers == true, !servers.contains(node.name) || servers.count < 2 { return false }
         if let from = when.from, old.map({ $0 >= from }) ?? true { return false }
         return when.lands != true || change.minor == new
-    }
-
-    /// True if the node's embedded etcd, as in k3s, is too old for the new Kubernetes release.
-    ///
-    /// Once one etcd node runs that release, the others must be able to follow. So the result is then false.
-    private func hasOldEmbeddedEtcd(_ node: Node, _ change: KubernetesBreakingChange, fixedIn: [Version]) -> Bool {
-        guard let release = embeddedEtcdNodeVersions[node.name], release.distribution?.key == change.component else {
-            return false
-        }
-        return release.patch != nil && !fixedIn.contains(where: release.reaches)
-            && embeddedEtcdNodeVersions.values.allSatisfy { $0.minor < change.minor }
     }
 
     /// Returns why the breaking change affects the node, such as `worker-1 has cgroup v1`. Nil if the node is not
@@ -229,7 +174,6 @@ extension ReleaseCompatibilityCheck {
         if when.cgroups != nil { return cgroupSubject(of: node, change) }
         if when.runtime != nil { return ("\(node.name) runs \(node.containerRuntime)", nil) }
         if when.kernel != nil, let kernel = node.kernel { return ("\(node.name) runs Linux \(kernel)", nil) }
-        if when.member != nil { return (subject(of: change, members: [node.name]), nil) }
         if when.servers != nil { return ("\(node.name) is one of \(servers.count) API servers", nil) }
         return ("\(node.name) does not stop on its way", nil)
     }
@@ -258,14 +202,6 @@ extension KubernetesDistribution {
 }
 
 extension Cluster {
-    fileprivate var embeddedEtcdNodeVersions: [String: Version] {
-        let ofDistribution = nodes.filter { $0.kubeletVersion?.distribution != nil && etcdVersions[$0.name] == nil }
-        // Return early, because finding the etcd members scans all pods.
-        if ofDistribution.isEmpty { return [:] }
-        let members = controlPlane.members
-        return ofDistribution.reduce(into: [:]) { if members[$1.name] != nil { $0[$1.name] = $1.kubeletVersion } }
-    }
-
     /// True if the control plane runs as static pods, and no node shows another distribution.
     fileprivate var looksLikeKubeadm: Bool {
         guard !effectiveServerVersions.isEmpty || !etcdVersions.isEmpty else { return false }

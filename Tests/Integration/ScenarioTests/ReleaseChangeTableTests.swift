@@ -64,7 +64,6 @@ extension KubernetesBreakingChange {
             return controlPlane(arguments, info: ["kernelVersion": "4.18.0-553.el8_10.x86_64"])
         }
         if when.cgroups != nil { return controlPlane(info: ["osImage": "Rocky Linux 8.10 (Green Obsidian)"]) }
-        if when.fixedIn != nil { return server(suffix: "+k3s1") }
         if when.addOn != nil {
             let container: FakeAPIJSONValue = [
                 "name": "controller", "image": "rancher/nginx-ingress-controller:v1.14.5",

@@ -40,7 +40,7 @@ extension ClusterDiagnosis {
             var found = check.objectIssues(from: minor - 1, kubelets: minor - 1, to: minor)
                 .map { UpgradeFinding(concern: $0, nodes: servers) }
             for node in cluster.nodes where !node.isVirtual {
-                found += check.issues(of: node, from: minor - 1, to: minor).map {
+                found += check.issues(of: node, from: minor - 1, to: Version(major: 1, minor: minor)).map {
                     UpgradeFinding(concern: $0, nodes: [node.name])
                 }
             }
@@ -94,7 +94,7 @@ extension ClusterDiagnosis {
         let fact = relatedFindings[0].concern.change
         let concerns =
             fact.affectsAllEtcdMembers
-            ? [check.issue(fact, ofMembers: relatedFindings.flatMap(\.nodes))]
+            ? [check.etcd.issue(fact, ofMembers: relatedFindings.flatMap(\.nodes), to: Version(major: 1, minor: minor))]
             : Set(relatedFindings.map(\.concern)).sorted { $0.message < $1.message }
         var message = concerns[0].message
         if concerns.count > 1 { message += " (and \((concerns.count - 1).counted("more finding")) like it)" }

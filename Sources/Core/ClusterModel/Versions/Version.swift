@@ -63,7 +63,7 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
 
     /// Whether this version is certainly older than `target`. If either has no patch number, only the minors are
     /// compared.
-    func isBehind(_ target: Version) -> Bool {
+    package func isBehind(_ target: Version) -> Bool {
         patch == nil || target.patch == nil ? target.hasLaterMinor(than: self) : self < target
     }
 

@@ -2,7 +2,7 @@ import ClusterModel
 import Planning
 import Testing
 
-/// Tests the findings for changes in releases of k3s and RKE2.
+/// Tests the findings for changes in releases of k3s, RKE2 and k0s.
 struct DistributionReleaseTests {
     private func cluster(_ versions: [String], hasEtcd: Bool = true) -> Cluster {
         let roles = ["control-plane"] + (hasEtcd ? ["etcd"] : [])
@@ -15,13 +15,16 @@ struct DistributionReleaseTests {
     }
 
     private func facts(_ cluster: Cluster, through stops: [String] = [], to target: String) throws -> [Finding] {
+        try findings(cluster, through: stops, to: target).filter { $0.fact != nil }
+    }
+
+    private func findings(_ cluster: Cluster, through stops: [String] = [], to target: String) throws -> [Finding] {
         let campaign = PlanRequest(
             purpose: .upgrade(to: try #require(Version(target))),
             intermediateVersions: stops.compactMap { Version($0) }
         )
         let now = Instant(milliseconds: 0)
         return Planner(cluster: cluster, policy: MaintenancePolicy(), request: campaign, createdAt: now).plan().findings
-            .filter { $0.fact != nil }
     }
 
     @Test func `k3s servers with an old etcd are one obstacle to the upgrade that brings etcd 3.6`() throws {
@@ -37,6 +40,32 @@ struct DistributionReleaseTests {
     ])
     func `a new etcd, no etcd, and an upgrade under way are no obstacle`(versions: [String], hasEtcd: Bool) throws {
         #expect(try facts(cluster(versions, hasEtcd: hasEtcd), to: "v1.34.3+k3s1").map(\.message) == [])
+    }
+
+    @Test(arguments: [
+        ("v1.33.5+rke2r1 v1.33.11+rke2r1", "v1.33.7+rke2r2 to v1.33.10"),
+        ("v1.33.7+rke2r1 v1.34.10", "v1.33.7+rke2r2 to v1.33.10"),
+        ("v1.33.5+k3s1 v1.33.13", "v1.33.7+k3s3 to v1.33.10"),
+        ("v1.33.5+k3s1 v1.33.12+k3s1", "v1.33.7+k3s3 to v1.33.10"),
+        ("v1.33.5+k3s1 v1.33.14+k3s1", "v1.33.7+k3s3 to v1.33.10"),
+        ("v1.32.9+k3s1 v1.33.13+k3s1 v1.34.9+k3s1", "v1.33.7+k3s3 to v1.33.10"),
+        ("v1.33.4+k0s v1.34.10+k0s.0", "v1.33.9 to v1.33.13"),
+        ("v1.33.5+rke2r1 v1.33.10+rke2r3", nil), ("v1.32.9+rke2r1 v1.33.10+rke2r1 v1.34.10+rke2r1", nil),
+        ("v1.32.13+k3s1 v1.33.13+k3s1", nil), ("v1.33.9+k0s v1.34.10+k0s.0", nil),
+    ] as [(String, String?)])
+    func `each way from an old etcd to 3.6 is an obstacle that names safe releases`(way: String, safe: String?) throws {
+        let versions = way.split(separator: " ").map(String.init)
+        var cluster = cluster([versions[0]])
+        if way.contains("rke2") { cluster.etcdVersions["cp-1"] = Version("3.5.21") }
+        let stops = Array(versions.dropFirst().dropLast())
+        let found = try facts(cluster, through: stops, to: try #require(versions.last)).filter { $0.severity == .obstacle }
+        #expect(found.map { $0.fix.contains(safe ?? "") } == (safe == nil ? [] : [true]), "\(found)")
+    }
+
+    @Test(arguments: [("v1.33.14+k0s.0", true), ("v1.33.13+k0s.0", false)])
+    func `the plan says if it does not know the etcd of a release`(target: String, isUnknown: Bool) throws {
+        let found = try findings(cluster(["v1.33.4+k0s"]), to: target)
+        #expect(found.contains { $0.message.contains("does not know the etcd of \(target)") } == isUnknown)
     }
 
     @Test(arguments: ["rke2", nil])

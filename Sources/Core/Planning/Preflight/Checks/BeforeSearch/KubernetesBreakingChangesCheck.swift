@@ -16,7 +16,7 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
             check.issues(
                 of: cluster.nodes[node],
                 from: oldestMinor(on: node),
-                to: target.minor,
+                to: target,
                 handled: isHandledByPlaybook
             )
             .map { (node: node, concern: $0) }
@@ -27,15 +27,17 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
             if !concern.change.affectsAllEtcdMembers {
                 report(concern, on: [node], isShared: affected.count > 1, into: &result)
             } else if node == affected.first {
-                report(concern.change, onEtcdMembers: affected, check, into: &result)
+                report(concern.change, onEtcdMembers: affected, to: target, check.etcd, into: &result)
             }
         }
         let kubelets = nodes.compactMap { cluster.nodes[$0].kubeletVersion?.minor }
-        let concerns = check.objectIssues(
+        var concerns = check.objectIssues(
             from: cluster.currentVersion?.minor,
             kubelets: kubelets.min(),
             to: target.minor
         )
+        if context.request.upgradesControllers { concerns += check.etcd.issuesOfControllers(to: target) }
+        if let missed = check.etcd.missedCheck(for: target) { result.add(Finding(missed)) }
         let selectedServers = nodes.filter(context.indexed.servesAPI)
         // Only nodes can be blocked, but the API servers might have no Node objects. Then block all nodes. That stops
         // the upgrade of the API servers too.
@@ -59,14 +61,15 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
     private func report(
         _ fact: KubernetesBreakingChange,
         onEtcdMembers affected: [Int],
-        _ check: ReleaseCompatibilityCheck,
+        to target: Version,
+        _ check: EtcdUpgradeCheck,
         into result: inout PreflightCheckResult
     ) {
         let byWaiver = Dictionary(grouping: affected) {
             context.waivers.matchingWaiver(for: .versionNote, [fact.dashedName, nodeName($0)])
         }
         for (waiver, members) in byWaiver.sorted(by: { $0.value[0] < $1.value[0] }) {
-            let (first, concern) = (members[0], check.issue(fact, ofMembers: members.map(nodeName)))
+            let (first, concern) = (members[0], check.issue(fact, ofMembers: members.map(nodeName), to: target))
             report(concern, on: [first], isShared: true, into: &result)
             guard waiver == nil, blocksNodes(concern) else { continue }
             let others = nodes.filter { $0 != first && (context.indexed.servesAPI($0) || members.contains($0)) }
