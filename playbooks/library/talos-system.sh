@@ -54,6 +54,11 @@ check_talos_system() (
       "upgrade Kubernetes first, with the playbook talos-upgrade"
   fi
   schematic=$(talos_schematic)
+  # Only the Image Factory records a schematic. An installer of the site's own can have extensions without one.
+  if [ -z "$schematic" ] && [ -n "$(talos_value "$NODE_ADDRESS" metadata.name ExtensionStatuses.runtime.talos.dev)" ]; then
+    report_problem talos-schematic "the node has extensions without a schematic, and may lose them with $IMAGE" \
+      "build an installer with the same extensions, give it as IMAGE, and waive this check"
+  fi
   case ${schematic:-$(empty_schematic)}:$(installer_image) in
   "$(empty_schematic)":* | *:*"$schematic"*) ;;
   *)

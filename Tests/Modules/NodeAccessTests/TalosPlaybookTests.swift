@@ -183,6 +183,7 @@ struct TalosPlaybookTests {
         ("", "installer/SCHEMATIC:latest", "talos-image"),
         ("", "installer/SCHEMATIC:v1.14.0", "talos-version"),
         ("", "installer:v1.13.1", "talos-schematic"),
+        (": >10.0.0.1/schematic", "installer/SCHEMATIC:v1.13.1", "talos-schematic"),
         ("echo v1.10.8 >10.0.0.1/version", "installer/SCHEMATIC:v1.11.6", "etcd/version"),
         ("sed -i s/34.3/30.9/ 10.0.0.1/kubelet", "installer/SCHEMATIC:v1.13.1", "talos-kubernetes"),
         ("echo 10.0.0.1 10.0.0.2 >members", "installer/SCHEMATIC:v1.13.1", "etcd-two-members"),
