@@ -20,6 +20,12 @@ struct PlaybookRequirementCheck {
         distribution = PlaybookRequirements.KubernetesDistributionName(rawValue: distributionName.lowercased())
     }
 
+    /// A cluster that shows no distribution is accepted by a playbook for kubeadm. So kubeadm's rules apply to its plan.
+    static func assumeDistribution(of playbook: Playbook, in cluster: inout Cluster) {
+        guard playbook.requires.distributions == [.kubeadm], cluster.skewPolicy == .standard else { return }
+        cluster.upgradeCheckData.isKubeadm = true
+    }
+
     /// Returns a blocking finding for each requirement of the playbook that a node does not meet.
     func findings(of playbook: Playbook) throws -> [Finding] {
         let unmet = nodes.flatMap { node in unmetRequirements(of: playbook, on: node).map { (node.name, $0) } }
