@@ -1,6 +1,7 @@
 import ClusterModel
 
 extension FakeKubernetes {
+    private static let controlPlaneNodes = ["cp-1", "cp-2", "cp-3"]
     private static let ledgerBudget = ObjectKey(namespace: "payments", name: "ledger")
 
     /// Builds the demo cluster for use in real time. Its pods start and stop quickly, and its clock is not ahead of
@@ -13,7 +14,7 @@ extension FakeKubernetes {
         var cluster = demo(seed: seed, startingAt: now + .seconds(-3600), options: options)
         cluster.create(FakeAPIObject.budget(ledgerBudget.namespace, ledgerBudget.name, minAvailable: 2))
         // `evenkeel doctor` reads the version of etcd from its image.
-        for node in ["cp-1", "cp-2", "cp-3"] {
+        for node in controlPlaneNodes {
             cluster.update(.pod, ObjectKey(namespace: "kube-system", name: "etcd-\(node)")) { pod in
                 var container = pod["spec", "containers"]?.array?.first ?? [:]
                 container["image"] = "registry.k8s.io/etcd:3.6.6-0"
@@ -25,8 +26,16 @@ extension FakeKubernetes {
                 $0["status", "nodeInfo", "containerRuntimeVersion"] = "containerd://2.1.4"
             }
         }
+        cluster.updateServerVersion()
         cluster.advanceUntilIdle()
         return cluster
+    }
+
+    /// The one API server stands for three, and has the version of the oldest.
+    private mutating func updateServerVersion() {
+        let versions = objects(.node).filter { Self.controlPlaneNodes.contains($0.key.name) }
+            .compactMap { Version($0.object["status", "nodeInfo", "kubeletVersion"]?.string ?? "") }
+        options.serverVersion = versions.min() ?? options.serverVersion
     }
 
     /// The workload of this PDB has three pods.
@@ -36,7 +45,10 @@ extension FakeKubernetes {
 
     /// Makes the node show what has changed on its practice machine.
     mutating func report(_ new: PracticeMachine.State, after old: PracticeMachine.State, of node: String) {
-        if let version = new.version, version != old.version { setKubeletVersion(node: node, version: version) }
+        if let version = new.version, version != old.version {
+            setKubeletVersion(node: node, version: version)
+            updateServerVersion()
+        }
         if new.isUp, !old.isUp || new.bootID != old.bootID {
             rebootUnnoticed(node: node, kubeletAfter: .zero, bootID: new.bootID)
         } else if old.isUp, !new.isUp {
