@@ -130,6 +130,8 @@ check_kubernetes_stays() (
   minor() { echo "$1" | sed -E 's/^([0-9]+:)?([0-9]+\.[0-9]+).*/\2/'; }
   grep -E "^install ($(kubernetes_packages)|containerd(\.io)?) " "$scratch/changes" | while read -r _ name version; do
     old=$(minor "$(installed_version "$name")") new=$(minor "$version")
+    # A patch of RKE2 restarts it, needs new images, and can bring another minor of etcd.
+    case $name in rke2-*) old=$(installed_version "$name") new=$version ;; esac
     case $manager in
     apt) fix="run \`apt-mark hold $name\`" ;;
     dnf) fix="add $name to the line \`exclude\` of its repository" ;;

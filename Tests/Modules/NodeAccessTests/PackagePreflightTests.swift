@@ -100,6 +100,10 @@ struct PackagePreflightTests {
             return [
                 (site.make("kubelet", "1.35.9", in: "/source") + site.publish, [], ""),
                 (site.make("kubelet", "1.36.2", in: "/source") + site.publish, ["kubernetes-not-held"], ""),
+                (
+                    site.make("rke2-server", "1.33.5", in: "/rke2") + site.install("/rke2")
+                        + site.make("rke2-server", "1.33.13", in: "/source") + site.publish, ["kubernetes-not-held"], ""
+                ),
                 ("truncate --size -40 /source/one*", ["package-damaged"], ""),
                 (wantSignature, ["signature-refused"], ""),
             ]
