@@ -20,6 +20,8 @@ include:
   - library/packages.sh
   - library/apt.sh
   - library/rpm.sh
+  - library/services.sh
+  - library/runtimes.sh
   - library/updates.sh
   - library/reboot.sh
 

@@ -50,11 +50,16 @@ check_containerd_package() {
     return
   fi
   check_install_files "$file"
-  extract_package "$file" "$work/new"
+  check_containerd_of "$file"
+  case $(installed_version "$PACKAGE" | sed 's/^[0-9]*://')/${VERSION#*:} in 1.*/[2-9].*) check_deprecations ;; esac
+}
+
+# check_containerd_of PACKAGE-FILE
+check_containerd_of() {
+  extract_package "$1" "$work/new"
   for program in "$work/new/usr/bin/containerd" "$work/new/usr/sbin/containerd"; do
     if [ -x "$program" ]; then check_containerd_settings "$program"; fi
   done
-  case $(installed_version "$PACKAGE" | sed 's/^[0-9]*://')/${VERSION#*:} in 1.*/[2-9].*) check_deprecations ;; esac
 }
 
 # check_containerd_settings PROGRAM: checks that the new containerd accepts the service's current configuration.
@@ -73,7 +78,83 @@ check_containerd_settings() (
     report_problem containerd-settings \
       "${settings:-/etc/containerd/config.toml} names a v1 runtime or aufs, which containerd 2 does not have" \
       "use the runtime io.containerd.runc.v2 and the snapshotter overlayfs"
+  else
+    compare_containerd "$(unit_program containerd || echo containerd)" "$1"
   fi
+)
+
+# compare_containerd OLD NEW: what works with the old program must work with the new one. $work/dump has its settings.
+compare_containerd() {
+  if ! { "$1" ${settings:+--config "$settings"} config dump >"$work/old" && "$1" config default >"$work/default"; } 2>/dev/null
+  then
+    report_warning containerd/not-compared "the present containerd does not print its settings" "see \`containerd config dump\`"
+    return
+  fi
+  for key in $(lost_containerd_settings); do
+    case $key in
+    *.tls.*) fix="move it to the registry's hosts.toml in /etc/containerd/certs.d, and set config_path" ;;
+    *) fix="replace it as the release notes of containerd say, or remove it" ;;
+    esac
+    report_problem "containerd/lost/$key" "the new containerd ignores the setting $key" "$fix"
+  done
+  # A machine with Docker can have containerd without the CRI.
+  if grep -Eq '^disabled_plugins.*\bcri\b' "$work/old" || [ -z "$(pause_image <"$work/old")" ]; then return 0; fi
+  check_pause_image "$(pause_image <"$work/old")" "$(pause_image <"$work/dump")"
+  error=$(try_containerd "$2" "$work/dump")
+  [ -n "$error" ] || return 0
+  if [ -z "$(try_containerd "$1" "$work/default")" ]; then
+    report_problem containerd/start "the new containerd would not serve the kubelet: $error" \
+      "correct ${settings:-/etc/containerd/config.toml}, so that both versions accept it"
+  else
+    report_warning containerd/not-compared "no containerd starts in a test on this machine: $error" \
+      "upgrade one node first"
+  fi
+}
+
+# Prints the keys that the site has set, and that the new settings lack. A new version renames keys and moves them to
+# other tables, so a text is searched by itself, and a number or `true` by the last part of its key.
+lost_containerd_settings() {
+  awk '{ gsub(/\047/, "\""); sub(/^ +/, "") }
+    /^\[/ { table = $0; sub(/^\[plugins\."io\.containerd\.[a-z-]*\.v[0-9]\./, "", table); gsub(/[]["]/, "", table); next }
+    FNR == 1 { table = "" }
+    { value = substr($0, index($0, " = ") + 3); gsub(/^\[|\]$/, "", value) }
+    $2 != "=" || table == "" || value ~ /^(""|"0s"|0|0\.0|false)?$/ || value ~ /\\/ { next }
+    FILENAME ~ /default$/ { usual[$0]; next }
+    FILENAME ~ /dump$/ { kept[$0]; if (value ~ /^"/) kept[value]; next }
+    !($0 in usual || $0 in kept || value in kept) { print table "." $1 }' "$work/default" "$work/dump" "$work/old"
+}
+
+pause_image() { sed -En 's/^ *sandbox(_image)? = .(.+).$/\2/p' | head -n 1; }
+
+# check_pause_image OLD NEW: each version has another default, and no pod starts without this image.
+check_pause_image() (
+  [ "$1" != "${2:-$1}" ] || exit 0
+  if timeout 30 ctr --namespace k8s.io images list --quiet 2>/dev/null | grep -qxF "$2"; then exit 0; fi
+  hosts=$(sed -n '/\.registry\]$/,/\]$/s/^ *config_path = .\([^:]*\).*.$/\1/p' "$work/dump" | head -n 1)
+  timeout 20 ctr content fetch-object --hosts-dir "${hosts:-/etc/containerd/certs.d}" "$2" >/dev/null 2>&1 ||
+    report_problem containerd/pause-image "the new containerd starts pods with $2, which neither node nor registry has" \
+      "pull or import that image, or set sandbox_image to $1"
+)
+
+# try_containerd PROGRAM DUMP: prints why the CRI plugin does not start. The test gets only the CRI's settings, its own
+# folders, no network and an empty /run. So it cannot reach the node's containers, snapshots or sockets.
+try_containerd() (
+  cd "$(mktemp -d "$work/XXXX")" || exit
+  {
+    grep '^version = ' "$2"
+    printf 'disabled_plugins = [%s]\n' \
+      "$(printf '"io.containerd.%s",' internal.v1.opt nri.v1.nri snapshotter.v1.aufs snapshotter.v1.btrfs snapshotter.v1.zfs)"
+    awk '/^ *\[/ { is_cri = /io\.containerd\.(grpc\.v1\.cri|cri\.v1\.)/ } is_cri' "$2" |
+      sed -E -e 's/^( *snapshotter =) ...+/\1 "native"/' -e 's,^( *(cni_)?conf_dir =) ...+,\1 "/run/cni",' \
+        -e 's/^( *stream_server_address =).*/\1 "0.0.0.0"/'
+  } >config.toml
+  # shellcheck disable=SC2016  # The inner shell expands its arguments. Its end also ends containerd.
+  unshare --mount --net --pid --fork --mount-proc sh -c 'mount --make-rprivate / && mount -t tmpfs tmpfs /run || exit
+    "$0" --config config.toml --root /run/root --state /run/state --address /run/test.sock &
+    for _ in $(seq 300); do if grep -Eq "successfully booted|^containerd: " log; then break; fi; sleep 0.1; done
+  ' "$1" >log 2>&1 </dev/null || :
+  grep 'failed to load plugin' log | grep -m 1 '\.cri\b' | sed 's/.*error="\(.*\)".*/\1/; s/\\"/"/g' | as_one_line | grep . ||
+    grep -q 'successfully booted' log || tail -n 1 log | as_one_line | grep . || echo 'it prints nothing'
 )
 
 # Asks the running containerd which deprecated features it has used. containerd 2 has removed some of them.

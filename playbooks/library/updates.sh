@@ -109,6 +109,7 @@ check_updates() {
   report_pending_updates
   [ -s "$scratch/changes" ] || return 0
   check_kubernetes_stays
+  check_containerd_update
   stuck=$("${manager}_stuck" | as_one_line)
   [ -n "$stuck" ] || return 0
   # An unusable update in a folder is a problem, because the user chose it. A mirror may be only temporarily incomplete.
@@ -126,10 +127,11 @@ report_pending_updates() (
   report_line updates "$(grep -c '^install ' "$scratch/changes" || :)" "$next"
 )
 
+package_minor() { echo "$1" | sed -E 's/^([0-9]+:)?([0-9]+\.[0-9]+).*/\2/'; }
+
 check_kubernetes_stays() (
-  minor() { echo "$1" | sed -E 's/^([0-9]+:)?([0-9]+\.[0-9]+).*/\2/'; }
   grep -E "^install ($(kubernetes_packages)|containerd(\.io)?) " "$scratch/changes" | while read -r _ name version; do
-    old=$(minor "$(installed_version "$name")") new=$(minor "$version")
+    old=$(package_minor "$(installed_version "$name")") new=$(package_minor "$version")
     # A patch of RKE2 restarts it, needs new images, and can bring another minor of etcd.
     case $name in rke2-*) old=$(installed_version "$name") new=$version ;; esac
     case $manager in
@@ -150,4 +152,20 @@ check_kubernetes_stays() (
       ;;
     esac
   done
+)
+
+# Another minor of containerd has other defaults. A copy of an older playbook does not include runtimes.sh.
+check_containerd_update() (
+  update=$(sed -En 's/^install (containerd(\.io)? )/\1/p' "$scratch/changes" | head -n 1)
+  [ -n "$update" ] || exit 0
+  old=$(package_minor "$(installed_version "${update% *}")") new=$(package_minor "${update#* }")
+  [ "$old" != "$new" ] && [ "${old%.*}" = "${new%.*}" ] || exit 0
+  file=$({ grep -sF "$update " "$scratch/offered" | cut -d ' ' -f 4-; find "$scratch" -name "${update% *}[-_][0-9]*.$format"; } | head -n 1)
+  if [ -n "$file" ] && command -v check_containerd_of >/dev/null; then
+    make_work_folder
+    check_containerd_of "$file"
+  else
+    report_warning containerd/not-compared "the updates take containerd from $old to $new, which was not tried" \
+      "upgrade it first, with the playbook containerd-upgrade"
+  fi
 )

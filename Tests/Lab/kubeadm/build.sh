@@ -20,17 +20,6 @@ debian_mirror() {
   apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p
 }
 
-# download SUITE FOLDER PACKAGE...: gets packages of a Debian release, without a change of this machine's sources.
-download() {
-  local suite=$1 folder=$lab/$2
-  mkdir -p "$folder"/{lists/partial,cache/archives/partial}
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$folder/sources.list"
-  local apt=(apt-get -qq -o Dir::Etc::SourceList="$folder/sources.list" -o Dir::Etc::SourceParts=/dev/null
-    -o Dir::State::Lists="$folder/lists" -o Dir::Cache="$folder/cache" -o APT::Sandbox::User=root)
-  (cd "$folder" && "${apt[@]}" update && "${apt[@]}" download "${@:3}")
-  rm -rf "$folder"/{lists,cache}
-}
-
 build_system() {
   mirror=$(debian_mirror)
   if [ -z "$mirror" ]; then
@@ -43,10 +32,10 @@ build_system() {
     openssh-server sudo containerd runc containernetworking-plugins iptables iproute2 conntrack ethtool socat procps
     kmod curl ca-certificates haproxy busybox-static" bookworm root "$mirror"
   # Debian 12 has etcd 3.4, which is too old for kubeadm. The etcd of Debian 13 runs on Debian 12.
-  download trixie etcd etcd-server etcd-client
+  "$here/../debian-download.sh" trixie "$lab/etcd" etcd-server etcd-client
   for package in etcd/*.deb; do dpkg-deb --extract "$package" etcd; done
   # updates.sh makes an update of this package.
-  download bookworm containerd containerd
+  "$here/../debian-download.sh" bookworm "$lab/containerd" containerd
   micromamba create --yes --quiet --prefix "$lab/coredns" --override-channels --channel conda-forge coredns
   touch system.done
 }

@@ -43,7 +43,7 @@ struct RuntimeUpgradeTests {
     /// A fake containerd that prints only what the checks need: its version and its parsed configuration.
     private static func containerd(_ version: String) -> String {
         """
-        test "$*" = "config dump" || { echo containerd v\(version); exit; }
+        test "$1" = config || { echo containerd v\(version); exit; }
         test ! -e /fail/settings || { echo 'containerd: invalid disabled plugin URI "cri"' >&2; exit 1; }
         cat /etc/containerd/config.toml
         """
