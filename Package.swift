@@ -125,7 +125,8 @@ let package = Package(
         module(
             "Services/NodeAccess",
             [
-                "BuiltInPlaybooks", "ClusterModel", "Config", "Execution", "Rollout", "SSH", "Support", nioCore,
+                "BuiltInPlaybooks", "ClusterModel", "Config", "Execution", "KubernetesReleases", "Rollout", "SSH",
+                "Support", nioCore,
                 nioPosix, subprocess, systemPackage,
             ]
         ),

@@ -23,7 +23,7 @@ requires:
 include: [
   library/files.sh, library/services.sh, library/packages.sh, library/apt.sh, library/rpm.sh, library/etcd.sh,
   library/kubeadm.sh, library/images.sh, library/kubeadm-checks.sh, library/kubelet-checks.sh,
-  library/control-plane-checks.sh, library/settings.sh, library/kubeadm-settings.sh, library/kubeadm-binaries.sh,
+  library/control-plane-checks.sh, library/kubeadm-settings.sh, library/kubeadm-binaries.sh,
   library/etcd-binaries.sh]
 
 inputs:

@@ -31,7 +31,10 @@ struct ImportTests {
         ("Backends/Docker", common + ["BackendAPI", "HTTP"]),
         ("Backends/ECS", common + ["BackendAPI", "LibCrypto"]),
         ("Services/Execution", common + core + ["Config", "BackendAPI"]),
-        ("Services/NodeAccess", common + ["Rollout", "BuiltInPlaybooks", "Config", "SSH", "Execution"]),
+        (
+            "Services/NodeAccess",
+            common + ["KubernetesReleases", "Rollout", "BuiltInPlaybooks", "Config", "SSH", "Execution"]
+        ),
         ("Services/Storage", common + ["Rollout", "Availability"]),
         ("Services/Monitoring", common + infrastructure + ["Availability", "BackendAPI"] + services.prefix(3)),
         ("Services/Reporting", common + core),

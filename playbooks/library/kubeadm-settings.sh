@@ -1,8 +1,8 @@
 # shellcheck shell=sh disable=SC2154  # files.sh and kubeadm.sh set $work and $kubectl.
-# Finds the settings that a kubeadm upgrade would discard. It needs kubeadm.sh and settings.sh.
+# Finds the settings that a kubeadm upgrade would discard. It needs kubeadm.sh and kubelet-checks.sh.
 #
 # kubeadm regenerates the static pods, the kubelet's config.yaml and its two add-ons from its ConfigMaps and patches.
-# These functions generate the same files in a dry run, and compare them with the files in use.
+# These functions generate the same files in a dry run, and Evenkeel compares them with the files in use.
 
 # For the preflight of every role, after view_packages.
 check_kept_settings() {
@@ -37,7 +37,7 @@ settings_json() {
 
 # Sets $kubectl, $kubeadm and $version. It prefers the kubeadm that wrote the static pods, because defaults change
 # between minors. If the node has only another minor, $is_other_minor is `yes`.
-# shellcheck disable=SC2034  # settings.sh reads $is_other_minor.
+# shellcheck disable=SC2034  # report_lost_settings reads $is_other_minor.
 settings_choose_programs() {
   kubeadm=kubeadm is_other_minor=
   version=$(kubeadm version --output short 2>/dev/null) || version=
@@ -111,10 +111,24 @@ settings_compare() {
     return 0
   fi
   for side in default configured patched; do
-    settings_json "$side/$3" >"$side.json" || { settings_refused "$1" kubeadm-config && return 0; }
+    if [ "$side" != default ] && cmp -s "$side/$3" "$previous/$3"; then
+      cp "$previous.json" "$side.json"
+    else
+      settings_json "$side/$3" >"$side.json" || { settings_refused "$1" kubeadm-config && return 0; }
+    fi
+    previous=$side
   done
+  if [ "$1" = kubelet ] && ! cmp -s present.json patched.json; then settings_of_new_kubelet >effective.json; fi
   report_lost_settings "$1" "${4:-$2}"
 }
+
+# Prints the settings that the new kubelet would use, with its defaults, as it logs them. Prints nothing if it does not.
+settings_of_new_kubelet() (
+  program=$(unpack_program kubelet "$TARGET_VERSION" 2>/dev/null) || exit 0
+  : >"$work/arguments"
+  try_kubelet "$program" --config "$work/patched/config.yaml" --v 5 --logging-format json >/dev/null
+  sed -n 's/.*"msg":"KubeletConfiguration","v":5,"configuration":\({.*}\)}$/\1/p' "$work/error"
+)
 
 settings_check_static_pods() {
   if [ -z "$endpoint" ]; then

@@ -22,3 +22,15 @@ report_file() { report_line file "$@"; }
 
 # report_image NAME present|missing: the work needs this image, on the node or in its registry.
 report_image() { report_line image "$@"; }
+
+# report_lost_settings COMPONENT PLACE: sends the documents that kubeadm-settings.sh has made to KeptSettingsCheck.
+report_lost_settings() (
+  sides='present default configured patched'
+  if [ "$1" = kubelet ]; then sides="$sides stated effective"; fi
+  report_line settings "{$(
+    printf '"%s": "%s", ' place "$2" api "${api:-}" address "${address:-}" otherMinor "${is_other_minor:-}"
+    for side in $sides; do
+      if [ -s "$side.json" ]; then printf '"%s": %s, ' "$side" "$(sed 's/^ *//' "$side.json")"; fi
+    done
+  )\"component\": \"$1\"}"
+)

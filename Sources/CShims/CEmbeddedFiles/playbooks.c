@@ -163,9 +163,6 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/services.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/services.sh" suffix(, 0)
     }},
-    {"library/settings.sh", (const unsigned char[]){
-#embed "../../../playbooks/library/settings.sh" suffix(, 0)
-    }},
     {"library/static-pods.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/static-pods.sh" suffix(, 0)
     }},

@@ -265,6 +265,10 @@ HARMLESS = {
     ),
     "a package source that an upgrade does not need is away": UNREACHABLE_SOURCE,
     "a changed configuration file of the kubelet": appended("/etc/default/kubelet", "KUBELET_EXTRA_ARGS=--v=1"),
+    "defaults of the kubelet that are written out": Change(
+        f"printf 'readOnlyPort: 0\\nmakeIPTablesUtilChains: true\\n' >>{KUBELET_SETTINGS}",
+        f"sed -i '/^readOnlyPort/d; /^makeIPTables/d' {KUBELET_SETTINGS}",
+    ),
     "a strict umask for sudo": added("/etc/sudoers.d/umask", "Defaults umask=0077"),
 }
 

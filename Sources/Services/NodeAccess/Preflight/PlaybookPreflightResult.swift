@@ -1,4 +1,5 @@
 package import Execution
+import KubernetesReleases
 
 /// The result of a playbook's preflight checks on one node. These checks run before any node is drained.
 package struct PlaybookPreflightResult: Hashable, Sendable {
@@ -86,6 +87,8 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
                     )
                 )
                 hasObstacle = hasObstacle || kind != .warning
+            } else if fields[1] == "settings" {
+                for finding in Self.lostSettings(in: fields[2]) { add(finding) }
             } else if fields[1] == "updates" {
                 observation.updates = UInt16(fields[2]).map { Int($0) }
                 observation.willReboot = fields[3] == "reboot"
@@ -101,6 +104,18 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
             }
         }
         return (hasObstacle, lastLine)
+    }
+
+    private static func lostSettings(in json: String) -> [Finding] {
+        guard let check = KeptSettingsCheck(json: json) else {
+            let text = "cannot tell which settings an upgrade would discard: the node's answer is incomplete"
+            return [
+                Finding(.unknown, code: "kubeadm/settings", text, fix: "see `evenkeel doctor --ssh`, then plan again")
+            ]
+        }
+        return check.findings().map {
+            Finding($0.isObstacle ? .problem : .warning, code: $0.code, $0.text, fix: $0.fix)
+        }
     }
 
     static let defaultFix = "correct this on the node, and try again"
