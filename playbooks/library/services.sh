@@ -11,9 +11,18 @@ wait_until_stable() (
     for unit in "$@"; do systemctl is-active --quiet "$unit" || down=$unit; done
     if [ -z "$down" ] && [ "$(systemctl show --property MainPID "$@")" = "$before" ]; then exit 0; fi
   done
-  echo "$(echo "${down:-$*}" | sed 's/ / or /g') does not stay up: see journalctl$(printf ' --unit %s' "$@")" >&2
+  cause=$(for unit in "$@"; do unit_error "$unit"; done | sed -n 1p)
+  echo "$(echo "${down:-$*}" | sed 's/ / or /g') does not stay up: ${cause:+$cause; }see journalctl$(printf ' --unit %s' "$@")" >&2
   exit 1
 )
+
+# unit_error UNIT: prints what its program has logged last before it failed, if it has failed in the last minutes.
+unit_error() {
+  journalctl --unit "$1" --since -2min --no-pager --output short-unix 2>/dev/null |
+    awk '$3 ~ /^systemd\[/ { if (/process exited, code=/) { cause = error != "" ? error : line }; error = ""; next }
+      sub(/^[0-9][^ ]* [^ ]* [^ ]* /, "") { line = $0; if (/^([EF][0-9]+ |panic|[Ee]rror|[a-z0-9]+: )|level=fatal/) error = $0 }
+      END { sub(/^[EF][0-9]+ [^]]*\] /, "", cause); if (cause != "") print substr(cause, 1, 400) }'
+}
 
 # unit_property UNIT NAME: prints the value. Old versions of systemd do not have the option --value.
 unit_property() { systemctl show --property "$2" "$1" 2>/dev/null | sed -n "s/^$2=//p"; }

@@ -106,6 +106,13 @@ struct RuntimeUpgradeTests {
                     == ["install containerd: alreadyDone", "restart containerd: failed (verify: exit status 1)"],
                 "a kubelet that ends again and again is not up"
             )
+            let journal = """
+                echo '1.0 n kubelet[7]: E1229 01:00:00.1 7 kubelet.go:1] invalid kernel flag'
+                echo '1.1 n systemd[1]: kubelet.service: Main process exited, code=exited, status=1/FAILURE'
+                echo '9.0 n kubelet[8]: I1229 01:00:09.1 8 server.go:1] Starting'
+                """
+            try await machine.installFake(journal, for: "journalctl")
+            #expect(try await machine.perform().last?.output.contains("stay up: invalid kernel flag; see") == true)
         }
     }
 
