@@ -132,20 +132,21 @@ mount_of() {
     END { print point == "" ? "/" : point, options }' /proc/self/mounts
 }
 
+# is_remounted_by_apt PATH: some hardened machines let a hook of apt remount a file system for each installation.
+is_remounted_by_apt() {
+  apt-config dump 2>/dev/null | grep -i 'Pre-Invoke.*remount' | grep -q " $(mount_of "$1" | cut -d ' ' -f 1)/*[ ;\"]"
+}
+
 # check_free_space PATH MIB: for preflight. Reports if root cannot write so much there. The path need not exist yet.
 check_free_space() (
   path=$(existing_parent "$1")
   mount=$(mount_of "$path")
   point=${mount% *}
   free=$(free_mib "$path")
-  case ,${mount##* }, in
-  *,ro,*)
+  if echo ",${mount##* }," | grep -q ,ro, && ! { [ "${manager:-}" = apt ] && is_remounted_by_apt "$point"; }; then
     report_problem "read-only$point" "the file system $point is read-only" \
       "look for disk errors in \`dmesg\`, then run \`mount -o remount,rw $point\`"
-    exit 0
-    ;;
-  esac
-  if [ -z "$free" ]; then
+  elif [ -z "$free" ]; then
     report_unknown "disk-full$point" "the free space of $1 cannot be read" "check the file system $point"
   elif [ "$free" -lt "$2" ]; then
     report_problem "disk-full$point" "the file system $point has less than the $2 MiB free that $1 needs" \

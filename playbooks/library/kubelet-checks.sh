@@ -73,7 +73,7 @@ check_program_in_use() {
     $2 "$1/path" "dpkg diverts /usr/bin/$1 to $path, so the package does not replace it" \
       "run \`dpkg-divert --remove /usr/bin/$1\`"
   fi
-  check_writable "/usr/bin/$1"
+  [ -w "/usr/bin/$1" ] || is_remounted_by_apt /usr/bin || check_writable "/usr/bin/$1"
 }
 
 # Reports edited unit files. They are not configuration files, so a package overwrites them without asking.

@@ -74,6 +74,11 @@ struct PackagePreflightTests {
                 (smallBoot, [], "umount /boot"),
                 (smallBoot + kernel, ["disk-full/boot"], "umount /boot"),
                 ("\(overOpt) ro", ["read-only/opt"], "umount /opt"),
+                (
+                    #"\#(overOpt) ro; echo 'DPkg::Pre-Invoke {"mount -o remount,rw /opt";};' >/etc/apt/apt.conf.d/rw"#,
+                    [],
+                    "umount /opt; rm /etc/apt/apt.conf.d/rw"
+                ),
                 ("\(overOpt) nr_inodes=20; cd /opt; touch $(seq 19)", ["disk-full/opt"], "umount /opt"),
                 ("chattr +i /usr/bin/one", ["file-immutable"], "chattr -i /usr/bin/one"),
                 ("mount -o remount,noexec /var/lib/dpkg", ["dpkg-noexec"], "mount -o remount,exec /var/lib/dpkg"),
