@@ -63,6 +63,12 @@ check_packages() {
 # check_kubeconfig admin|kubelet PATH: the file must allow to read this path of the API.
 check_kubeconfig() {
   kubectl_as "$1" get --raw "$2" >/dev/null 2>"$work/error" && return 0
+  if [ -n "${https_proxy:-}${HTTPS_PROXY:-}" ] && (unset https_proxy HTTPS_PROXY && kubectl_as "$1" get --raw "$2") >/dev/null 2>&1
+  then
+    report_problem "$1-conf" "kubeadm would use the proxy of https_proxy, which does not lead to the API server" \
+      "add the API server's address to no_proxy, or take https_proxy out of the environment that sudo keeps"
+    return 1
+  fi
   report_problem "$1-conf" "/etc/kubernetes/$1.conf does not work: $(last_error <"$work/error")" \
     "repair the file, or renew its certificate"
   return 1
