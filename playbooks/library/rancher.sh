@@ -188,12 +188,18 @@ check_image_archives() {
     report_problem images-runtime "the images cannot be imported, because the containerd of $product does not run" \
       "start $unit; with another container runtime, import the images yourself and take the archives out of the folder"
   fi
-  if [ -z "$(image_archives)$(rancher_setting system-default-registry)" ] &&
-    [ ! -e "/etc/rancher/$product/registries.yaml" ] && ls "$data/agent/images/$product"-* >/dev/null 2>&1; then
-    report_warning images-missing "this node got its images from archives, and $wanted has no image archive" \
-      "if the node cannot reach a registry, put the image archives of that release into $PACKAGE_DIR/$wanted"
-  fi
+  compare_image_archives
 }
+
+# A node that got images from an archive may have no other source for them. An archive's name tells its content.
+compare_image_archives() (
+  lacking=$(for file in "$data/agent/images/$product"-*.tar*; do
+    name=${file##*/}
+    [ ! -e "$file" ] || image_archives | grep -q -F "${name%%.tar*}.tar" || echo "${name%%.tar*}"
+  done | sort -u | xargs)
+  [ -z "$lacking" ] || report_warning images-missing "this node got images from archives that $wanted lacks: $lacking" \
+    "put them into $PACKAGE_DIR/$wanted, unless a registry of the node has these images"
+)
 
 # Ends the script unless the unit and a safe folder are there.
 require_release() {

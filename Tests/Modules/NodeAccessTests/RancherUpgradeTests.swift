@@ -167,6 +167,7 @@ struct RancherUpgradeTests {
             "mkdir -p /var/lib/rancher/k3s/agent/images; mv v1*/*.tar.gz /var/lib/rancher/k3s/agent/images",
             "images-missing"
         ),
+        ("install -D /dev/null /var/lib/rancher/k3s/agent/images/k3s-more-amd64.tar.zst", "images-missing"),
         ("rm /run/k3s/containerd/*", "images-runtime"),
         ("rm /units/*", "unit-missing"),
         ("chown nobody v1*", "package-folder-unsafe"),
