@@ -36,6 +36,8 @@ read_containerd_settings() {
   file=$(unit_option containerd --config)
   containerd ${file:+--config "$file"} config dump 2>/dev/null | tr "'" '"' >"$work/containerd.toml"
   hosts=$(sed -n '/\.registry\]$/,/\]$/s/^ *config_path = "\([^":]*\).*/\1/p' "$work/containerd.toml" | head -n 1)
+  # From 2.2.2 on, containerd sets this default only at its start, so the dump lacks it.
+  if [ -z "$hosts" ] && grep -q '^version = [3-9]' "$work/containerd.toml"; then hosts=/etc/containerd/certs.d; fi
   mirrors=$(awk -F '"' '/^ *\[/ { registry = /\.registry\.mirrors\./ ? $0 : "" }
     registry != "" && /^ *endpoint = / {
       sub(/.*\.mirrors\."?/, "", registry); sub(/"?\]$/, "", registry)
