@@ -115,7 +115,9 @@ check_archives() {
   read_archives
   for archive in "$work"/archives/*.tar; do
     [ -e "$archive" ] || continue
-    if [ -e "$archive.damaged" ] || { [ ! -e "$archive/index.json" ] && [ ! -e "$archive/manifest.json" ]; }; then
+    if ! has_program tar; then
+      report_problem programs/tar "tar is missing, so the archives in images/ cannot be read" "install tar"
+    elif [ -e "$archive.damaged" ] || { [ ! -e "$archive/index.json" ] && [ ! -e "$archive/manifest.json" ]; }; then
       report_problem image-archive-damaged "images/${archive##*/} is cut off, or is no archive of images" \
         "save it again with \`ctr images export\`, and copy it again"
       rm -rf "$archive"
