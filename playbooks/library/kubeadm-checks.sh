@@ -153,6 +153,63 @@ check_health_job() {
     report_problem kubeadm/create-job "the cluster refuses kubeadm's health check: $(last_error <"$work/error")" \
       "allow a Job and its pod in the namespace kube-system"
   fi
+  # The Job runs while this node is cordoned, and tolerates only the control plane's taint. kubeadm skips it if all
+  # nodes are cordoned (createJob in cmd/kubeadm/app/phases/upgrade/health.go).
+  state='{.status.conditions[?(@.type=="Ready")].status}{range .spec.taints[*]} {.key}:{.effect}{end}'
+  others=$(kubectl_as admin get nodes --field-selector "spec.unschedulable=false,metadata.name!=$NODE" \
+    --output "jsonpath={range .items[*]}$state{\"\\n\"}{end}")
+  [ -z "$others" ] || echo "$others" | grep -qxE 'True( node-role.kubernetes.io/control-plane:NoSchedule| [^ ]*:PreferNoSchedule)*' ||
+    report_problem kubeadm/create-job "after the cordon, no Ready node without a taint is left for the Job of kubeadm's health check" \
+      "take the taints off one node during the upgrade, or give --input IGNORE_CHECKS=CreateJob"
+}
+
+# as_written GET-ARGUMENT...: saves the objects that exist to $work/objects, with the new images and never immutable.
+as_written() {
+  kubectl_as admin get "$@" --ignore-not-found --output yaml >"$work/objects"
+  sed -E -i -e '/^ {0,4}(resourceVersion|immutable):/d' \
+    -e "$(for image in $images; do echo "s,image: ${image%:*}:.*,image: $image,"; done)" "$work/objects"
+}
+
+# try_write CODE WHAT admin|kubelet create|replace [OPTION...]: sends $work/objects as a dry run. Admission comes before
+# the storage, so an object that exists already was admitted.
+try_write() (
+  code=$1 what=$2
+  shift 2
+  [ -s "$work/objects" ] || exit 0
+  kubectl_as "$@" --dry-run=server --validate=false --request-timeout 40s --filename - <"$work/objects" >/dev/null \
+    2>"$work/error" && exit 0
+  error=$(grep -v -e '^Warning:' -e '(AlreadyExists)' "$work/error" | sed 's/^.*error when [a-z]* "STDIN": //' | uniq | as_one_line)
+  [ -z "$error" ] || report_problem "refused-write/$code" "the cluster would refuse $what: $error" \
+    "repair or remove the webhook or policy, or let it admit this; make an immutable object again without that field"
+)
+
+# is_addon_upgraded NAME KEY: KEY is its key in kubeadm-config.
+is_addon_upgraded() {
+  ! is_trial_or_rollback && ! sed -n "/^$2:\$/,/^[a-z]/p" "$work/cluster.yaml" | grep -q '^  disabled: true' &&
+    kubectl_as admin get "configmap/$1" >/dev/null 2>&1
+}
+
+# The dry run of kubeadm sends nothing to the API server, so no webhook, policy or immutable object can object to it.
+check_writes() {
+  as_written pods --selector tier=control-plane --field-selector "spec.nodeName=$NODE"
+  try_write static-pods "the mirror pods of the new control plane, for which kubeadm waits" kubelet create
+  [ "$ROLE" = firstControlPlane ] || return 0
+  as_written clusterroles,clusterrolebindings,roles,rolebindings system:kube-scheduler system::leader-locking-kube-scheduler
+  for verb in create replace; do
+    try_write built-in-roles "the built-in roles, without which the new API server does not start" admin $verb \
+      --as system:apiserver --as-group system:masters
+  done
+  as_written configmap/kubeadm-config configmap/kubelet-config "node/$NODE" role/kubeadm:kubelet-config \
+    rolebinding/kubeadm:kubelet-config clusterrole/kubeadm:get-nodes clusterrolebinding/kubeadm:kubelet-bootstrap
+  try_write kubeadm "what kubeadm writes" admin replace
+  if is_addon_upgraded kube-proxy proxy; then
+    as_written daemonsets,configmaps,serviceaccounts kube-proxy
+    try_write kube-proxy "the new kube-proxy" admin replace
+  fi
+  if is_addon_upgraded coredns dns; then
+    as_written deployment/coredns configmap/coredns serviceaccount/coredns service/kube-dns
+    try_write coredns "the new CoreDNS" admin replace
+  fi
 }
 
 # Checks that kubeadm-config and kubelet-config can be read. On a worker, kubeadm uses the kubelet's credentials.
@@ -186,6 +243,7 @@ check_kubeadm() {
     return 0
   fi
   if [ "$ROLE" = firstControlPlane ]; then check_health_job; fi
+  if [ "$ROLE" != worker ] && [ "$UPGRADE_STEP" != back ]; then check_writes; fi
   # Skip the dry run if the old kubeadm needs the CRI socket annotation, which only the rollback step adds.
   if needs_socket_annotation || [ ! -w /etc/kubernetes ]; then return 0; fi
   if is_cluster_near_target; then

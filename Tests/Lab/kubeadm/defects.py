@@ -106,6 +106,40 @@ def in_config_map(name: str, expression: str, undo: str) -> Change:
     return Change(plant, remove)
 
 
+def created(*objects: object) -> Change:
+    text = shlex.quote(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+    return Change(f"echo {text} | {KUBECTL} create --filename -", f"echo {text} | {KUBECTL} delete --filename -")
+
+
+def admission(kind: str, name: str, **fields: object) -> object:
+    return {"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": name}, **fields}
+
+
+def rules_for(resource: str) -> object:
+    return [{"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["CREATE", "UPDATE"], "resources": [resource]}]
+
+
+def dead_webhook(kind: str, resource: str) -> Change:
+    webhook = {
+        "name": f"{resource}.gone.example", "admissionReviewVersions": ["v1"], "sideEffects": "None",
+        "clientConfig": {"service": {"namespace": "gone", "name": "webhook"}}, "rules": rules_for(resource),
+    }
+    return created(admission(f"{kind}WebhookConfiguration", resource, webhooks=[webhook]))
+
+
+def policy(resource: str, expression: str) -> Change:
+    rule = {"matchConstraints": {"resourceRules": rules_for(resource)}, "validations": [{"expression": expression}]}
+    return created(
+        admission("ValidatingAdmissionPolicy", resource, spec=rule),
+        admission("ValidatingAdmissionPolicyBinding", resource, spec={"policyName": resource, "validationActions": ["Deny"]}),
+    )
+
+
+def immutable(name: str) -> Change:
+    plant = f"""{KUBECTL} get configmap {name} --output yaml >{name}; {KUBECTL} patch -f {name} --patch 'immutable: true'"""
+    return Change(plant, f"{KUBECTL} replace --force --filename {name}")
+
+
 def coredns_memory(limit: str) -> object:
     container = {"name": "coredns", "resources": {"limits": {"memory": limit}}}
     return {"spec": {"template": {"spec": {"containers": [container]}}}}
@@ -229,6 +263,25 @@ THIRD = Round(upgrade_to(NEXT), [
     Defect("no free inodes", "worker-2", mounted("/etc/kubernetes/tmp", "nr_inodes=1"), "disk-full/.*inodes"),
 ])
 
+OLD_IMAGES = f"spec.containers.all(each, !each.image.endsWith('{NEXT}'))"
+REFUSED_WRITES = Round(upgrade_to(NEXT), [
+    Defect("a webhook for roles whose product is gone", "cp-1",
+           dead_webhook("Validating", "clusterroles"), "refused-write/built-in-roles: .*clusterroles.gone.example"),
+    Defect("a webhook for Services whose product is gone", "cp-1",
+           dead_webhook("Mutating", "services"), "refused-write/coredns: .*services.gone.example"),
+    Defect("a policy that admits only pods with the old images", "cp-1",
+           policy("pods", f"object.{OLD_IMAGES}"), "refused-write/static-pods: .*Policy 'pods'"),
+    Defect("a policy that admits only DaemonSets with the old images", "cp-1",
+           policy("daemonsets", f"object.spec.template.{OLD_IMAGES}"), "refused-write/kube-proxy: .*Policy 'daemonsets'"),
+    Defect("an immutable kubelet-config", "cp-1", immutable("kubelet-config"), "refused-write/kubeadm: .*immutable"),
+    Defect("a taint on all workers", "cp-1",
+           Change(f"{KUBECTL} taint node worker-1 worker-2 own:NoSchedule", f"{KUBECTL} taint node worker-1 worker-2 own-"),
+           "kubeadm/create-job: after the cordon"),
+    Defect("a proxy that sudo keeps", "worker-1",
+           Change("echo https_proxy=http://10.78.0.1:81 >/etc/proxy; echo Defaults env_file=/etc/proxy >/etc/sudoers.d/proxy",
+                  "rm /etc/proxy /etc/sudoers.d/proxy"), "kubelet-conf: .*https_proxy"),
+])
+
 TWO_MINORS = Round(upgrade_to(NEXT, LAST), [
     Defect("sudo that wants a password", "worker-1",
            edited("/etc/sudoers.d/ops", "s/NOPASSWD: //"), "ssh: .*cannot become root"),
@@ -255,7 +308,7 @@ PATCHING = Round(("maintenance", *playbook_option("os-patch")), [
 ])
 # fmt: on
 
-ROUNDS = [FIRST, SECOND, THIRD, TWO_MINORS, PATCHING]
+ROUNDS = [FIRST, SECOND, THIRD, REFUSED_WRITES, TWO_MINORS, PATCHING]
 
 # The case `kept-settings` applies these changes to all nodes. They must cause no finding, and the upgrade must succeed.
 HARMLESS = {
