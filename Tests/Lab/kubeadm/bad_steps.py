@@ -134,11 +134,15 @@ def healthy_rounds(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel)
 
 
 def no_false_halt(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) -> str:
+    found: list[list[str]] = []
+    expected: list[list[str]] = []
+
     def expect_finish(not_checked: Sequence[str], *arguments: str) -> None:
         plan_step(evenkeel, "true", *arguments)
         evenkeel.run()
         gaps = [gap["check"] for gap in evenkeel.report()["evidence"]["notChecked"]]
-        expect_equal("checks that were not made", gaps, list(not_checked))
+        found.append(gaps)
+        expected.append(list(not_checked))
 
     evenkeel.add_settings(TIMEOUTS)
     evenkeel.add_policy("watchFirstNode: 5s")
@@ -168,6 +172,7 @@ def no_false_halt(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) 
     cluster.kubectl("drain", "worker-2", "--ignore-daemonsets")
     cluster.kubectl("delete", "node", "worker-2")
     expect_finish([], *workers)
+    expect_equal("checks that the runs have not made", found, expected)
     return "a crashing workload, blocked connections, old rights, no Services and one worker halt no run"
 
 

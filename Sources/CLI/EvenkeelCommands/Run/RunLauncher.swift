@@ -163,7 +163,8 @@ struct RunLauncher: Sendable {
             time: MonotonicWallClock()
         )
         // Pulls and test connections have their own SSH connections, so that they delay no playbook step.
-        let (puller, tester) = (run.machines.shell(), run.machines.shell())
+        let allNodes = await run.machines.reachingAllNodes(of: context.cluster, access)
+        let (puller, tester) = (allNodes.shell(), allNodes.shell())
         let quorum =
             run.machines.jobs.jobsOverSSH.isEmpty
             ? nil : try await makeEtcdQuorumCheck(for: run, at: context, progress)

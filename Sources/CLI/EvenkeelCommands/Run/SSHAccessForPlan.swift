@@ -54,6 +54,15 @@ struct SSHAccessForPlan: Sendable {
         options.secrets = work.secrets
     }
 
+    /// Adds the nodes outside the plan, which pull images and open test connections too.
+    func reachingAllNodes(of cluster: Cluster, _ access: SSHAccessResolver) async -> Self {
+        if jobs.jobsOverSSH.isEmpty { return self }
+        let others = await access.optionalRoutes(to: cluster.nodes.filter { options.nodeRoutes[$0.name] == nil })
+        var all = self
+        all.options.nodeRoutes.merge(others) { own, _ in own }
+        return all
+    }
+
     func shell() -> SSHNodeShell {
         SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }

@@ -143,6 +143,24 @@ package struct SSHAccessResolver: Sendable {
         return options
     }
 
+    /// The routes to nodes that a command can do without. This asks for no passphrase, and leaves out a node whose
+    /// settings have an error.
+    package func optionalRoutes(to nodes: [Node]) async -> [String: SSHNodeShell.Options.NodeSSHRoute] {
+        let ask = ask.map { _ -> SSHCredentialLoader.PassphrasePrompt in
+            { what in try passphrases.answer(to: what) { throw UserError("the \(what) was not entered") } }
+        }
+        var keys = SSHCredentialLoader(settings.ssh, agentSocket: agentSocket, ask: ask)
+        var (resolver, policies) = (self, HostKeyPolicies(settings.ssh, flags))
+        var routes: [String: SSHNodeShell.Options.NodeSSHRoute] = [:]
+        for node in nodes {
+            _ = resolver.target(of: node)
+            guard let entry = resolver.hosts[node.name] else { continue }
+            do { routes[node.name] = try await nodeRoute(entry, &keys, &policies) } catch { DebugLog.dropped(error) }
+        }
+        if let failure = resolver.failure { DebugLog.dropped(failure) }
+        return routes
+    }
+
     private var connectTimeout: Duration {
         if settings.ssh.explicitKeys.contains("connectTimeout") { return settings.ssh.connectTimeout }
         return hosts.values.compactMap(\.resolved.connectTimeout).max() ?? settings.ssh.connectTimeout
