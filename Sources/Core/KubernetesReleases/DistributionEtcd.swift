@@ -30,7 +30,9 @@ struct DistributionEtcd {
         ],
     ]
 
-    private static func rows(of distribution: KubernetesDistribution) -> [(first: Version, last: Version, etcd: Version)] {
+    private static func rows(
+        of distribution: KubernetesDistribution
+    ) -> [(first: Version, last: Version, etcd: Version)] {
         table[distribution, default: []].compactMap { row in
             guard let first = Version(row.first), let last = Version(row.last) else { return nil }
             return Version(row.etcd).map { (first, last, $0) }

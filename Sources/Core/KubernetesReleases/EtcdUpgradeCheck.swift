@@ -21,8 +21,14 @@ package struct EtcdUpgradeCheck: Sendable {
         (changes, self.mayBeKubeadm) = (table.etcdMemberChanges, mayBeKubeadm)
         let planned = cluster.upgradeCheckData.simulatedMinorsByNode
         for (name, present) in cluster.etcdVersions {
-            let brought = planned[name, default: []].compactMap(table.etcdMinor).filter { $0.hasLaterMinor(than: present) }
-            members[name] = Member(etcd: brought.max() ?? present, release: cluster.node(name)?.kubeletVersion, hasPod: true)
+            let brought = planned[name, default: []].compactMap(table.etcdMinor).filter {
+                $0.hasLaterMinor(than: present)
+            }
+            members[name] = Member(
+                etcd: brought.max() ?? present,
+                release: cluster.node(name)?.kubeletVersion,
+                hasPod: true
+            )
         }
         let releases = cluster.nodes.compactMap(\.kubeletVersion).filter { $0.distribution != nil }
         // Finding the members scans all pods, which other clusters are spared.
@@ -30,7 +36,9 @@ package struct EtcdUpgradeCheck: Sendable {
         for name in cluster.controlPlane.members.keys where members[name] == nil || planned[name] != nil {
             add(name, running: cluster.node(name)?.kubeletVersion)
         }
-        if !hasServerNodes { add(Self.controllers, running: max(newest, cluster.serverVersion ?? newest).keepingDistribution(newest)) }
+        if !hasServerNodes {
+            add(Self.controllers, running: max(newest, cluster.serverVersion ?? newest).keepingDistribution(newest))
+        }
     }
 
     private mutating func add(_ name: String, running release: Version?) {
@@ -67,10 +75,16 @@ package struct EtcdUpgradeCheck: Sendable {
     }
 
     /// Creates one issue for all these members.
-    package func issue(_ change: KubernetesBreakingChange, ofMembers names: [String], to target: Version) -> UpgradeIssue {
+    package func issue(
+        _ change: KubernetesBreakingChange,
+        ofMembers names: [String],
+        to target: Version
+    ) -> UpgradeIssue {
         let (found, needed) = (names.compactMap { members[$0] }, change.when?.member ?? "")
         let havePods = found.allSatisfy(\.hasPod)
-        let versions = Set(found.compactMap { havePods ? $0.etcd : $0.release }).sorted().map { "\($0)" }.joined(separator: " and ")
+        let versions = Set(found.compactMap { havePods ? $0.etcd : $0.release }).sorted().map { "\($0)" }.joined(
+            separator: " and "
+        )
         let what = havePods ? "etcd \(versions)" : "\(versions), whose etcd is older than \(needed)"
         let subject = "\(names.joined(separator: ", ")) \(names.count == 1 ? "runs" : "run") \(what)"
         var result = UpgradeIssue(change, subject, effect: change.effect ?? "")
@@ -82,7 +96,8 @@ package struct EtcdUpgradeCheck: Sendable {
         if let distribution = found.first?.release?.distribution, let limit = Version(needed),
             let releases = DistributionEtcd.releases(of: distribution, reaching: limit)
         {
-            result.fix = "first upgrade the servers to one of \(releases), whose etcd is new enough, and to no later release"
+            result.fix =
+                "first upgrade the servers to one of \(releases), whose etcd is new enough, and to no later release"
         } else if mayBeKubeadm, let own = change.withKubeadm {
             result.fix = "\(LocalizableMessage(own.remedy)): \(command: LocalizableMessage(own.command))"
         }
@@ -96,7 +111,12 @@ package struct EtcdUpgradeCheck: Sendable {
     }
 
     /// Whether the upgrade gives the member the etcd that the change is about. Nil if that is unknown.
-    private func brings(_ change: KubernetesBreakingChange, to name: String, from old: Int?, to target: Version) -> Bool? {
+    private func brings(
+        _ change: KubernetesBreakingChange,
+        to name: String,
+        from old: Int?,
+        to target: Version
+    ) -> Bool? {
         guard target.minor < change.minor, let limit = change.when?.member.flatMap({ Version($0) }),
             let etcd = DistributionEtcd(of: target.keepingDistribution(members[name]?.release))
         else { return change.isCrossed(from: old, to: target.minor) }

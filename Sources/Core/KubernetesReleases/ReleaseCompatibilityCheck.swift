@@ -73,7 +73,8 @@ package struct ReleaseCompatibilityCheck: Sendable {
             guard isMet(change, by: node, old, new), let subject = subject(of: change, node) else { continue }
             found.append(UpgradeIssue(change, subject.text, effect: change.effect ?? "", severity: subject.weight))
         }
-        return found + etcd.issues(of: node.name, from: old, to: target) + skippedKubeadmCleanups(node, old, new, handled)
+        return found + etcd.issues(of: node.name, from: old, to: target)
+            + skippedKubeadmCleanups(node, old, new, handled)
     }
 
     /// Whether the node runs this Kubernetes component. If so, the component's cluster-wide configuration applies to

@@ -38,8 +38,14 @@ import Testing
         #expect(try unmet(name, Self.upgrade, cluster(version, system)) == keys)
     }
 
-    @Test(arguments: [("kubeadm-upgrade", "1.35.1", false), ("ansible", "1.35.1", true), ("kubeadm-upgrade", "1.35.1-eks-1", true)])
-    func `with a playbook for kubeadm, workers of an unknown distribution skip no minor`(name: String, version: String, maySkip: Bool) throws {
+    @Test(arguments: [
+        ("kubeadm-upgrade", "1.35.1", false), ("ansible", "1.35.1", true), ("kubeadm-upgrade", "1.35.1-eks-1", true),
+    ])
+    func `with a playbook for kubeadm, workers of an unknown distribution skip no minor`(
+        name: String,
+        version: String,
+        maySkip: Bool
+    ) throws {
         var cluster = cluster(version, "Ubuntu")
         let playbook = try #require(try PlaybookCatalog.playbook(named: name))
         PlaybookRequirementCheck.assumeDistribution(of: playbook, in: &cluster)

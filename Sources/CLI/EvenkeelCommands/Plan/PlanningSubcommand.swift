@@ -55,7 +55,9 @@ extension PlanningSubcommand {
         var (cluster, name) = try await progress.during("reading the cluster") { [self] in
             try await snapshot.read(settings.following(policy), at: clusterOptions, forUpgrade: isUpgrade)
         }
-        if isUpgrade, let playbook = chosen?.playbook { PlaybookRequirementCheck.assumeDistribution(of: playbook, in: &cluster) }
+        if isUpgrade, let playbook = chosen?.playbook {
+            PlaybookRequirementCheck.assumeDistribution(of: playbook, in: &cluster)
+        }
         try settings.checkNodes(against: cluster, file: clusterOptions.config)
         for note in settings.notesOnObjectives(in: cluster, file: clusterOptions.config) {
             Console.printNote("evenkeel: \(note)")

@@ -42,23 +42,27 @@ struct DistributionReleaseTests {
         #expect(try facts(cluster(versions, hasEtcd: hasEtcd), to: "v1.34.3+k3s1").map(\.message) == [])
     }
 
-    @Test(arguments: [
-        ("v1.33.5+rke2r1 v1.33.11+rke2r1", "v1.33.7+rke2r2 to v1.33.10"),
-        ("v1.33.7+rke2r1 v1.34.10", "v1.33.7+rke2r2 to v1.33.10"),
-        ("v1.33.5+k3s1 v1.33.13", "v1.33.7+k3s3 to v1.33.10"),
-        ("v1.33.5+k3s1 v1.33.12+k3s1", "v1.33.7+k3s3 to v1.33.10"),
-        ("v1.33.5+k3s1 v1.33.14+k3s1", "v1.33.7+k3s3 to v1.33.10"),
-        ("v1.32.9+k3s1 v1.33.13+k3s1 v1.34.9+k3s1", "v1.33.7+k3s3 to v1.33.10"),
-        ("v1.33.4+k0s v1.34.10+k0s.0", "v1.33.9 to v1.33.13"),
-        ("v1.33.5+rke2r1 v1.33.10+rke2r3", nil), ("v1.32.9+rke2r1 v1.33.10+rke2r1 v1.34.10+rke2r1", nil),
-        ("v1.32.13+k3s1 v1.33.13+k3s1", nil), ("v1.33.9+k0s v1.34.10+k0s.0", nil),
-    ] as [(String, String?)])
+    @Test(
+        arguments: [
+            ("v1.33.5+rke2r1 v1.33.11+rke2r1", "v1.33.7+rke2r2 to v1.33.10"),
+            ("v1.33.7+rke2r1 v1.34.10", "v1.33.7+rke2r2 to v1.33.10"),
+            ("v1.33.5+k3s1 v1.33.13", "v1.33.7+k3s3 to v1.33.10"),
+            ("v1.33.5+k3s1 v1.33.12+k3s1", "v1.33.7+k3s3 to v1.33.10"),
+            ("v1.33.5+k3s1 v1.33.14+k3s1", "v1.33.7+k3s3 to v1.33.10"),
+            ("v1.32.9+k3s1 v1.33.13+k3s1 v1.34.9+k3s1", "v1.33.7+k3s3 to v1.33.10"),
+            ("v1.33.4+k0s v1.34.10+k0s.0", "v1.33.9 to v1.33.13"),
+            ("v1.33.5+rke2r1 v1.33.10+rke2r3", nil), ("v1.32.9+rke2r1 v1.33.10+rke2r1 v1.34.10+rke2r1", nil),
+            ("v1.32.13+k3s1 v1.33.13+k3s1", nil), ("v1.33.9+k0s v1.34.10+k0s.0", nil),
+        ] as [(String, String?)]
+    )
     func `each way from an old etcd to 3.6 is an obstacle that names safe releases`(way: String, safe: String?) throws {
         let versions = way.split(separator: " ").map(String.init)
         var cluster = cluster([versions[0]])
         if way.contains("rke2") { cluster.etcdVersions["cp-1"] = Version("3.5.21") }
         let stops = Array(versions.dropFirst().dropLast())
-        let found = try facts(cluster, through: stops, to: try #require(versions.last)).filter { $0.severity == .obstacle }
+        let found = try facts(cluster, through: stops, to: try #require(versions.last)).filter {
+            $0.severity == .obstacle
+        }
         #expect(found.map { $0.fix.contains(safe ?? "") } == (safe == nil ? [] : [true]), "\(found)")
     }
 
