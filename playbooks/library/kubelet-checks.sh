@@ -146,6 +146,11 @@ try_kubelet() (
     case "${unknown_flags:-} " in *" $word "*) ;; *) set -- "$@" "$word" ;; esac
   done <"$work/arguments"
   for _ in $(seq "$more"); do set -- "$@" "$1" && shift; done
+  # Without a serving certificate, the kubelet would spend seconds on making one.
+  certificates=$(kubelet_option --cert-dir | grep . || echo /var/lib/kubelet/pki)
+  if [ -s "$certificates/kubelet.crt" ] && [ -s "$certificates/kubelet.key" ]; then
+    mkdir -p "$work/kubelet/pki" && cp "$certificates/kubelet.crt" "$certificates/kubelet.key" "$work/kubelet/pki"
+  fi
   timeout 30 "$program" "$@" --exit-on-lock-contention --lock-file= --cert-dir "$work/kubelet/pki" \
     --root-dir "$work/kubelet" --container-runtime-endpoint "unix://$work/kubelet/none" >"$work/error" 2>&1 ||
     grep -q 'no lock file specified' "$work/error" || last_error <"$work/error" | sed 's/^$/it ends without a message/'
