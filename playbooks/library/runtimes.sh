@@ -79,13 +79,13 @@ check_containerd_settings() (
       "${settings:-/etc/containerd/config.toml} names a v1 runtime or aufs, which containerd 2 does not have" \
       "use the runtime io.containerd.runc.v2 and the snapshotter overlayfs"
   else
-    compare_containerd "$(unit_program containerd || echo containerd)" "$1"
+    compare_containerd "$(unit_program containerd || echo containerd)" "$1" "$settings"
   fi
 )
 
-# compare_containerd OLD NEW: what works with the old program must work with the new one. $work/dump has its settings.
+# compare_containerd OLD NEW FILE: what works with the old program must work with the new one. $work/dump has its settings.
 compare_containerd() {
-  if ! { "$1" ${settings:+--config "$settings"} config dump >"$work/old" && "$1" config default >"$work/default"; } 2>/dev/null
+  if ! { "$1" ${3:+--config "$3"} config dump >"$work/old" && "$1" config default >"$work/default"; } 2>/dev/null
   then
     report_warning containerd/not-compared "the present containerd does not print its settings" "see \`containerd config dump\`"
     return
@@ -104,7 +104,7 @@ compare_containerd() {
   [ -n "$error" ] || return 0
   if [ -z "$(try_containerd "$1" "$work/default")" ]; then
     report_problem containerd/start "the new containerd would not serve the kubelet: $error" \
-      "correct ${settings:-/etc/containerd/config.toml}, so that both versions accept it"
+      "correct ${3:-/etc/containerd/config.toml}, so that both versions accept it"
   else
     report_warning containerd/not-compared "no containerd starts in a test on this machine: $error" \
       "upgrade one node first"
