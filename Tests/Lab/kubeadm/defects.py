@@ -111,7 +111,7 @@ def created(*objects: object) -> Change:
     return Change(f"echo {text} | {KUBECTL} create --filename -", f"echo {text} | {KUBECTL} delete --filename -")
 
 
-def admission(kind: str, name: str, **fields: object) -> object:
+def admission(kind: str, name: str, **fields: object) -> dict[str, object]:
     return {"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": name}, **fields}
 
 
