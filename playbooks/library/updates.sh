@@ -154,13 +154,22 @@ check_kubernetes_stays() (
   done
 )
 
+# trusted_update NAME VERSION: prints the package's file, if root may start its programs. apt moves a download out of
+# `partial` when it has verified it. The test of dnf can run without signatures.
+trusted_update() {
+  [ -n "${unsafe:-}" ] || grep -s "^$1 $2 " "$scratch/offered" | cut -d ' ' -f 4-
+  find "$scratch" -type f -name "${1}[-_][0-9]*.$format" ! -path '*/partial/*' | while read -r file; do
+    if [ "$format" = deb ] || LC_ALL=C rpm --checksig "$file" | grep -q 'signatures OK$'; then echo "$file"; fi
+  done
+}
+
 # Another minor of containerd has other defaults. A copy of an older playbook does not include runtimes.sh.
 check_containerd_update() (
   update=$(sed -En 's/^install (containerd(\.io)? )/\1/p' "$scratch/changes" | head -n 1)
   [ -n "$update" ] || exit 0
   old=$(package_minor "$(installed_version "${update% *}")") new=$(package_minor "${update#* }")
   [ "$old" != "$new" ] && [ "${old%.*}" = "${new%.*}" ] || exit 0
-  file=$({ grep -sF "$update " "$scratch/offered" | cut -d ' ' -f 4-; find "$scratch" -name "${update% *}[-_][0-9]*.$format"; } | head -n 1)
+  file=$(trusted_update "${update% *}" "${update#* }" | head -n 1)
   if [ -n "$file" ] && command -v check_containerd_of >/dev/null; then
     make_work_folder
     check_containerd_of "$file"

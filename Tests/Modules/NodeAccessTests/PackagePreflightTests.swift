@@ -114,4 +114,15 @@ struct PackagePreflightTests {
             ]
         }
     }
+
+    @Test func `another minor of containerd among the updates is tried, but not from an unsafe folder`() async throws {
+        try await expect("service-reboot", with: .apt) { site in
+            let old = site.make("containerd", "1.6.20", in: "/runtime") + site.install("/runtime")
+            let new = site.make("containerd", "1.7.24", in: "/source", program: "exit 1")
+            return [
+                (old + new, ["containerd-does-not-run"], ""),
+                (new + "chown nobody /source", ["containerd/not-compared", "package-folder-unsafe"], ""),
+            ]
+        }
+    }
 }
