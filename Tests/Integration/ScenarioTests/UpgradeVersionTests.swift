@@ -121,7 +121,7 @@ private enum VendorVersionCases {
         PlanCase("the verifier refuses a release of another distribution, and not one that names none")
             .given(pair(at: "v1.33.5+k3s1")).upgrade(to: "1.34.1+k3s1").takes(count: 2).verified(on: rke2).isRefused()
             .given(rke2).upgrade(to: "1.34.1").takes(count: 2)
-        let k0s = pair(at: "v1.33.4+k0s")
+        let k0s = pair(at: "v1.33.9+k0s")
         for wanted in ["1.36.2", "1.36.2+k0s.0"] {
             PlanCase("workers of k0s are never more than one minor behind: to \(wanted)")
                 .given(k0s).upgrade(to: wanted).waves([["cp-1"], ["w-1"], ["cp-1"], ["w-1"], ["cp-1"], ["w-1"]])

@@ -142,7 +142,7 @@ struct ExternalEtcdTests {
 /// Tests upgrades of k0s, whose controllers are no Nodes.
 struct ExternalControllerTests {
     private static func k0s(_ minor: Int) -> Version { Version(major: 1, minor: minor, patch: 1, suffix: "+k0s") }
-    private let upgrade = PlanRequest(purpose: .upgrade(to: v(35, 1)), intermediateVersions: [v(33, 1), v(34, 1)])
+    private let upgrade = PlanRequest(purpose: .upgrade(to: v(35, 1)), intermediateVersions: [v(33, 9), v(34, 1)])
 
     private func cluster(
         server: Int = 32,
@@ -161,8 +161,8 @@ struct ExternalControllerTests {
     @Test func `workers follow their controllers through every minor`() {
         let plan = verifiedPlan(cluster(), upgrade, machines: machines(.controller, 3))
         plan.check(["w-1", "w-2"], without: [.versionSkew, .controlPlaneQuorum, .nothingToDo])
-        #expect(plan.waves.map(\.version) == [v(33, 1), v(34, 1), v(35, 1)])
-        #expect(plan.versions == [v(33, 1), v(34, 1), v(35, 1)])
+        #expect(plan.waves.map(\.version) == [v(33, 9), v(34, 1), v(35, 1)])
+        #expect(plan.versions == [v(33, 9), v(34, 1), v(35, 1)])
     }
 
     @Test func `a version that only the controllers get is in the plan and in its file`() throws {
@@ -170,7 +170,7 @@ struct ExternalControllerTests {
         let plan = verifiedPlan(cluster, upgrade, machines: machines(.controller, 3))
         #expect(plan.waves.map(\.version) == [v(35, 1)])
         let stored = try JSONDecoder().decode(PlanFile.self, from: JSONEncoder().encode(PlanFile(plan))).plan()
-        #expect(stored.versions == [v(33, 1), v(34, 1), v(35, 1)] && stored.request == plan.request)
+        #expect(stored.versions == [v(33, 9), v(34, 1), v(35, 1)] && stored.request == plan.request)
 
         var skipping = plan
         skipping.versionsWithoutWaves = []
@@ -190,9 +190,15 @@ struct ExternalControllerTests {
         plan.check([], ["version-skew m-1: w-2 at v1.32.1+k0s is too far behind v1.34.1", "control-plane-first w-1"])
         #expect(plan.request.machines == [] && plan.versions == [])
 
-        (plan.request.machines, plan.versionsWithoutWaves) = (machines(.controller, 1), [v(33, 1), v(34, 1)])
+        (plan.request.machines, plan.versionsWithoutWaves) = (machines(.controller, 1), [v(33, 9), v(34, 1)])
         let tooOld = PlanViolation.skew("w-2", .tooOld(kubelet: Self.k0s(32), server: v(34, 1), limit: 1), wave: 1)
         #expect(plan.violations(on: blocked).contains(tooOld))
+    }
+
+    @Test func `controllers with an old etcd do not get etcd 3.6`() {
+        let request = PlanRequest(purpose: .upgrade(to: v(34, 1)))
+        let plan = verifiedPlan(cluster(server: 33, workers: [33]), request, machines: machines(.controller, 3))
+        #expect(plan.request.machines == [] && plan.obstacles.contains { $0.rule == .versionNote })
     }
 
     @Test func `controllers are not downgraded`() {
