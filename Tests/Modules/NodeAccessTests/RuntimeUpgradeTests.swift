@@ -121,6 +121,7 @@ struct RuntimeUpgradeTests {
     {
         try await withContainerd("1.7.28", .apt, field: "Conflicts: runc") { machine, _ in
             #expect(try await machine.preflight(["VERSION": "1.7.29-1"]).sortedCodes == ["package-misnamed"])
+            try await machine.command("cp /usr/bin/containerd /usr/local/bin")
             try await machine.command(PackageScripts.unit(starting: "/usr/local/bin/containerd"))
             #expect(try await machine.preflight().sortedCodes == ["other-program/containerd", "package-removal"])
         }
