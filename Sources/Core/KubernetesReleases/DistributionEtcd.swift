@@ -39,7 +39,7 @@ struct DistributionEtcd {
         }
     }
 
-    /// Nil for other distributions. A release without its patch or its build stands for all that fit.
+    /// Returns nil unless the release is of k3s, RKE2 or k0s. For `v1.33+k3s`, the result covers all patches of 1.33.
     init?(of release: Version) {
         let rows = release.distribution.map(Self.rows) ?? []
         let fitting = rows.filter { !release.isBehind($0.first) && !$0.last.isBehind(release) }

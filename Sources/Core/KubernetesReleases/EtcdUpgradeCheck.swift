@@ -3,14 +3,14 @@ package import ClusterModel
 /// Finds the members of etcd that are too old for the etcd which an upgrade brings.
 package struct EtcdUpgradeCheck: Sendable {
     private struct Member {
-        /// The member's version after the upgrades that are planned before this one.
+        /// In a plan through several minors, this is the version that the earlier minors leave behind.
         var etcd: Version
         var release: Version?
         /// False if only the release tells the version.
         var hasPod: Bool
     }
 
-    /// The name of the one member that stands for all control-plane machines without a Node.
+    /// Control-plane machines without a Node, as in k0s, are checked as one member with this name.
     private static let controllers = "the control plane"
 
     private let changes: [KubernetesBreakingChange]

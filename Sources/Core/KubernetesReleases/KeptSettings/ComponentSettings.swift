@@ -5,7 +5,7 @@ struct ComponentSettings {
     enum Name: Hashable {
         case command, image
         case flag(String)
-        /// The keys from the document or from the component's container to a value, joined by dots.
+        /// Any other field is named by its path, such as `resources.limits.cpu`.
         case field(String)
         case mount(String)
         case variable(String)
@@ -37,7 +37,7 @@ struct ComponentSettings {
         "kind", "apiVersion", "status", "creationTimestamp", "replicas", "httpGet", "volumes",
         "kubectl.kubernetes.io/restartedAt",
     ]
-    /// The playbook sets the first flag. The others depend on how and when kubeadm wrote the file.
+    /// The playbook sets `--emulated-version` itself. The flags of etcd here differ between kubeadm releases or nodes.
     private static let ignoredFlags: Set = [
         "emulated-version", "initial-cluster", "initial-cluster-state", "feature-gates=InitialCorruptCheck=true",
         "initial-corrupt-check=true", "experimental-initial-corrupt-check=true", "watch-progress-notify-interval=5s",
@@ -56,7 +56,7 @@ struct ComponentSettings {
         addFields(of: .object(document.members.filter { isPod || $0.key != "metadata" }), prefix: "", Patch())
     }
 
-    /// Several values if a flag is repeated.
+    /// A setting has several values if it is a flag that the command repeats.
     subscript(name: Name) -> [Value] { values[name] ?? [] }
 
     /// Whether the setting is the same here as in `present`. A patch can repeat a flag, and then the last one counts.

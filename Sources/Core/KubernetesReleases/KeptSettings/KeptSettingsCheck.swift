@@ -29,7 +29,7 @@ package struct KeptSettingsCheck {
     /// True if the documents are from another minor of kubeadm than the present settings.
     private let isOtherMinor: Bool
     private let present: ComponentSettings
-    /// What kubeadm writes by itself, with its ConfigMaps, and with the patches too.
+    /// These are three dry runs of kubeadm: with its defaults, with the cluster's ConfigMaps, and with the patches too.
     private let defaults, configured, patched: ComponentSettings
     /// The kubelet's ConfigMap. kubeadm omits a key from there if its value is zero, or if it does not know the key.
     private let stated: ComponentSettings

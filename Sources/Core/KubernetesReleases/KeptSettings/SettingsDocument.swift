@@ -14,7 +14,7 @@ enum SettingsDocument: Hashable, Sendable {
     /// A string without its quotes, and any other value as JSON.
     var text: String { if case .string(let text) = self { text } else { json } }
 
-    /// One line with sorted keys, which a user can paste into a YAML file.
+    /// The JSON is one line with sorted keys, so that a user can paste it into a YAML file.
     var json: String {
         switch self {
         case .absent: return ""
