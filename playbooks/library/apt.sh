@@ -96,7 +96,36 @@ deb_check_settings() {
         "install it again, or remove its file in /etc/apt/apt.conf.d"
     done
   printf '%s\n' /var/lib/dpkg/status /var/lib/dpkg/info/format | check_not_immutable
+  # A hook that ends with `|| true` cannot fail, and check_free_space knows those that remount a file system.
+  apt-config dump --no-empty --format '%v%n' DPkg::Pre-Invoke DPkg::Post-Invoke | grep -Ev '\|\| *(true|:) *;?$|remount' |
+    while IFS= read -r hook; do apt_try_hook "$hook"; done
 }
+
+# apt_try_hook COMMAND: apt fails if a hook does. The hook runs in a sandbox, and what it writes is discarded.
+# shellcheck disable=SC2016  # The inner shell expands its arguments.
+apt_try_hook() (
+  code=0
+  output=$(LC_ALL=C in_sandbox 20 'for folder in /etc /tmp /var/cache /var/log; do
+      mkdir -p "/run/upper$folder" "/run/work$folder"
+      mount -n -t overlay -o "lowerdir=$folder,upperdir=/run/upper$folder,workdir=/run/work$folder" overlay "$folder"
+    done 2>/dev/null
+    exec setpriv --bounding-set -all,+chown,+dac_override,+fowner,+setuid,+setgid sh -c "$0"' "$1" 2>&1) || code=$?
+  [ "$code" != 0 ] || exit 0
+  # The arguments of a hook may have a secret.
+  name=$(printf '%s\n' "$1" | grep -oE '(^| )/[[:alnum:]_./-]+' | head -n 1 | tr -d ' ' | grep . || echo "${1%%[ =]*}")
+  # deb_check_settings has reported a missing program.
+  case $code:$1 in 127:/*) [ -x "$name" ] || exit 0 ;; esac
+  reason=$(printf '%s\n' "$output" | tail -n 3 | as_one_line)
+  sandbox_errors='read-only|not permitted|denied|network|resolve|connect|bus\b|systemd|setpriv|/run/|/dev/'
+  if [ "$code" = 124 ] || [ "$code" = 125 ] || { [ -z "$reason" ] && [ "$code" != 1 ]; } ||
+    printf '%s\n' "$output" | grep -Eiq "$sandbox_errors"; then
+    report_warning apt-hook-not-tried "apt calls $name for each change, which cannot be tried without changing the machine" \
+      "install a package on one machine by hand to see that it works"
+  else
+    report_problem apt-hook-fails "apt calls $name for each change, and that fails: ${reason:-exit code $code}" \
+      "do what it asks for, or remove its file in /etc/apt/apt.conf.d"
+  fi
+)
 
 # Reads paths of .deb files. Prints `NAME SIZE PATH` for each file or link in them, and `NAME replaces OTHER`.
 deb_contents() (
@@ -196,7 +225,9 @@ apt_use_files() {
   {
     echo 'Dir::Etc::SourceList "/dev/null"; Dir::Etc::SourceParts "/dev/null"; APT::Default-Release "";'
     echo 'Dir::Cache::pkgcache ""; Dir::Cache::srcpkgcache ""; APT::Sandbox::User "root";'
-    cut -d ' ' -f 4- "$scratch/offered" | sed 's/.*/APT::Sources::With:: "&";/'
+    # Each call of apt computes the sums of all these files, so those that are installed already are left out.
+    deb_states 2>/dev/null | awk 'FILENAME !~ /offered$/ { if ($3 == "installed") has[$1, $2]; next } !(($1, $2) in has)' \
+      - "$scratch/offered" | cut -d ' ' -f 4- | sed 's/.*/APT::Sources::With:: "&";/'
   } >"$scratch/apt.conf"
 }
 
@@ -228,7 +259,7 @@ apt_simulate() {
   fi
   sed -n -e 's/^Inst \([^ :]*\)[^(]*(\([^ ]*\).*/install \1 \2/p' -e 's/^Remv \([^ :]*\).*/remove \1/p' \
     "$scratch/output"
-  apt_archives "$@" | awk '!/^.file:/ { bytes += $3 } END { printf "download %d\n", (bytes + 1048575) / 1048576 }'
+  apt_archives "$@" | tee "$scratch/archives" | awk '!/^.file:/ { bytes += $3 } END { printf "download %d\n", (bytes + 1048575) / 1048576 }'
 }
 
 # Prints `'ADDRESS' FILE SIZE` for each package of the request, also if it is downloaded already.
@@ -253,7 +284,7 @@ apt_stuck() (
 )
 
 apt_rehearse() (
-  apt_simulate "$@" >"$scratch/changes" || exit
+  [ -n "${is_simulated:-}" ] || apt_simulate "$@" >"$scratch/changes" || exit
   # With a private copy of the lists and the cache, apt does not need the system's locks.
   [ ! -s "$scratch/apt.conf" ] || set -- "$@" --option Debug::NoLocking=true
   if ! apt_request apt_with_lock "$@" --download-only >"$scratch/output" 2>&1; then
@@ -262,7 +293,7 @@ apt_rehearse() (
   fi
   archives=$(apt-config --config-file "$scratch/apt.conf" shell folder Dir::Cache::Archives/d | cut -d "'" -f 2)
   # apt does not copy local files into its cache, so decode their percent-encoded URL to get the path.
-  apt_archives "$@" | tr -d "'" | while read -r address file _; do
+  tr -d "'" <"$scratch/archives" | while read -r address file _; do
     case $address in
     file:*) env printf '%b\n' "$(echo "${address#file:}" | sed 's/%/\\x/g')" ;;
     *) printf '%s\n' "$archives$file" ;;

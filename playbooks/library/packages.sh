@@ -240,7 +240,7 @@ check_request() (
   if [ "${mib:-0}" -gt 0 ]; then check_free_space /var/cache "$mib" && check_free_space /usr "$mib"; fi
   # Skip large downloads to keep the check fast. `prepare` runs the same test for any size, before the first drain.
   [ "${mib:-0}" -le 200 ] || exit 0
-  "${manager}_rehearse" "$@" >/dev/null 2>"$scratch/reason" || report_refusal
+  is_simulated=yes "${manager}_rehearse" "$@" >/dev/null 2>"$scratch/reason" || report_refusal
   # rpm checks the free space itself.
   if [ "$format" = deb ]; then deb_check_space; fi
 )

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Every preflight script has these functions. They print the lines that Evenkeel reads.
+# Every preflight script has these functions. Most of them print the lines that Evenkeel reads.
 
 # report_line FIELD...: prints one tab-separated line. Control characters in a field become spaces.
 report_line() (
@@ -33,4 +33,53 @@ report_lost_settings() (
       if [ -s "$side.json" ]; then printf '"%s": %s, ' "$side" "$(sed 's/^ *//' "$side.json")"; fi
     done
   )\"component\": \"$1\"}"
+)
+
+# in_sandbox SECONDS SCRIPT ARGUMENT...: runs a script that sees the machine's files, and cannot change them. It sees no
+# other process, no network, no disk and no socket of /run. It may write to /run and to $TMPDIR, which are its own.
+# The exit code is 125 if the sandbox cannot be made, and 124 after the timeout.
+# shellcheck disable=SC2016  # The inner shell expands its arguments.
+in_sandbox() {
+  unshare --mount --net --pid --fork true || return 125
+  unshare --mount --net --ipc --uts --pid --fork timeout "$1" sh -ec 'trap "exit 125" EXIT
+    mount -n --make-rprivate /
+    points=$(cut -d " " -f 2 /proc/self/mounts | sort -u |
+      grep -Ev "^/(dev|run|proc)(/|\$)|/(kubelet|containerd|docker|containers)/|/pods/.*/volume")
+    mount -n -t tmpfs tmpfs /run
+    mkdir /run/sys /run/dev /run/tmp /run/lock
+    mount -n --rbind /proc/sys /run/sys
+    mount -n -t proc proc /proc
+    mount -n --move /run/sys /proc/sys
+    cp -a /dev/null /dev/zero /dev/urandom /dev/std* /dev/fd /run/dev
+    ln -s null /run/dev/kmsg
+    mount -n --bind /run/dev /dev
+    for point in $points $(grep -o " /proc/sys/[kv][^ ]*" /proc/self/mounts | sort -u) /proc/sys; do
+      mount -n -o remount,bind,ro "$point" || [ ! -w "$point" ]
+    done
+    script=$2
+    shift 2
+    TMPDIR=/run/tmp exec sh -c "$script" "$@"' sh "$@" </dev/null
+}
+
+# compare_registry_images IMAGES HOSTS-FOLDER CTR...: asks the registry for those images of which the node has another
+# version. ctr lacks the runtime's passwords and rewrites. So only a registry that shows the old image can lack the new.
+compare_registry_images() (
+  wanted=$1 hosts=$2 unknown=
+  shift 2
+  present=$(timeout 30 "$@" images list --quiet 2>/dev/null) || present='' unknown=${wanted%%[[:space:]]*}
+  for image in $wanted; do
+    old=$(echo "$present" | grep -F "${image%:*}:" | sort -V | tail -n 1)
+    if [ -z "$old" ] || [ "${image%%/*}" = "${unknown%%/*}" ]; then continue; fi
+    if echo "$present" | grep -qxF "$image" || timeout 20 "$@" content fetch-object --hosts-dir "$hosts" "$image"; then
+      state=present
+    elif timeout 20 "$@" content fetch-object --hosts-dir "$hosts" "$old"; then
+      state=missing
+    else
+      unknown=$image
+      continue
+    fi >/dev/null 2>&1
+    report_image "$image" "$state"
+  done
+  [ -z "$unknown" ] || report_warning image-not-checked "the registry does not tell whether it has $unknown" \
+    "pull the release's images on one node, or put their archives beside its files"
 )
