@@ -23,7 +23,7 @@ requires:
 include: [
   library/files.sh, library/services.sh, library/packages.sh, library/apt.sh, library/rpm.sh, library/etcd.sh,
   library/kubeadm.sh, library/images.sh, library/kubeadm-checks.sh, library/kubelet-checks.sh,
-  library/control-plane-checks.sh, library/kubeadm-settings.sh]
+  library/control-plane-checks.sh, library/kubeadm-settings.sh, library/kubelet-trial.sh, library/control-plane-trial.sh]
 
 inputs:
   PACKAGES:
@@ -56,7 +56,7 @@ stages:
   - roles: [firstControlPlane, controlPlane, worker]
     preflight:
       - {name: the packages can be installed, run: check_packages}
-      - {name: the new kubelet would start, run: check_kubelet}
+      - {name: the new kubelet would start, run: check_kubelet; try_new_kubelet}
       - {name: kubeadm accepts the upgrade, run: check_kubeadm}
       - {name: the images can be had, run: check_images}
       - {name: no setting is lost, run: view_packages; check_kept_settings}
@@ -78,7 +78,7 @@ stages:
 
   - roles: [firstControlPlane, controlPlane]
     preflight:
-      - {name: the static pods and certificates can be replaced, run: check_control_plane}
+      - {name: the static pods and certificates can be replaced, run: try_control_plane, timeout: 15m}
 
   # The snapshot is a step, not a preparation, so that a new snapshot is taken before each minor version.
   - roles: [firstControlPlane]

@@ -87,7 +87,7 @@ check_new_settings() {
     if [ "$is_path" = yes ] && [ ! -e "$value" ]; then
       report_problem "$name/$flag" "kubeadm-config gives $name the path $value, which the node does not have" \
         "copy it to the node, or take it out of the ConfigMap kubeadm-config"
-    elif [ "$flag" != volume ]; then
+    elif [ "$flag" != volume ] && ! echo "${tried_components:-}" | grep -q "$name"; then
       report_warning "$name/$flag" "kubeadm-config has --$flag, which $name gets only with the upgrade" \
         "check that the new version has this flag, because $name does not start with an unknown one"
     fi
@@ -112,7 +112,13 @@ check_way_back() {
   fi
 }
 
+# Copies of the playbook that lack control-plane-trial.sh call this.
 check_control_plane() {
+  check_control_plane_files
+  if [ "$UPGRADE_STEP" != back ] && [ -s "$work/cluster.yaml" ]; then check_new_settings; fi
+}
+
+check_control_plane_files() {
   view_packages
   check_writable /etc/kubernetes/manifests /etc/kubernetes/manifests/kube-*.yaml /etc/kubernetes/manifests/etcd.yaml
   # kubeadm copies the data of etcd to this folder before it replaces etcd.
@@ -127,7 +133,6 @@ check_control_plane() {
   { find_kubectl && cluster_settings >"$work/cluster.yaml"; } 2>/dev/null || return 0
   check_way_back
   check_manifests
-  if [ "$UPGRADE_STEP" != back ]; then check_new_settings; fi
   kubeadm=kubeadm
   "$kubeadm" version >/dev/null 2>&1 || unpack_kubeadm "$TARGET_VERSION" 2>/dev/null || return 0
   check_certificates

@@ -164,6 +164,12 @@ check_image_removal() {
   fi
 }
 
+# containerd starts each pod with its own pause image, which may be another one than that of kubeadm.
+sandbox_image() {
+  [ "$runtime" != containerd ] ||
+    sed -En 's,^ *sandbox(_image)? = "([^/]*[.:][^/]*/[^@]*)"$,\2,p' "$work/containerd.toml" | head -n 1
+}
+
 # For preflight. check_kubeadm reports why the new kubeadm cannot list its images.
 check_images() {
   view_packages
@@ -174,7 +180,7 @@ check_images() {
   check_archives
   check_runtime || return 0
   { unpack_kubeadm "$TARGET_VERSION" && find_kubectl && list_images; } 2>/dev/null || return 0
-  for image in $images; do
+  for image in $images $(sandbox_image); do
     if has_image "$image" || grep -r -q -F "\"$image\"" "$work/archives"; then
       answer=present
     else

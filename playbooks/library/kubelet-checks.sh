@@ -135,19 +135,30 @@ kubelet_option() {
     { previous = $0 } END { print value }' "$work/arguments"
 }
 
-# try_kubelet PROGRAM ARGUMENT...: prints why this kubelet would not start with the unit's arguments plus the given
-# ones. With --exit-on-lock-contention and no lock file, a kubelet validates its flags and settings, and then exits. It
-# gets temporary folders and no runtime, so it cannot affect the node's pods.
-try_kubelet() (
-  program=$1
-  shift
-  more=$#
+kubelet_root() { kubelet_option --root-dir | grep . || echo /var/lib/kubelet; }
+
+kubelet_certificates() { kubelet_option --cert-dir | grep . || echo /var/lib/kubelet/pki; }
+
+# with_kubelet_arguments COMMAND...: adds the unit's arguments, without those that the upgrade removes.
+with_kubelet_arguments() {
   while IFS= read -r word; do
     case "${unknown_flags:-} " in *" $word "*) ;; *) set -- "$@" "$word" ;; esac
   done <"$work/arguments"
+  "$@"
+}
+
+# try_kubelet PROGRAM ARGUMENT...: prints why this kubelet would not start with the unit's arguments plus the given
+# ones. With --exit-on-lock-contention and no lock file, a kubelet validates its flags and settings, and then exits. It
+# gets temporary folders and no runtime, so it cannot affect the node's pods.
+try_kubelet() { with_kubelet_arguments validate_kubelet $(($# - 1)) "$@"; }
+
+# validate_kubelet COUNT PROGRAM ARGUMENT...: moves the first COUNT arguments to the end, where they win.
+validate_kubelet() (
+  more=$1 program=$2
+  shift 2
   for _ in $(seq "$more"); do set -- "$@" "$1" && shift; done
   # Without a serving certificate, the kubelet would spend seconds on making one.
-  certificates=$(kubelet_option --cert-dir | grep . || echo /var/lib/kubelet/pki)
+  certificates=$(kubelet_certificates)
   if [ -s "$certificates/kubelet.crt" ] && [ -s "$certificates/kubelet.key" ]; then
     mkdir -p "$work/kubelet/pki" && cp "$certificates/kubelet.crt" "$certificates/kubelet.key" "$work/kubelet/pki"
   fi
@@ -185,8 +196,7 @@ check_swap() {
 
 # check_policy cpu|memory SETTINGS: the kubelet does not start with another policy than the one in its state file.
 check_policy() {
-  folder=$(kubelet_option --root-dir)
-  state=${folder:-/var/lib/kubelet}/$1_manager_state
+  state=$(kubelet_root)/$1_manager_state
   old=$(sed -n 's/.*"policyName":"\([A-Za-z]*\)".*/\1/p' "$state" 2>/dev/null | tr '[:upper:]' '[:lower:]')
   new=$(kubelet_option "--$1-manager-policy")
   new=$(echo "${new:-$(kubelet_setting "$1ManagerPolicy" "$2")}" | tr '[:upper:]' '[:lower:]')
@@ -254,13 +264,16 @@ check_kubelet() {
 # read_kubelet_unit first.
 check_kubelet_start() {
   settings=$(next_kubelet_settings)
-  check_swap "$settings"
   sort_kubeadm_flags "$1"
-  check_present_kubelet "$1" "$settings"
+  { check_swap "$settings"; check_present_kubelet "$1" "$settings"; } >"$work/findings"
+  findings=$(cat "$work/findings")
+  printf '%s\n' "$findings"
   [ "$UPGRADE_STEP" != trial ] || return 0
   { kubelet=$(unpack_program kubelet "$TARGET_VERSION") && "$kubelet" --version; } >/dev/null 2>&1 || return 0
   sort_kubeadm_flags "$kubelet"
   error=$(try_kubelet "$kubelet" ${settings:+--config "$settings"})
+  # shellcheck disable=SC2034  # kubelet-trial.sh reads it.
+  [ -n "$error$findings" ] || is_kubelet_valid=yes
   if [ -n "$error" ] && [ "$error" != "$present_error" ]; then
     report_problem kubelet/start "the kubelet ${TARGET_VERSION#v} would not start: $error" \
       "change the ConfigMap kubelet-config, or the flags in /etc/default/kubelet, /etc/sysconfig/kubelet or the unit"

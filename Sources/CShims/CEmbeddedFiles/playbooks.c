@@ -85,6 +85,9 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/control-plane-checks.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/control-plane-checks.sh" suffix(, 0)
     }},
+    {"library/control-plane-trial.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/control-plane-trial.sh" suffix(, 0)
+    }},
     {"library/etcd-binaries.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/etcd-binaries.sh" suffix(, 0)
     }},
@@ -129,6 +132,9 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"library/kubelet-checks.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/kubelet-checks.sh" suffix(, 0)
+    }},
+    {"library/kubelet-trial.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/kubelet-trial.sh" suffix(, 0)
     }},
     {"library/kubespray.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/kubespray.sh" suffix(, 0)
