@@ -157,11 +157,63 @@ etcd_ctl_ask() (
     -e 's/"alarm":1/"alarm":"NOSPACE"/g; s/"alarm":2/"alarm":"CORRUPT"/g; s/":\([0-9][0-9]*\)/":"\1"/g'
 )
 
+# etcd_grpc PATH URL CURL-OPTION...: asks for the status, the alarms or a snapshot, and prints the fields that this file
+# reads as the gateway does. The numbers of the fields are from api/etcdserverpb/rpc.proto. awk cannot read binary data,
+# so it gets Base64, and decodes only the bytes around each piece of a snapshot.
+etcd_grpc() (
+  case $1 in */status) call=Status ;; */alarm) call=Alarm ;; */snapshot) call=Snapshot ;;
+  *) echo "this port of etcd serves only gRPC: install etcdctl" && exit 1 ;; esac
+  url=$2
+  shift 2
+  printf '\0\0\0\0\0' | etcd_curl "$@" --http2 --header 'content-type: application/grpc' --data-binary @- \
+    "$url/etcdserverpb.Maintenance/$call" | base64 -w 4096 | LC_ALL=C awk -v call="$call" '
+    function has(bytes,    line) {
+      while (length(text) < bytes * 4 / 3) if ((getline line) > 0) text = text line; else return 0
+      return 1
+    }
+    function digit(place) { return index(digits, substr(text, place, 1)) - 1 }
+    function byte(    place, shift) {
+      place = int(at / 3) * 4 + at % 3 + 1; shift = 4 ^ (at++ % 3 + 1)
+      return digit(place) * shift % 256 + int(digit(place + 1) * shift / 64)
+    }
+    function number(    sum, factor, part) {
+      for (factor = 1; (part = byte()) >= 128; factor *= 128) sum += (part - 128) * factor
+      return sum + part * factor
+    }
+    function copy(stop,    value, count) {
+      while (at < stop) {
+        count = at % 3 ? 0 : int((stop - at) / 3)
+        if (count) { printf "%s", substr(text, at / 3 * 4 + 1, count * 4); at += count * 3; continue }
+        value = byte(); printf "%s%s==", substr(digits, int(value / 4) + 1, 1), substr(digits, value % 4 * 16 + 1, 1)
+      }
+    }
+    BEGIN {
+      digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+      while (has(at + 5) && byte() == 0) {
+        for (size = i = 0; i < 4; i++) size = size * 256 + byte()
+        if (!has(end = at + size)) exit 1
+        printf "{\"header\":{}"
+        while (at < end) {
+          key = number(); field = call int(key / 8); value = number(); stop = key % 8 == 2 ? at + value : at
+          if (field == "Status3") printf ",\"dbSize\":\"%.0f\"", value
+          if (field == "Status4") printf ",\"leader\":\"%.0f\"", value
+          if (field == "Alarm2") { at = stop - 1; printf ",\"alarm\":\"%s\"", byte() == 1 ? "NOSPACE" : "CORRUPT" }
+          if (field == "Snapshot3") { printf ",\"blob\":\""; copy(stop); printf "\"" }
+          at = stop
+        }
+        print "}"
+        text = substr(text, int(at / 3) * 4 + 1); at %= 3
+      }
+    }'
+)
+
 # etcd_ask PATH JSON [URL]: prints the response as one line. On failure, prints the error and returns curl's exit code.
 etcd_ask() (
   code=0
   if [ "$etcd_tool" = curl ]; then
     answer=$(etcd_curl --max-time 10 --data "$2" "${3:-$etcd_url}/v3/$1" 2>&1) || code=$?
+  elif [ "$etcd_tool" = grpc ]; then
+    answer=$(etcd_grpc "$1" "${3:-$etcd_url}" --max-time 10 2>&1) || code=$?
   else
     answer=$(etcd_ctl_ask "$1" "$2" "${3:-$etcd_url}") || code=$?
   fi
@@ -266,7 +318,12 @@ find_cluster_etcd() {
   etcd_error="no etcd runs on this machine, and no API server here names one"
   [ -n "$etcd_candidates$etcd_servers" ] || return 3
   # shellcheck disable=SC2046  # Each word is an address.
-  etcd_connect leader $(printf '%s\n' "$etcd_candidates" "$etcd_servers" | awk '!seen[$0]++')
+  etcd_connect leader $(printf '%s\n' "$etcd_candidates" "$etcd_servers" | awk '!seen[$0]++') && return
+  set -- "$?"
+  # A server of k3s or RKE2 without a member has only a proxy to the members' port for gRPC, and no etcdctl.
+  etcd_tool=grpc
+  if [ "$1" = 1 ]; then for etcd_url in $etcd_servers; do etcd_try "$etcd_url" leader && return; done; fi
+  return "$1"
 }
 
 # etcd_field NAME: prints each value of this name in the JSON on standard input.
@@ -274,6 +331,7 @@ etcd_field() { grep -o "\"$1\": *\"[^\"]*" | cut -d '"' -f 4; }
 
 # Prints the names of the members that do not answer. Skips the check if etcd is reached through a load balancer.
 etcd_silent_members() (
+  [ "$etcd_tool" != grpc ] || return 0
   members=$(etcd_ask cluster/member/list '{}') || { echo "$members"; return 1; }
   case $etcd_fit:$members in 1:* | *"\"$etcd_url\""*) ;; *) return 0 ;; esac
   own=$(printf '%s\n' "$etcd_status" | etcd_field member_id)
@@ -352,13 +410,18 @@ is_whole_etcd_snapshot() (
 
 # etcd_download FILE: the gateway sends one line of JSON for each piece of the database.
 etcd_download() {
-  if [ "$etcd_tool" != curl ]; then
-    etcd_ctl "$etcd_url" snapshot save "$1" 2>&1 | sed -n '/^Error/p' >&2
+  file=$1
+  case $etcd_tool in
+  curl) set -- etcd_curl --data '{}' "$etcd_url/v3/maintenance/snapshot" ;;
+  grpc) set -- etcd_grpc maintenance/snapshot "$etcd_url" ;;
+  *)
+    etcd_ctl "$etcd_url" snapshot save "$file" 2>&1 | sed -n '/^Error/p' >&2
     return
-  fi
-  etcd_curl --speed-limit 1 --speed-time 60 --data '{}' "$etcd_url/v3/maintenance/snapshot" |
+    ;;
+  esac
+  "$@" --speed-limit 1 --speed-time 60 |
     LC_ALL=C awk -F '"' '{ for (i = 2; i < NF; i += 2) if ($i == "blob") { print $(i + 2); next } }
-      { print substr($0, 1, 300) >"/dev/stderr" }' | base64 -d >"$1"
+      { print substr($0, 1, 300) >"/dev/stderr" }' | base64 -d >"$file"
 }
 
 # A repeated step keeps the first snapshot, because the cluster may be half upgraded by then.
