@@ -109,6 +109,7 @@ check_k0s_release() {
   make_work_folder
   if reason=$(copy_k0s "$work/k0s" 2>&1); then
     check_k0s_settings "$work/k0s"
+    if has_k0s_containerd && [ -z "$(k0s_bundle)" ]; then check_k0s_images "$work/k0s"; fi
   else
     report_problem release-damaged "$reason" "copy ${binary##*/} and sha256sums.txt again"
   fi
@@ -138,6 +139,22 @@ check_k0s_settings() {
 
 # With --cri-socket, k0s starts no containerd and imports no bundle (cmd/worker/worker.go).
 has_k0s_containerd() { [ "$ROLE" != controller ] && [ -z "$(unit_option "$unit" --cri-socket)" ]; }
+
+# check_k0s_images PROGRAM: a worker lacks the cluster's configuration, so the list has the default registries
+# (cmd/airgap/listimages.go). Each name gets the registry of the node's present image with the same path.
+check_k0s_images() (
+  listed=$("$1" airgap list-images --all 2>/dev/null | grep '^[^ ]*/[^ ]*:[^ ]*$') || {
+    report_warning image-not-checked "k0s $version does not list its images" "put its bundle beside the binary"
+    exit 0
+  }
+  present=$("$program" ctr images list --quiet 2>/dev/null) || present=
+  images=$(for image in $listed; do
+    path=${image#*/}
+    echo "$present" | grep -F "/${path%:*}:" | sed "s/[^:]*\$/${image##*:}/"
+  done | sort -u)
+  hosts=$(sed -n 's/^ *config_path *= *.\([^:]*\).*.$/\1/p' /etc/k0s/containerd.d/*.toml 2>/dev/null | head -n 1)
+  compare_registry_images "${images:-$listed}" "${hosts:-/etc/containerd/certs.d}" "$program" ctr
+)
 
 check_k0s_bundle() {
   # Allow 500 MiB for the programs that k0s unpacks. A bundle is copied, and unpacks to about three times its size.

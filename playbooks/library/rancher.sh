@@ -189,6 +189,32 @@ check_image_archives() {
       "start $unit; with another container runtime, import the images yourself and take the archives out of the folder"
   fi
   compare_image_archives
+  if [ -z "$(image_archives)" ] && [ -n "$program" ] && [ -e "$(containerd_socket)" ]; then check_release_images; fi
+}
+
+# Each release has lists of its images. Without them, only the image with RKE2's own programs is known.
+check_release_images() (
+  registry=$(rancher_setting system-default-registry)
+  version=$(program_version "${work:-/nonexistent}/new/bin/$product" | grep . || echo "$wanted")
+  images=$({
+    case $version in *+rke2*) echo "docker.io/rancher/rke2-runtime:$version" | tr + - ;; esac
+    cat "$release/$product"-images*.txt 2>/dev/null
+  } | tr -d '\r' | sed -E "s,^(index\.)?docker\.io/,${registry:-docker.io}/," | sort -u)
+  if [ -n "$images" ]; then
+    with_rancher_ctr compare_registry_images "$images" "$data/agent/etc/containerd/certs.d"
+  elif [ -n "$registry" ] || [ -e "/etc/rancher/$product/registries.yaml" ]; then
+    report_warning image-not-checked "the node's registry was not asked for the images of $wanted" \
+      "put the release's list $product-images*.txt into $PACKAGE_DIR/$wanted"
+  fi
+)
+
+# with_rancher_ctr COMMAND...: adds the words that start the product's own ctr.
+with_rancher_ctr() {
+  if [ "$product" = k3s ]; then
+    "$@" env K3S_DATA_DIR="$data" "$program" ctr
+  else
+    "$@" "$data/bin/ctr" --address "$(containerd_socket)" --namespace k8s.io
+  fi
 }
 
 # A node that got images from an archive may have no other source for them. An archive's name tells its content.
@@ -216,11 +242,10 @@ verify_release() {
 
 bring_image_archives() {
   require_release
-  if [ "$product" = k3s ]; then
-    set -- env K3S_DATA_DIR="$data" "$program" ctr
-  else
-    set -- "$data/bin/ctr" --address "$(containerd_socket)" --namespace k8s.io
-  fi
+  with_rancher_ctr import_image_archives
+}
+
+import_image_archives() {
   for file in $(image_archives); do
     tool=$(unpacker "$file")
     if [ "$tool" = cat ]; then cat; else "$tool" -d -c; fi <"$release/$file" | "$@" images import -
