@@ -8,6 +8,7 @@ check_next_boot() {
   check_return "$next"
   check_inhibitors
   check_firewalls
+  check_selinux
   check_runtime_start
   check_kubelet_at_boot
   report_manual_settings
@@ -127,6 +128,14 @@ check_firewalls() {
     report_problem "starts-at-boot/$unit" "the firewall $unit is stopped, but starts at the next boot" \
       "run \`systemctl disable $unit\`, or start it and test the node"
   done
+}
+
+# `setenforce 0` lasts only until the next boot.
+check_selinux() {
+  [ "$(getenforce 2>/dev/null)" = Permissive ] && grep -Eqsi '^ *SELINUX="?enforcing' /etc/selinux/config || return 0
+  grep -qw enforcing=0 /proc/cmdline ||
+    report_problem starts-at-boot/selinux "SELinux is permissive, but enforces its policy after the next boot" \
+      "set SELINUX=permissive in /etc/selinux/config, or run \`setenforce 1\` and test the node"
 }
 
 check_runtime_start() (
