@@ -32,31 +32,32 @@ inputs:
     default: /var/backups/evenkeel
 
 preflight:
-  - {name: Kubespray can upgrade the host, on: operator, run: check_kubespray, timeout: 15m}
+  - {name: Kubespray can upgrade the host, on: operator, run: check_kubespray, timeout: 1h}
 
 stages:
   - roles: [firstControlPlane]
     preflight:
       - {name: an etcd snapshot can be taken, run: check_etcd_snapshot}
+      - {name: what reaches other nodes, run: report_kubespray_reach}
 
   - roles: [etcd, firstControlPlane, controlPlane, worker]
     steps:
       - {name: run Kubespray, on: operator, run: upgrade_with_kubespray, timeout: 2h}
 
 once:
-  - name: gather facts and download
-    when: beforeFirstNode
-    minors: each
-    on: operator
-    run: prepare_kubespray_hosts
-    timeout: 4h
-  # The snapshot comes before the machines of etcd, which are upgraded before the first node.
+  # The snapshot comes before anything that Kubespray does.
   - name: take an etcd snapshot
     when: beforeFirstNode
     minors: each
     run: take_etcd_snapshot
     timeout: 20m
     retries: 2
+  - name: gather facts and download
+    when: beforeFirstNode
+    minors: each
+    on: operator
+    run: prepare_kubespray_hosts
+    timeout: 4h
   - name: upgrade the network plugin
     when: afterControlPlane
     minors: each

@@ -32,9 +32,13 @@ ansible_ask() (
   ansible_call "$@" >"$ansible_log" 2>&1
 )
 
-# Prints why the last call has failed: the task and its message, or else Ansible's own error.
+# Prints why the last call has failed: the task and its message, or else Ansible's own error. With a HOST as
+# its argument, the failures of other hosts count only if that host has none.
+# shellcheck disable=SC2120
 ansible_reason() {
-  awk '/^(TASK|RUNNING HANDLER) \[/ { task = $0; sub(/^[^[]*\[/, "", task); sub(/\] \**$/, "", task); is_open = 0 }
+  awk -v host="$(if grep -qF -e "fatal: [${1:-}]" "$ansible_log"; then echo "[$1]"; fi)" '
+    /^(fatal|failed): / && host != "" && !index($0, host) { before = reason; is_open = 0; next }
+    /^(TASK|RUNNING HANDLER) \[/ { task = $0; sub(/^[^[]*\[/, "", task); sub(/\] \**$/, "", task); is_open = 0 }
     /^(fatal|failed): / { before = reason; reason = task; is_open = 1 }
     /^\.\.\.ignoring/ { reason = before; is_open = 0 }
     is_open && match($0, /"msg": "([^"\\]|\\.)*/) {
@@ -74,33 +78,45 @@ ansible_run() {
   return 1
 }
 
-# Sets $ansible_host to the node's name in the inventory, or fails and sets $ansible_error. A name counts before an
-# address, and an address before the first part of a long name.
-ansible_find_host() {
-  cat >"$ansible_work/find.yml" <<'YAML'
+# Prints a play that lists the inventory. It connects to no host.
+ansible_hosts_play() {
+  cat <<'YAML'
 - hosts: all[0]
   gather_facts: false
   tags: always
-  vars:
-    evenkeel_node: "{{ lookup('env', 'NODE') }}"
-    evenkeel_names: "{{ [evenkeel_node, lookup('env', 'NODE_ADDRESS')] | select | list }}"
   tasks:
-    - name: find the host
+    - name: list the hosts
       debug:
         msg: >-
           {% for host in groups.all %}{% set its = hostvars[host] %}
-          {% set rank = 1 if evenkeel_node in [host, its.kube_override_hostname | default('')]
-          else 2 if [host, its.ansible_host | default(''), its.ip | default('')] | intersect(evenkeel_names)
-          else 3 if evenkeel_node == host.split('.')[0] or host == evenkeel_node.split('.')[0] else 0 %}
-          {% if rank %}evenkeel={{ rank }}={{ host }}={{ 'group' if host in groups else 'host' }} {% endif %}
+          evenkeel={{ [host, its.kube_override_hostname | default(''), its.ansible_host | default(''),
+          its.ip | default(''), 'group' if host in groups else 'host', its.group_names | join(','),
+          its.system_upgrade | default(false) | bool] | join('|') }}
           {% endfor %}
 YAML
+}
+
+# Prints that play's list from the log, as HOST|NODE-NAME|ADDRESS|IP|KIND|GROUPS|SYSTEM-UPGRADE.
+ansible_listed_hosts() { grep -o 'evenkeel=[^ "]*|[^ "]*' "$ansible_log" | cut -d = -f 2- | sort -u; }
+
+# Sets $ansible_host to the node's name in the inventory, or fails and sets $ansible_error.
+ansible_find_host() {
+  ansible_hosts_play >"$ansible_work/find.yml"
   if ! ansible_ask --limit all "$ansible_work/find.yml"; then
     ansible_error="Ansible cannot read the inventory: $(ansible_reason)"
     return 1
   fi
-  ansible_matches=$(grep -o 'evenkeel=[1-3]=[^ "]*' "$ansible_log" | sort -u |
-    awk -F = 'NR == 1 { best = $2 } $2 == best { printf "%s%s=%s", (NR > 1 ? ", " : ""), $3, $4 }')
+  ansible_match_host "$(ansible_listed_hosts)"
+}
+
+# ansible_match_host LIST: a name counts before an address, and an address before the first part of a long name.
+ansible_match_host() {
+  ansible_matches=$(printf '%s\n' "$1" | awk -F '|' -v node="$NODE" -v address="${NODE_ADDRESS:-$NODE}" '
+    function short(name) { sub(/\..*/, "", name); return name }
+    $1 == node || $2 == node { print 1, $1, $5; next }
+    $1 == address || $3 == address || $4 == address || $3 == node || $4 == node { print 2, $1, $5; next }
+    short($1) == node || $1 == short(node) { print 3, $1, $5 }' | sort |
+    awk 'NR == 1 { best = $1 } $1 == best { printf "%s%s=%s", (NR > 1 ? ", " : ""), $2, $3 }')
   ansible_host=${ansible_matches%=*}
   case $ansible_matches in
   '') ansible_error="the inventory${INVENTORY:+ $INVENTORY} has no host with the node's name or address" ;;
@@ -113,45 +129,45 @@ YAML
 
 ansible_require_host() { ansible_find_host || { echo "$ansible_error" >&2; return 1; }; }
 
-ansible_check_host() {
-  ansible_find_host && return
+ansible_check_host() { ansible_find_host || ansible_report_host; }
+
+ansible_report_host() {
   report_problem ansible-inventory "$ansible_error" \
     "give the right INVENTORY, with exactly one host that has the node's name, or its address as ansible_host"
   return 1
 }
 
-# Prints tasks that log in and run a module. Two clusters often have the same host names, so the tasks also compare
-# the addresses.
+# Prints tasks that log in, run a module, and list the machine's addresses.
 ansible_login_tasks() {
   cat <<'YAML'
     - name: log in
       setup: {gather_subset: '!all,network'}
       timeout: 90
-    - name: compare the addresses
-      vars:
-        evenkeel_address: "{{ lookup('env', 'NODE_ADDRESS') }}"
-      assert:
-        that: evenkeel_address in ansible_facts.all_ipv4_addresses + [ansible_host | default(inventory_hostname)]
-        msg: "Ansible reaches a machine that does not have the node's address"
+    - name: list the addresses
+      debug:
+        msg: >-
+          addresses of {{ inventory_hostname }}: {{ ansible_host | default(inventory_hostname) }}
+          {{ ansible_facts.all_ipv4_addresses | join(' ') }}
       when:
-        - evenkeel_address is match('(?!127[.])[0-9.]+$')
         - ansible_facts.all_ipv4_addresses | default([]) | length > 0
         - ansible_connection | default('ssh') is search('ssh|smart')
 YAML
 }
 
-# ansible_report_login REASON: reports a failure of the tasks above. Fails if REASON is about another task.
+# Two clusters often have the same host names.
+ansible_check_address() {
+  case ${NODE_ADDRESS:-} in '' | 127.* | *[!0-9.]*) return 0 ;; esac
+  if grep -F "\"addresses of $ansible_host: " "$ansible_log" | grep -qvwF "$NODE_ADDRESS"; then
+    report_problem ansible-other-machine "Ansible reaches a machine that does not have the node's address" \
+      "see whether INVENTORY belongs to this cluster"
+  fi
+}
+
+# ansible_report_login REASON: reports a failed login. Fails if REASON is about another task.
 ansible_report_login() {
-  case $1 in
-  'log in'*)
-    report_problem ansible-login "Ansible cannot work on the node: ${1#log in: }" \
-      "repair the login, sudo or Python there, or give Ansible's options with --input ARGUMENTS=OPTIONS"
-    ;;
-  'compare the addresses'*)
-    report_problem ansible-other-machine "${1#*: }" "see whether INVENTORY belongs to this cluster"
-    ;;
-  *) return 1 ;;
-  esac
+  case $1 in 'log in'*) ;; *) return 1 ;; esac
+  report_problem ansible-login "Ansible cannot work on the node: ${1#log in: }" \
+    "repair the login, sudo or Python there, or give Ansible's options with --input ARGUMENTS=OPTIONS"
 }
 
 # Ansible reads ansible.cfg only in its working folder. So it runs in the nearest folder at or above the playbook that
@@ -203,4 +219,5 @@ check_ansible_playbook() (
   } >"$ansible_work/login.yml"
   ansible_ask --limit "$ansible_host" "$ansible_work/login.yml" ||
     ansible_report_login "$(ansible_reason)" || { ansible_reason >&2; return 1; }
+  ansible_check_address
 )

@@ -33,37 +33,77 @@ kubespray_begin() {
   # Kubespray keeps the facts in /tmp for a day. A run may take longer, and another cluster may have the same names.
   kubespray_facts=${XDG_CACHE_HOME:-$HOME/.cache}/evenkeel/kubespray/$RUN_ID-$kubespray_version
   export ANSIBLE_CONFIG="${ANSIBLE_CONFIG:-$kubespray_checkout/ansible.cfg}" ANSIBLE_CACHE_PLUGIN=jsonfile \
-    ANSIBLE_CACHE_PLUGIN_CONNECTION="$kubespray_facts" ANSIBLE_CACHE_PLUGIN_TIMEOUT=0
+    ANSIBLE_CACHE_PLUGIN_CONNECTION="$kubespray_facts" ANSIBLE_CACHE_PLUGIN_TIMEOUT=0 ANSIBLE_DISPLAY_OK_HOSTS=1
+  kubespray_groups >"$ansible_work/groups.yml"
+  ansible_hosts_play >"$ansible_work/hosts.yml"
+}
+
+# Prints a second inventory. Kubespray makes these groups at run time, but only of the hosts within --limit. Settings
+# that list all nodes would then lose the others. Child groups are not used, because they change which variable wins.
+kubespray_groups() {
+  cat <<'YAML'
+plugin: ansible.builtin.constructed
+groups:
+  k8s_cluster: group_names | select('match', '(kube_control_plane|kube-master|kube.node|calico.rr|k8s-cluster)$') | list
+  kube_control_plane: "'kube-master' in group_names"
+  kube_node: "'kube-node' in group_names"
+  calico_rr: "'calico-rr' in group_names"
+YAML
 }
 
 # kubespray_run ARGUMENT...: Kubespray must ask nothing. It neither drains nor uncordons a node that is cordoned, unless
 # upgrade_node_always_cordon is set (roles/upgrade).
 kubespray_run() {
   ansible_run --become --extra-vars "{\"kube_version\": \"$kubespray_version\", \"upgrade_node_always_cordon\": false,
-    \"upgrade_node_confirm\": false, \"upgrade_node_post_upgrade_confirm\": false}" "$@"
+    \"upgrade_node_confirm\": false, \"upgrade_node_post_upgrade_confirm\": false}" \
+    --inventory "$ansible_work/groups.yml" "$@"
 }
 
-# --limit needs the facts of all hosts. After a takeover, this computer does not have them yet.
-kubespray_gather_facts() {
-  [ ! -e "$kubespray_facts/.complete" ] || return 0
-  (umask 077 && mkdir -p "$kubespray_facts") && kubespray_run playbooks/facts.yml && : >"$kubespray_facts/.complete"
+# Prints a play with the checks of the role preinstall. The rest of that role restarts kubelets and API servers if a
+# setting for DNS has changed, so it runs only on a drained node.
+kubespray_assertions() {
+  printf '%s\n' '- hosts: k8s_cluster:etcd:calico_rr' '  gather_facts: false' '  tags: download' \
+    "  roles: [$kubespray_defaults]" '  tasks:'
+  for file in roles/kubernetes/preinstall/tasks/*-set_facts.yml roles/kubernetes/preinstall/tasks/*-verify-settings.yml; do
+    [ ! -e "$file" ] || echo "    - import_role: {name: kubernetes/preinstall, tasks_from: ${file##*/}}"
+  done
 }
 
-kubespray_upgrade() { kubespray_gather_facts && kubespray_run "$@" upgrade-cluster.yml; }
+# Gathers the facts of all hosts, which --limit needs, and brings their packages, files and images.
+kubespray_prepare() {
+  kubespray_assertions >"$ansible_work/assertions.yml"
+  (umask 077 && mkdir -p "$kubespray_facts") &&
+    kubespray_run --limit all --tags download,system-packages "$ansible_work/hosts.yml" upgrade-cluster.yml \
+      "$ansible_work/assertions.yml" &&
+    ansible_listed_hosts >"$kubespray_facts/.hosts"
+}
 
-# These are the first plays of upgrade-cluster.yml, which Kubespray itself runs on all hosts before it drains one.
-prepare_kubespray_hosts() (kubespray_begin && kubespray_upgrade --tags preinstall,download)
+# After a takeover, this computer does not have the facts yet.
+kubespray_require_facts() { [ -s "$kubespray_facts/.hosts" ] || kubespray_prepare; }
+
+kubespray_upgrade() { kubespray_require_facts && kubespray_run "$@" upgrade-cluster.yml; }
+
+prepare_kubespray_hosts() (kubespray_begin && kubespray_prepare)
+
+# kubespray_host_field NUMBER: reads the list of hosts, and prints a field of this node.
+kubespray_host_field() { awk -F '|' -v host="$ansible_host" -v field="$1" '$1 == host { print $field }'; }
 
 upgrade_with_kubespray() (
-  kubespray_begin && ansible_require_host || return
-  case $ROLE in
-  *[cC]ontrolPlane) set -- --skip-tags "$kubespray_network_tags,$kubespray_application_tags" ;;
-  *) set -- ;;
-  esac
+  kubespray_begin && kubespray_require_facts || return
+  ansible_match_host "$(cat "$kubespray_facts/.hosts")" || ansible_require_host || return
+  skipped=system-packages,asserts
+  # The downloads are in /tmp, which a reboot empties. system_upgrade reboots, and so may a repair after a failure.
+  lost=$kubespray_facts/.lost-$ansible_host
+  [ -e "$lost" ] || [ "$(kubespray_host_field 7 <"$kubespray_facts/.hosts")" = True ] || skipped=$skipped,download
+  # The play of the control plane runs the role of the applications too, under the tag csi-driver.
+  case $ROLE in *[cC]ontrolPlane) skipped=$skipped,$kubespray_network_tags,$kubespray_application_tags,csi-driver ;; esac
+  set -- --skip-tags "$skipped"
   # Only this host runs `kubeadm upgrade apply` (roles/kubernetes/control-plane/tasks/kubeadm-upgrade.yml). Kubespray's
   # own choice may come later in the plan.
   if [ "$ROLE" = firstControlPlane ]; then set -- "$@" --extra-vars "first_kube_control_plane=$ansible_host"; fi
-  kubespray_upgrade --limit "$ansible_host" "$@"
+  kubespray_upgrade --limit "$ansible_host" "$@" && return
+  if ansible_reason | grep -q ': Source '; then : >"$lost"; fi
+  return 1
 )
 
 upgrade_kubespray_network() (
@@ -79,33 +119,11 @@ upgrade_kubespray_applications() (
 kubespray_check_playbook() {
   cat <<YAML
 - import_playbook: checkout/playbooks/boilerplate.yml
-- hosts: all
+- hosts: k8s_cluster:etcd
   gather_facts: false
   tags: always
   roles: [{role: $kubespray_defaults, when: false}]
   tasks:
-YAML
-  cat <<'YAML'
-    - name: compare the groups
-      vars:
-        evenkeel_roles: >-
-          {{ ['firstControlPlane', 'controlPlane'] if 'kube_control_plane' in group_names
-          else ['worker'] if 'k8s_cluster' in group_names else ['etcd'] if 'etcd' in group_names else [] }}
-      assert:
-        that: lookup('env', 'ROLE') in evenkeel_roles
-        msg: "the role {{ lookup('env', 'ROLE') }} does not fit the host's groups: {{ group_names | join(', ') }}"
-    - name: compare the machines
-      vars:
-        evenkeel_machines: "{{ lookup('env', 'MACHINES').split() }}"
-        evenkeel_missing: >-
-          {% for host in groups.etcd | default([])
-          if host not in groups.kube_control_plane + groups.kube_node | default([])
-          and not [host, hostvars[host].ansible_host | default(''), hostvars[host].ip | default('')]
-          | intersect(evenkeel_machines) %}{{ ' ' ~ host }}{% endfor %}
-      assert:
-        that: evenkeel_missing | trim == ''
-        msg: "the plan would not upgrade these machines of etcd:{{ evenkeel_missing }}"
-      when: lookup('env', 'ROLE') == 'firstControlPlane'
 YAML
   ansible_login_tasks
   cat <<'YAML'
@@ -116,7 +134,7 @@ YAML
     # This is slow, so the many workers do not repeat it. With a cache, another machine downloads the files. In both
     # cases, the first step of each minor finds a missing file.
     - when:
-        - lookup('env', 'ROLE') != 'worker'
+        - group_names | intersect(['kube_control_plane', 'etcd']) | length > 0
         - not (skip_downloads | bool or download_run_once | bool or download_force_cache | bool)
       block:
         - name: list the files
@@ -154,6 +172,11 @@ YAML
           assert:
             that: evenkeel_missing | length == 0
             msg: "the node cannot download {{ evenkeel_missing | join(', ') }}"
+    - name: end the checks
+      debug: {msg: "{{ inventory_hostname }} has passed"}
+# Ansible only reads this playbook, and so finds missing roles and collections.
+- import_playbook: checkout/upgrade-cluster.yml
+  when: false
 YAML
 }
 
@@ -161,10 +184,6 @@ YAML
 kubespray_report() {
   ansible_report_login "$1" && return
   case $1 in
-  'compare the groups'*) report_problem kubespray-groups "${1#*: }" "correct the groups in $INVENTORY" ;;
-  'compare the machines'*)
-    report_problem kubespray-etcd "${1#*: }" "list them as \`machines\` in the settings, with the role etcd"
-    ;;
   'find the checksum'*)
     report_problem kubespray-version "${1#*: }" \
       "choose a version of the checkout with --to and --through, or give KUBESPRAY a checkout for each minor"
@@ -191,13 +210,52 @@ check_kubespray() (
       "install requirements.txt of $kubespray_checkout into .venv in that folder"
     return
   fi
-  ansible_check_host || return 0
-  ln -s "$kubespray_checkout" "$ansible_work/checkout"
-  kubespray_check_playbook >"$ansible_work/check.yml"
-  set -- --become --extra-vars "kube_version=$kubespray_version" --limit "$ansible_host"
-  if ! ansible_ask "$@" "$ansible_work/check.yml"; then
-    kubespray_report "$(ansible_reason)"
-  elif [ "$ROLE" = firstControlPlane ] && ! ansible_ask "$@" --syntax-check upgrade-cluster.yml; then
-    kubespray_report "$(ansible_reason)"
+  kubespray_ask_all_hosts
+  hosts=$(ansible_listed_hosts)
+  if [ -z "$hosts" ]; then
+    ansible_error="Ansible cannot read the inventory: $(ansible_reason)"
+    ansible_report_host || return 0
   fi
+  ansible_match_host "$hosts" || ansible_report_host || return 0
+  kubespray_check_groups "$(echo "$hosts" | kubespray_host_field 6)" || return 0
+  ansible_check_address
+  grep -qF "\"$ansible_host has passed\"" "$ansible_log" || kubespray_report "$(ansible_reason "$ansible_host")"
+  if [ "$ROLE" = firstControlPlane ]; then echo "$hosts" | kubespray_check_machines; fi
 )
+
+# One call of Ansible checks all hosts. The check of the first node makes it, and the others wait for its log.
+kubespray_ask_all_hosts() {
+  ansible_log=${EVENKEEL_SHARED:-$ansible_work}/kubespray-$kubespray_version
+  (
+    flock 9
+    [ ! -e "$ansible_log" ] || exit 0
+    ln -s "$kubespray_checkout" "$ansible_work/checkout"
+    kubespray_check_playbook >"$ansible_work/check.yml"
+    # Ansible leaves SSH connections open, which must not inherit the lock.
+    ansible_ask --become --extra-vars "kube_version=$kubespray_version" --inventory "$ansible_work/groups.yml" \
+      --limit all --tags always "$ansible_work/hosts.yml" "$ansible_work/check.yml" 9>&- || :
+  ) 9>"$ansible_log.lock"
+}
+
+# kubespray_check_groups GROUPS
+kubespray_check_groups() {
+  case ,$1, in *,k8s_cluster,*kube_control_plane,*) roles='firstControlPlane controlPlane' ;;
+  *,k8s_cluster,*) roles=worker ;; *,etcd,*) roles=etcd ;; *) roles= ;; esac
+  case " $roles " in *" $ROLE "*) return 0 ;; esac
+  report_problem kubespray-groups "the role $ROLE does not fit the host's groups: $(echo "$1" | sed 's/,/, /g')" \
+    "correct the groups in $INVENTORY; each node must be in k8s_cluster"
+  return 1
+}
+
+kubespray_check_machines() {
+  missing=$(awk -F '|' -v planned=" $MACHINES " 'function is_planned(name) { return name != "" && index(planned, " " name " ") }
+    "," $6 "," ~ /,etcd,/ && $6 !~ /k8s_cluster/ && !is_planned($1) && !is_planned($3) && !is_planned($4) { printf " %s", $1 }')
+  [ -z "$missing" ] || report_problem kubespray-etcd "the plan would not upgrade these machines of etcd:$missing" \
+    "list them as \`machines\` in the settings, with the role etcd"
+}
+
+report_kubespray_reach() {
+  report_warning kubespray-other-nodes "Kubespray also restarts pods on nodes that are in service: the network plugin \
+after the control plane, kube-proxy with the last control-plane node and the first worker, and CoreDNS and the other \
+applications at the end" "choose a time at which these may restart"
+}

@@ -10,7 +10,10 @@ struct KubesprayPlaybookTests {
         - hosts: all
           gather_facts: false
           tasks:
-            - {assert: {that: "hostvars['worker-1'].gathered"}, tags: always}
+            - {set_fact: {gathered: yes, cacheable: yes}, tags: always}
+            - {assert: {that: ["hostvars['worker-1'].gathered", "groups.k8s_cluster | length == 3"]}, tags: always}
+            - {debug: {msg: "did {{ inventory_hostname }} preinstall"}, tags: [preinstall, bootstrap_os]}
+            - {fail: {}, when: "'kube_control_plane' in group_names", tags: csi-driver}
             - {debug: {msg: "did {{ inventory_hostname }} download"}, tags: download}
             - debug: {msg: "did {{ inventory_hostname }} {{ kube_version }} {{ first_kube_control_plane }}"}
             - {fail: {}, when: upgrade_node_confirm or upgrade_node_post_upgrade_confirm or upgrade_node_always_cordon}
@@ -18,13 +21,14 @@ struct KubesprayPlaybookTests {
             - {debug: {msg: "did {{ inventory_hostname }} apps"}, tags: apps}
         """
 
+    private static let downloads = ["cp-1", "cp-2", "etcd-1", "worker-1"].map { "\($0) download" }
+
     private func site() throws -> OperatorSandbox {
         var site = try OperatorSandbox("kubespray-upgrade", inputs: ["KUBESPRAY": "kubespray", "INVENTORY": "hosts"])
         (site.environment.targetVersion, site.machines) = ("1.33.4", "store 127.0.0.31")
         try site.write(
             """
             [kube_control_plane]\ncp-1\ncp-2\n[kube_node]\nworker-1\n[etcd]\ncp-1\netcd-1 ansible_host=127.0.0.31
-            [k8s_cluster:children]\nkube_control_plane\nkube_node
             [all:vars]\n\(OperatorSandbox.localConnection)\nfirst_kube_control_plane=cp-1\nupgrade_node_confirm=True
             """,
             to: "hosts"
@@ -46,8 +50,6 @@ struct KubesprayPlaybookTests {
         let files = [
             "ansible.cfg": "[defaults]\nroles_path = roles",
             "upgrade-cluster.yml": Self.upgrade,
-            "playbooks/facts.yml":
-                "- {hosts: all, gather_facts: no, tasks: [set_fact: {gathered: yes, cacheable: yes}]}",
             "playbooks/boilerplate.yml": """
             - hosts: all
               gather_facts: false
@@ -84,23 +86,23 @@ struct KubesprayPlaybookTests {
         var site = try site()
         site.environment.targetVersion = to
         #expect(try site.problems() == [])
-        let expected = ["\(written) cp-1", "apps", "download", "network"].map { "worker-1 \($0)" }
-        #expect(work(try site.runStep()) == expected.sorted())
+        let expected = ["\(written) cp-1", "apps", "preinstall", "network"].map { "worker-1 \($0)" }
+        #expect(work(try site.runStep()) == (expected + Self.downloads).sorted())
     }
 
     @Test func `the first node of the plan upgrades the cluster, and the add-ons follow in steps of their own`() throws
     {
         var site = try site()
+        let once = site.playbook.onceSteps.filter { $0.step.location == .operator }.map(\.step.run)
+        site.environment.node = ""
+        #expect(work(try site.run(once[0])) == Self.downloads)
         (site.environment.node, site.environment.role) = ("cp-2", .firstControlPlane)
-        #expect(work(try site.runStep()) == ["cp-2 1.33.4 cp-2", "cp-2 download"])
+        #expect(work(try site.runStep()) == ["cp-2 1.33.4 cp-2", "cp-2 preinstall"])
         #expect(site.files.exists(".cache/evenkeel/kubespray/run-1.33.4"))
 
         site.environment.node = ""
-        let once = try site.playbook.onceSteps.filter { $0.step.location == .operator }.map {
-            work(try site.run($0.step.run))
-        }
-        let downloads = ["cp-1", "cp-2", "etcd-1", "worker-1"].map { "\($0) download" }
-        #expect(once == [downloads, ["cp-1 network", "cp-2 network"], ["cp-1 apps", "cp-2 apps"]])
+        let later = try once.dropFirst().map { work(try site.run($0)) }
+        #expect(later == [["cp-1 network", "cp-2 network"], ["cp-1 apps", "cp-2 apps"]])
         #expect(!site.files.exists(".cache/evenkeel/kubespray/run-1.33.4"))
     }
 
@@ -127,5 +129,17 @@ struct KubesprayPlaybookTests {
         (site.environment.node, site.environment.role, site.environment.targetVersion) = (host, .etcd, to)
         site.inputs["ARGUMENTS"] = arguments
         #expect(try site.problems().map { String($0.prefix(problem.count)) } == [problem])
+    }
+
+    @Test func `one call of Ansible checks all nodes, and each node gets its own answer`() throws {
+        var site = try site()
+        try site.write("kubelet_file: /absent/kubelet", to: "host_vars/cp-1.yml")
+        let check = "export EVENKEEL_SHARED=$PWD; check_kubespray"
+        #expect(try site.run(check).text == "")
+        site.inputs["ARGUMENTS"] = "--a-second-call-would-fail"
+        (site.environment.node, site.environment.role) = ("cp-1", .controlPlane)
+        #expect(try site.run(check).text.contains("kubespray-download\tthe node cannot download kubelet"))
+        site.environment.node = "cp-2"
+        #expect(try site.run(check).text == "")
     }
 }

@@ -20,6 +20,8 @@ package struct NodePreflightChecks: Sendable {
     package var keepsUploads: Bool
     /// True to ask the machine how long its last boot took.
     package var readsBootTime = false
+    /// A folder on this computer, in which the checks of all nodes can share an expensive answer.
+    package var sharedFolder: String?
 
     package init(
         target: NodeSSHTarget,
@@ -157,7 +159,10 @@ extension SSHNodeShell {
         for round in job.variablesPerVersion {
             var variables = round.merging(PlaybookShellLibrary.preflightVariables) { $1 }
             variables["EVENKEEL_UPLOADS"] = links?.folder ?? ""
-            for check in job.checks { try await run(check, on: job.target, variables, &result) }
+            for check in job.checks {
+                variables["EVENKEEL_SHARED"] = check.location == .operator ? job.sharedFolder : nil
+                try await run(check, on: job.target, variables, &result)
+            }
         }
         if let links { try await remove(links, of: job) }
     }

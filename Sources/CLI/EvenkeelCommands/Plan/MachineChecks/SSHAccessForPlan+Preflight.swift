@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Execution
+import Foundation
 import NodeAccess
 import Planning
 import Support
@@ -24,6 +25,8 @@ extension SSHAccessForPlan {
         for wave in plan.waves {
             for node in wave.nodes { versions[node, default: []] += wave.version.map { [$0] } ?? [] }
         }
+        let shared = try makeSharedFolder()
+        defer { if let shared { _ = tryOrLog { try FileManager.default.removeItem(atPath: shared) } } }
         let work = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }.map { job in
             var checks = NodePreflightChecks(
                 target: job.target,
@@ -36,6 +39,7 @@ extension SSHAccessForPlan {
             )
             // A plan, which keeps no uploads, needs the time for its estimate. A run starts slow machines early.
             checks.readsBootTime = !keepsUploads || job.steps.contains(where: \.reboot)
+            checks.sharedFolder = shared
             return checks
         }
         return try await ProgressMessagePrinter.forTerminal(MonotonicWallClock()).during(
@@ -43,6 +47,19 @@ extension SSHAccessForPlan {
         ) {
             try await Self.check(work, through: shell, closesConnections: !keepsUploads)
         }
+    }
+
+    /// Returns nil if no check runs on this computer.
+    private func makeSharedFolder() throws -> String? {
+        guard jobs.jobsWithWork.contains(where: { $0.preflight.contains { $0.location == .operator } }) else {
+            return nil
+        }
+        let path = FileManager.default.temporaryDirectory.appendingPathComponent("evenkeel-checks-XXXXXX").path
+        var template = Array(path.utf8CString)
+        guard mkdtemp(&template) != nil else {
+            throw UserError("cannot make the folder \(path) for the checks: make room there, or set TMPDIR")
+        }
+        return String(decoding: template.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)
     }
 
     /// Returns the environment variables of the preflight scripts, one set for each version. An upgrade from 1.33 to

@@ -15,7 +15,7 @@ package struct ShellScriptLinter: Sendable {
     /// The variables that a shell, a login or sudo sets.
     private static let standardVariables: Set<String> = [
         "HOME", "IFS", "LANG", "LINENO", "LOGNAME", "OLDPWD", "OPTARG", "OPTIND", "PATH", "PPID", "PWD", "SHELL",
-        "SUDO_USER", "USER", "_", "EVENKEEL_UPLOADS",
+        "SUDO_USER", "USER", "_", "EVENKEEL_UPLOADS", "EVENKEEL_SHARED",
     ]
     private static let bashVariables: Set<String> = [
         "BASHPID", "BASH_REMATCH", "BASH_SOURCE", "BASH_VERSION", "EUID", "FUNCNAME", "HOSTNAME", "OSTYPE",
