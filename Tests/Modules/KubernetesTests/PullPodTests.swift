@@ -68,4 +68,16 @@ struct PullPodTests {
     func `an image is found under the name that a runtime lists`(name: String, listed: String) {
         #expect(ContainerImage(name).fullName == listed)
     }
+
+    @Test func `a pull pod whose amounts are refused is made without them`() async throws {
+        let refusal = #"{"kind":"Status","code":403,"message":"minimum memory usage per Container is 64Mi"}"#
+        let script: StubResponses = [
+            "POST /api/v1/namespaces/shop/pods": [.json(refusal, status: 403), .json("{}", status: 201)]
+        ]
+        let (outcome, body) = try await StubAPIServer.withClient(script) { client, api in
+            (try await client.createPullPod(for: Self.request(secrets: ["login"])), api.requests.last?.body)
+        }
+        #expect(outcome == .created(PodID(namespace: "shop", name: "evenkeel-pull-n1")))
+        #expect(body?.contains(#""resources":{}"#) == true)
+    }
 }

@@ -4,7 +4,17 @@ import HTTP
 
 extension KubernetesClient: PullPodAPI {
     package func createPullPod(for request: ImagePullRequest) async throws -> ProbePodCreationResult {
-        let manifest = PullPodManifest.manifest(for: request)
+        var refusals: [ProbePodCreationResult] = []
+        for manifest in PullPodManifest.manifests(for: request) {
+            let outcome = try await createPullPod(for: request, manifest)
+            guard case .refused = outcome else { return outcome }
+            refusals.append(outcome)
+        }
+        return refusals[0]
+    }
+
+    private func createPullPod(for request: ImagePullRequest, _ manifest: String) async throws -> ProbePodCreationResult
+    {
         // A pod can use only the pull secrets of its own namespace.
         let namespaces =
             request.namespace.map { [$0] } ?? [ProbePodManifest.namespaces.own, ProbePodManifest.namespaces.fallback]
