@@ -22,6 +22,8 @@ extension SSHNodeShell {
         package var nodeRoutes: [String: NodeSSHRoute] = [:]
         /// The base folder for relative paths of files to upload.
         package var uploadFolder = "."
+        /// The folder on each node in which uploads wait. A relative path begins in the login user's home.
+        package var stagingFolder = ".evenkeel"
         /// The folder for the whole output of steps. Nil to keep only the end of each output.
         package var logFolder: String?
         package var operatorComputer = LocalPlaybookScriptRunner()

@@ -24,7 +24,7 @@ package struct PreUploadedFile: Hashable, Sendable, Codable {
 }
 
 extension SSHNodeShell {
-    /// Uploads the playbook's files to `~/.evenkeel` on a node, so that none is missing during the maintenance. Skips
+    /// Uploads the playbook's files to the staging folder of a node, so that none is missing during the maintenance. Skips
     /// files that are already there, and resumes interrupted uploads.
     ///
     /// - Returns: the uploaded files, and the reason if an upload has failed.
@@ -53,9 +53,9 @@ extension SSHNodeShell {
     func stage(_ transfer: FileTransfer, _ work: PlaybookStepExecution) async throws -> PreUploadedFile {
         let (file, target) = (transfer.file, transfer.target)
         var outcome = PreUploadedFile.UploadResult.present
-        let rooted = work.forInstalling(file, at: target, mode: transfer.mode)
+        let rooted = installation(of: file, at: target, mode: transfer.mode, work)
         if try await status(of: Self.checkTargetScript, rooted).failure(limit: work.step.timeout) != nil {
-            switch try await send(file, to: work.stagingPath(file), permissions: 0o600, work) {
+            switch try await sendToStaging(file, work) {
             case .alreadyUploaded: outcome = .present
             case .uploaded(let resumedAt): outcome = resumedAt > 0 ? .resumed : .sent
             }
@@ -68,6 +68,34 @@ extension SSHNodeShell {
             sha256: file.sha256,
             outcome: outcome
         )
+    }
+
+    /// Each node has a subfolder, because nodes might share a home folder.
+    func stagingPath(_ file: LocalFileToUpload, _ work: PlaybookStepExecution) -> String {
+        "\(options.stagingFolder)/\(work.node.node)/\(file.sha256)"
+    }
+
+    func sendToStaging(_ file: LocalFileToUpload, _ work: PlaybookStepExecution) async throws -> SSHUploadResult {
+        do { return try await send(file, to: stagingPath(file, work), permissions: 0o600, work) } catch let error
+            as SSHError
+        {
+            guard case .transferFailed = error else { throw error }
+            throw UploadError("\(error) (the setting ssh.stagingFolder moves this folder)")
+        }
+    }
+
+    /// Returns the work with the environment variables that the scripts need to check and install this file.
+    func installation(
+        of file: LocalFileToUpload,
+        at target: String,
+        mode: UInt32,
+        _ work: PlaybookStepExecution
+    ) -> PlaybookStepExecution {
+        var copy = work
+        copy.variables = [
+            "TARGET": target, "STAGED": stagingPath(file, work), "DIGEST": file.sha256, "MODE": String(mode, radix: 8),
+        ]
+        return copy
     }
 
     private static let checkTargetScript = """

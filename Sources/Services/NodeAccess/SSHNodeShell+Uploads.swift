@@ -65,7 +65,7 @@ extension SSHNodeShell {
         mode: UInt32,
         _ work: PlaybookStepExecution
     ) async throws {
-        let installContext = work.forInstalling(file, at: target, mode: mode)
+        let installContext = installation(of: file, at: target, mode: mode, work)
         switch try await status(of: Self.installStagedScript, installContext) {
         case .exited(0, _): return
         case .exited(Self.notStagedExitCode, _): break
@@ -75,7 +75,7 @@ extension SSHNodeShell {
             _ = try await send(file, to: target, permissions: mode, work)
             return
         }
-        _ = try await send(file, to: work.stagingPath(file), permissions: 0o600, work)
+        _ = try await sendToStaging(file, work)
         let tail = ScriptOutputTail(secrets: options.allSecrets)
         let end = try await executeRetryingOnce(Self.installStagedScript, installContext, tail)
         let detail = tail.text.split(separator: "\n").last.map { " (\($0))" } ?? ""
@@ -154,19 +154,6 @@ struct UploadError: Error, CustomStringConvertible {
 extension PlaybookStepExecution {
     /// The files that the step uploads. Omits a file whose name is empty because a playbook input has no value.
     var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.expanded(with: variables).isEmpty } }
-
-    /// The temporary path of an uploaded file, relative to the home folder. Each node has a subfolder, because nodes
-    /// might share a home folder.
-    func stagingPath(_ file: LocalFileToUpload) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
-
-    /// Returns a copy with the environment variables that the scripts need to check and install this file.
-    func forInstalling(_ file: LocalFileToUpload, at target: String, mode: UInt32) -> PlaybookStepExecution {
-        var work = self
-        work.variables = [
-            "TARGET": target, "STAGED": stagingPath(file), "DIGEST": file.sha256, "MODE": String(mode, radix: 8),
-        ]
-        return work
-    }
 }
 
 extension SSHError {

@@ -13,7 +13,7 @@ import Testing
             """
             cluster: customer-a
             kubernetes: {kubeconfig: admin.conf, context: ops}
-            ssh: {user: ops, port: 2222, identity: key, knownHosts: hosts, become: none, connectTimeout: 5s, agent: false,
+            ssh: {user: ops, port: 2222, identity: key, knownHosts: hosts, become: none, connectTimeout: 5s, stagingFolder: /srv/ops, agent: false,
               acceptNewHostKeys: true, jump: [bastion, "ops@[::1]:2222"], sudoPasswordFile: pw, config: ssh_config}
             nodes:
               - match: {name: "gpu-*"}
@@ -49,6 +49,7 @@ import Testing
         expected.ssh.knownHosts = "hosts"
         expected.ssh.become = .none
         expected.ssh.connectTimeout = .seconds(5)
+        expected.ssh.stagingFolder = "/srv/ops"
         expected.ssh.usesAgent = false
         expected.ssh.acceptNewHostKeys = true
         expected.ssh.jumpHosts = ["bastion", "ops@[::1]:2222"]

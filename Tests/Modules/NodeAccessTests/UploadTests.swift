@@ -77,6 +77,18 @@ import Testing
         }
     }
 
+    @Test func `with a staging folder, an upload needs no room in the home`() async throws {
+        try await SSHTestNode.run(["ForceCommand cd; eval \"$SSH_ORIGINAL_COMMAND\""]) { node in
+            try node.write("content", to: "file")
+            let shell = node.shell { $0.stagingFolder = node.path("large") }
+            let upload = step(bringing: "file", to: node.path("dir/file"))
+            let file = try #require(try await shell.stage([upload], on: node.target, variables: [:]).files.first)
+            #expect(node.exists("large/node-1/\(file.sha256)") && !node.exists(".evenkeel"))
+            #expect(try await shell.perform(upload, on: node.target).failure == nil)
+            #expect(try node.text("dir/file") == "content" && !node.exists("large/node-1/\(file.sha256)"))
+        }
+    }
+
     @Test func `an upload resumes each time its connection is cut`() async throws {
         try await SSHTestNode.run { node in
             let content = (100_000..<300_000).map { String($0) }.joined()

@@ -191,6 +191,8 @@ package struct SSHSettings: Hashable, Sendable {
     /// A private file with the sudo password. Nil if sudo needs no password.
     package var sudoPasswordFile: String?
     package var connectTimeout: Duration = .seconds(10)
+    /// The folder on each node in which uploads wait for their step. Nil for the login user's home.
+    package var stagingFolder: String?
     /// The user's SSH configuration file. It supplies the values that these settings leave out.
     package var config = "~/.ssh/config"
     /// The keys that the user has written in the `ssh` section of the settings file.

@@ -239,6 +239,10 @@ private enum SettingsReader {
         if let become = keys["become"]?.choice(SSHSettings.PrivilegeEscalation.self) { ssh.become = become }
         ssh.sudoPasswordFile = keys["sudoPasswordFile"]?.filePath()
         if let timeout = keys["connectTimeout"]?.duration() { ssh.connectTimeout = timeout }
+        if let key = keys["stagingFolder"], let folder = key.singleLine("the folder") {
+            if !folder.hasPrefix("/") { key.reportProblem("is no absolute path", fix: "begin it with /") }
+            ssh.stagingFolder = folder
+        }
         if let config = keys["config"]?.filePath() { ssh.config = config }
         ssh.explicitKeys = Set(keys.entries.map(\.name).filter { keys[$0] != nil })
         return ssh

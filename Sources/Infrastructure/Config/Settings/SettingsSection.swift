@@ -42,7 +42,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .ssh:
             [
                 "user", "port", "identity", "agent", "knownHosts", "acceptNewHostKeys", "jump", "become",
-                "sudoPasswordFile", "connectTimeout", "config",
+                "sudoPasswordFile", "connectTimeout", "config", "stagingFolder",
             ]
         case .node: ["match", "ssh"]
         case .nodeMatch: ["name", "label"]

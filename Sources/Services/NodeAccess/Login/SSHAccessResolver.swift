@@ -137,6 +137,7 @@ package struct SSHAccessResolver: Sendable {
             hostKeys: .strict(KnownHosts(text: "")),
             timeouts: SSHTimeouts(connect: connectTimeout)
         )
+        if let folder = settings.ssh.stagingFolder { options.stagingFolder = "\(folder)/.evenkeel" }
         for (node, entry) in hosts.sorted(by: { $0.key < $1.key }) {
             options.nodeRoutes[node] = try await nodeRoute(entry, &keys, &policies)
         }

@@ -6,8 +6,7 @@ import SSH
 /// `/etc/app.conf` is linked as `FOLDER/etc/app.conf`.
 struct PreflightUploadStagingDirectory {
     var folder: String
-    /// The files that were newly uploaded to the node for the checks. Paths are relative to the login user's home
-    /// folder.
+    /// The files that were newly uploaded to the node for the checks.
     var uploadedPaths: [String]
 }
 
@@ -34,9 +33,9 @@ extension SSHNodeShell {
                 work.takesLock = false
                 for transfer in try await transfers(of: work) where !job.checks.isEmpty && links[transfer.target] == nil
                 {
-                    links[transfer.target] = work.stagingPath(transfer.file)
+                    links[transfer.target] = stagingPath(transfer.file, work)
                     if try await stage(transfer, work).outcome != .present {
-                        sent.append(work.stagingPath(transfer.file))
+                        sent.append(stagingPath(transfer.file, work))
                     }
                 }
             }
@@ -58,14 +57,23 @@ extension SSHNodeShell {
     ///
     /// - Parameter links: maps each file's target path to where the file is now.
     private func makeLinkFolder(_ links: [String: String], on node: NodeSSHTarget) async throws -> String {
-        let make = #"mkdir -p .evenkeel; mktemp -d "$PWD/.evenkeel/preflight.XXXXXX""#
+        // The checks run the uploaded programs as root, so no other user may own a folder outside the home.
+        let make = #"""
+            staging=\#(RemoteScriptRenderer.quoted(options.stagingFolder))
+            mkdir -p "$staging"
+            case $staging in
+            /*) [ -O "$staging" ] && [ ! -L "$staging" ] || { echo "$staging is no folder of the login user"; exit 1; } ;;
+            *) staging=$PWD/$staging ;;
+            esac
+            mktemp -d "$staging/preflight.XXXXXX"
+            """#
         let printed = try await output(of: PlaybookStep(name: "make a folder", run: make, become: false), on: node)
         let folder = String(printed.split(whereSeparator: \.isNewline).last ?? "")
         let function = #"""
             view=\#(RemoteScriptRenderer.quoted(folder))
             add() {
                 mkdir -p "$view${1%/*}"
-                if [ -f "$2" ]; then ln -sf "$PWD/$2" "$view$1"; else ln -sf "$1" "$view$1"; fi
+                if [ -f "$2" ]; then ln -sf "$(readlink -f "$2")" "$view$1"; else ln -sf "$1" "$view$1"; fi
             }
             """#
         let lines = links.map { "add \(RemoteScriptRenderer.quoted($0.key)) \(RemoteScriptRenderer.quoted($0.value))" }
@@ -77,7 +85,10 @@ extension SSHNodeShell {
         let paths = [preview.folder].filter { !$0.isEmpty } + (job.keepsUploads ? [] : preview.uploadedPaths)
         // Remove the staging folders only if they are empty. `rmdir` fails for a folder that still has uploaded files,
         // and that failure is ignored.
-        let folders = "rmdir \(RemoteScriptRenderer.quoted(".evenkeel/\(job.target.node)")) .evenkeel 2>/dev/null || :"
+        let empty = ["\(options.stagingFolder)/\(job.target.node)", options.stagingFolder].map(
+            RemoteScriptRenderer.quoted
+        )
+        let folders = "rmdir \(empty.joined(separator: " ")) 2>/dev/null || :"
         let lines = paths.map { "rm -rf \(RemoteScriptRenderer.quoted($0))" } + [folders]
         try await run(lines, after: "", named: "remove the files", on: job.target)
     }
