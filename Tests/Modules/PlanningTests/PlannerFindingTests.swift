@@ -309,4 +309,33 @@ import Testing
     func `resource amounts are formatted in readable units`(amount: Int64, resource: String, text: String) {
         #expect(ResourceQuantityFormatter.text(amount, of: resource) == text)
     }
+
+    @Test(arguments: [
+        (
+            "1.33.4", "cri-o://1.33.2", "1.34.1",
+            ["the runtime CRI-O v1.33.2 is made only for the same minor of Kubernetes"]
+        ),
+        ("1.33.4", "cri-o://1.34.0", "1.34.1", []),
+        (
+            "1.33.8+k0s", "", "1.33.8+k0s.1",
+            ["the nodes do not report their build, so it is unknown whether they run v1.33.8+k0s.1"]
+        ),
+        ("1.33.8+k0s", "", "1.33.8+k0s.0", []),
+    ])
+    func `a runtime or a build that an upgrade leaves behind is named`(
+        from: String,
+        runtime: String,
+        to: String,
+        expected: [String]
+    ) throws {
+        var node = Node(name: "w-1", allocatable: .zero, kubeletVersion: Version(from))
+        node.containerRuntime = runtime
+        var cluster = Cluster(nodes: [node])
+        cluster.serverVersion = Version(to)
+        let request = PlanRequest(purpose: .upgrade(to: try #require(Version(to))))
+        let findings = Planner(cluster: cluster, policy: .init(), request: request, createdAt: Instant(milliseconds: 0))
+            .plan().findings
+        let warnings = findings.filter { $0.severity == .warning && [.addOn, .nothingToDo].contains($0.rule) }
+        #expect(warnings.map(\.message) == expected)
+    }
 }

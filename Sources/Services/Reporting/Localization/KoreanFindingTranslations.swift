@@ -592,6 +592,11 @@ enum KoreanFindingTranslations {
         "the add-on …": "애드온 $1", "the tag of its image names no release": "이미지 태그에 릴리스 번호가 없습니다",
         "this Evenkeel does not know that release": "이 Evenkeel은 그 릴리스를 알지 못합니다",
         "see which Kubernetes its makers support: …": "개발사가 지원하는 쿠버네티스 버전을 확인하세요: $1",
+        "the runtime … … is made only for the same minor of Kubernetes": "런타임 $1 $2 버전은 같은 마이너 버전의 Kubernetes만 지원합니다",
+        "upgrade the runtime with each minor, in a step of your playbook": "플레이북에 단계를 넣어 마이너 버전마다 런타임을 업그레이드하세요",
+        "the nodes do not report their build, so it is unknown whether they run …":
+            "노드가 빌드 번호를 알리지 않아 $1 버전인지 알 수 없습니다",
+        "choose a later patch release, or install this build by hand": "이후 패치 릴리스를 선택하거나 이 빌드를 직접 설치하세요",
         "check other add-ons yourself": "그 밖의 애드온은 직접 확인하세요",
         "… are not served by this API: their rules are not applied": "$1: 이 API에서 제공하지 않아서 해당 규칙을 적용하지 않습니다",
         "… are not served by this API: their rules are not applied (and … more like it)":

@@ -48,6 +48,7 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
         let changesMinor = nodes.contains { oldestMinor(on: $0).map { $0 < target.minor } ?? true }
         checkAddOns(target, isManaged: servers.isEmpty, changesMinor: changesMinor, into: &result)
         result.findings += missedChecks(target, changesMinor: changesMinor).map { Finding($0) }
+        if changesMinor { result.findings += runtimesLeftBehind(by: target) }
         checkEmulationFlags(target, on: selectedServers, into: &result)
         return result
     }
@@ -179,6 +180,24 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
                 fix: concern.fix
             )
         )
+    }
+
+    /// The runtimes that have one minor for each minor of Kubernetes, by the prefix that a Node reports.
+    private static let runtimesFollowingKubernetes = [(prefix: "cri-o://", name: "CRI-O")]
+
+    private func runtimesLeftBehind(by target: Version) -> [Finding] {
+        Self.runtimesFollowingKubernetes.compactMap { prefix, name in
+            let reported = nodes.map { cluster.nodes[$0].containerRuntime }.filter { $0.hasPrefix(prefix) }
+            guard let oldest = reported.compactMap({ Version($0.dropFirst(prefix.count)) }).min(),
+                target.hasLaterMinor(than: oldest)
+            else { return nil }
+            return Finding(
+                rule: .addOn,
+                severity: .warning,
+                message: "the runtime \(name) \(oldest) is made only for the same minor of Kubernetes",
+                fix: "upgrade the runtime with each minor, in a step of your playbook"
+            )
+        }
     }
 
     private func checkAddOns(

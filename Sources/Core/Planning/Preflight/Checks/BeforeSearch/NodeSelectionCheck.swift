@@ -57,6 +57,15 @@ struct NodeSelectionCheck: PreflightCheck {
                     fix: "correct the selector, unless that pool has no nodes now"
                 )
             )
+        } else if result.ignoredNodes.count == nodes.count, let target = targetWithUnreportedBuild {
+            result.add(
+                Finding(
+                    rule: .nothingToDo,
+                    severity: .warning,
+                    message: "the nodes do not report their build, so it is unknown whether they run \(target)",
+                    fix: "choose a later patch release, or install this build by hand"
+                )
+            )
         } else if result.ignoredNodes.count == nodes.count, context.request.machines.isEmpty {
             let isUpToDate = supportedCount > 0
             result.add(
@@ -75,5 +84,14 @@ struct NodeSelectionCheck: PreflightCheck {
     private var isSelectorUnmatched: Bool {
         let selector = context.request.selector
         return !selector.isEmpty && !cluster.nodes.contains { selector.matches($0.labels) }
+    }
+
+    /// A kubelet of `+k0s.0` and one of `+k0s.1` both report `+k0s`. No build is older than the one with the number 0.
+    private var targetWithUnreportedBuild: Version? {
+        guard let target = context.request.targetVersion, !target.suffix.isEmpty, !target.suffix.hasSuffix(".0") else {
+            return nil
+        }
+        let versions = nodes.compactMap { cluster.nodes[$0].kubeletVersion }
+        return versions.contains { $0.satisfies(target) && $0.suffix != target.suffix } ? target : nil
     }
 }
