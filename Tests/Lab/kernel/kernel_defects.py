@@ -66,6 +66,8 @@ OBSTACLES = [
         "module-missing/virtio_net": "echo blacklist virtio_net >/etc/modprobe.d/lab.conf",
         "sshd/login": "echo 'AllowUsers root' >>/etc/ssh/sshd_config",
         "network/address": "sed -i s/10.78.0.31/10.78.0.32/ /etc/systemd/network/lab.network",
+        "starts-at-boot/selinux": "mkdir -p /etc/selinux; echo SELINUX=enforcing >/etc/selinux/config;"
+        "echo 'echo Permissive' >/usr/sbin/getenforce; chmod +x /usr/sbin/getenforce",
         "starts-at-boot/firewalld": f"{unit('firewalld')}; systemctl enable firewalld",
         "no-way-back": "echo damaged >/boot/grub/grubenv",
     },

@@ -7,6 +7,7 @@ from functools import partial
 from pathlib import Path
 
 from ansible_step import ansible_step
+from asked_programs import asked_programs
 from bad_steps import (
     AFTER_UNCORDON,
     BEFORE_UNCORDON,
@@ -327,6 +328,7 @@ CASES = [
     Case("renew-certificates", Shape(3, 1, (OLD,), has_workloads=False), renew_certificates),
     Case("etcd-snapshots", Shape(3, 1, (OLD,), has_workloads=False), etcd_snapshots),
     Case("planted-defects", Shape(1, 2, (OLDEST, OLD, NEW), has_workloads=False), planted_defects),
+    Case("asked-programs", Shape(1, 2, (OLDEST, OLD), has_workloads=False), asked_programs),
     Case("kept-settings", Shape(1, 1, (OLDEST, OLD, NEW), has_workloads=False), kept_settings),
     Case("ansible-step", BARE, ansible_step),
     Case("needed-pods", BARE, partial(needed_pods, WORKERS), (RIGHTS, PROJECT / "docs/rbac-pull-secrets.yaml")),

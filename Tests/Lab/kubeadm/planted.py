@@ -12,9 +12,11 @@ from evenkeel import Evenkeel
 from findings import REFUSED, Finding, check_machines, playbook_option
 
 LISTING = """
-find /etc /usr /root /var/lib/dpkg /var/lib/apt /var/lib/evenkeel /var/backups /var/cache /var/tmp /tmp \
+find /etc /usr /root /srv /var/lib/dpkg /var/lib/apt /var/lib/evenkeel /var/backups /var/cache /var/tmp /tmp \
   -type d -printf '%p\\n' -o -printf '%p %s %m %T@\\n'
 ctr --namespace k8s.io images list --quiet
+ctr namespaces list --quiet
+ctr --namespace k8s.io leases list --quiet
 """
 
 

@@ -43,6 +43,25 @@ struct EtcdSnapshotTests {
         }
     }
 
+    @Test func `a port that serves only gRPC gives the snapshot and the alarms without etcdctl`() async throws {
+        let setUp = """
+            serve elsewhere https://127.0.0.1:2379 --enable-grpc-gateway=false --quota-backend-bytes 3000000
+            head -c 900000 /dev/urandom >/data; ctl https://127.0.0.1:2379 put data </data
+            api_server https://127.0.0.1:2379
+            mv /usr/bin/etcdctl /opt
+            """
+        try await withMachine(after: setUp) { machine in
+            #expect(try await machine.preflight().findings == [])
+            #expect(try await machine.perform().noticeLines == ["the etcd snapshot is \(Self.file)"])
+            try await machine.withEtcd(
+                "PATH=$PATH:/opt; until ctl https://127.0.0.1:2379 put data </data 2>&1 | grep space; do :; done"
+            )
+            #expect(try await machine.preflight().findings.map(\.text) == ["etcd has raised the alarm NOSPACE"])
+            try await machine.command("mv /opt/etcdctl /usr/bin")
+            #expect(try await machine.planet(in: Self.file) == "earth\n")
+        }
+    }
+
     @Test func `if an external member is down, that is a problem, and the next member gives the snapshot`()
         async throws
     {

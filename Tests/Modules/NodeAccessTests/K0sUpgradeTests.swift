@@ -26,6 +26,9 @@ struct K0sUpgradeTests {
         'config validate --config '*) ! grep -q removed "$4" || { echo 'Error: unknown field' >&2; exit 1; } ;;
         'kubectl --kubeconfig /data/pki/admin.conf get --raw /readyz '*) test ! -e /fail/api ;;
         'ctr images list') ls /data/images/* ;;
+        'ctr images list --quiet') echo mirror/k0sproject/kube-proxy:old ;;
+        'ctr content fetch-object '*) test "${6##*:}" = old || test ! -e /fail/registry ;;
+        'airgap list-images --all') printf 'quay.io/k0sproject/%s:new\n' kube-proxy calico-node ;;
         'backup --save-path '*)
             echo "backup by VERSION" >>/var/log/calls
             tar -czf "$3/k0s_backup_1.tar.gz" -C /k0s/backup . ;;
@@ -184,6 +187,15 @@ struct K0sUpgradeTests {
                 #expect(try await machine.perform().noticeLines == ["the etcd snapshot is \(file)"])
                 #expect(try await machine.planet(in: file) == "earth\n")
             }
+        }
+    }
+
+    @Test func `without a bundle, the node's registry must have the successors of its images`() async throws {
+        try await withMachine(as: .worker, after: "\(Self.worker); rm v1*/k0s-airgap-*") { machine in
+            #expect(try await machine.preflight().items.allSatisfy(\.isPresent))
+            try await machine.fail("registry")
+            let missing = try await machine.preflight().items.filter { !$0.isPresent }
+            #expect(missing.map(\.name) == ["mirror/k0sproject/kube-proxy:new"])
         }
     }
 }

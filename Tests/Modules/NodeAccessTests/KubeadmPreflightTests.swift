@@ -30,7 +30,9 @@ struct KubeadmPreflightTests {
     ) async throws {
         try await FakeKubeadmNode.run(as: role) { machine in
             for stage in machine.playbook.stages.indices {
-                machine.playbook.stages[stage].preflight.removeAll { !checks.contains($0.run ?? "") }
+                machine.playbook.stages[stage].preflight.removeAll {
+                    !checks.contains(String(($0.run ?? "").prefix { $0 != ";" }))
+                }
             }
             machine.inputs["FREE_MIB"] = "1"
             try await machine.installFake("case $1 in cat) cat /var/lib/unit ;; esac", for: "systemctl")
@@ -208,7 +210,7 @@ struct KubeadmPreflightTests {
     }
 
     @Test func `static pods and certificates that would stop kubeadm are named`() async throws {
-        try await withNode(as: .controlPlane, checks: ["check_control_plane"]) { machine in
+        try await withNode(as: .controlPlane, checks: ["try_control_plane"]) { machine in
             let folder = "cd /etc/kubernetes/manifests"
             try await machine.command(
                 """

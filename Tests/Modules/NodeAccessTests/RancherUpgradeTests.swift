@@ -315,4 +315,24 @@ struct RancherUpgradeTests {
             #expect(try await machine.perform().noticeLines == [notice])
         }
     }
+
+    @Test(arguments: [
+        ("v1.3", [String]()), ("v1.34", ["mirror/rancher/rke2-runtime:v1.36.2-rke2r1"]),
+        ("none", ["image-not-checked"]),
+    ])
+    func `without archives, a registry that has the old image must have the new one`(
+        tags: String,
+        expected: [String]
+    ) async throws {
+        let setUp = """
+            unit rke2-agent /usr/local/bin/rke2 --system-default-registry=mirror
+            release v1.36.2+rke2r1 rke2 v1.36.2+rke2r1; rm v1*/rke2-images.*
+            """
+        try await withNode("rke2", after: setUp) { machine in
+            let ctr = "case $* in *list*) echo mirror/rancher/rke2-runtime:v1.34.1 ;; *:\(tags)*) ;; *) exit 1 ;; esac"
+            try await machine.installFake(ctr, for: "ctr", in: "/var/lib/rancher/rke2/bin")
+            let result = try await machine.preflight()
+            #expect(result.findings.map(\.code) + result.items.filter { !$0.isPresent }.map(\.name) == expected)
+        }
+    }
 }

@@ -80,7 +80,8 @@ import Testing
     @Test func `with a staging folder, an upload needs no room in the home`() async throws {
         try await SSHTestNode.run(["ForceCommand cd; eval \"$SSH_ORIGINAL_COMMAND\""]) { node in
             try node.write("content", to: "file")
-            let shell = node.shell { $0.stagingFolder = node.path("large") }
+            node.options.stagingFolder = node.path("large")
+            let shell = node.shell()
             let upload = step(bringing: "file", to: node.path("dir/file"))
             let file = try #require(try await shell.stage([upload], on: node.target, variables: [:]).files.first)
             #expect(node.exists("large/node-1/\(file.sha256)") && !node.exists(".evenkeel"))
