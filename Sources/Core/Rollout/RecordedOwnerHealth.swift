@@ -7,6 +7,9 @@ package struct RecordedOwnerHealth: Hashable, Sendable, Codable {
     /// The values by `HealthCell.key`. Good values are left out, because a cluster can have thousands of volumes.
     private var values: [String: String] = [:]
 
+    /// The name of the built-in gate that compares this health at the end of a run.
+    package static let gateName = "health of the data"
+
     package init() {}
 
     package func has(_ owner: DataOwner) -> Bool { owners.contains(owner.description) }
@@ -25,6 +28,6 @@ package struct RecordedOwnerHealth: Hashable, Sendable, Codable {
     package func problem(in cells: [HealthCell]) -> String? {
         guard let cell = cells.first(where: { !$0.isAsGood(as: values[$0.key]) }) else { return nil }
         let before = values[cell.key].map { "showed \u{201C}\($0)\u{201D}" } ?? "was healthy"
-        return "\(cell.object) shows \(cell.column) \u{201C}\(cell.value)\u{201D}, and \(before) before the run"
+        return "\(cell.text), and \(before) before the run"
     }
 }

@@ -81,4 +81,20 @@ struct OwnerHealthRunTests {
     @Test func `a volume that was degraded before the run delays no node`() throws {
         #expect(try makeSimulation(ScriptedVolume("degraded")).runProcess() == .finished)
     }
+
+    @Test func `no node goes for good while a volume is degraded, even if it was so before the run`() throws {
+        var simulation = makeSimulation(ScriptedVolume("degraded"))
+        simulation.outline.returnsNodes = false
+        #expect(try simulation.runProcess()?.whyHalted?.contains("takes its copies with it") == true)
+        #expect(simulation.events.count(where: \.isCordon) == 0)
+    }
+
+    @Test func `a run ends only when the volume is healthy after the last node`() throws {
+        let volume = ScriptedVolume("healthy", "healthy", "degraded")
+        let simulation = makeSimulation(volume)
+        #expect(try simulation.runProcess()?.whyHalted?.contains("\u{201C}degraded\u{201D}, and was healthy") == true)
+        #expect(simulation.events.count(where: \.isCordon) == 2)
+        volume.values.withLock { $0 = ["healthy"] }
+        #expect(try simulation.runProcess() == .finished)
+    }
 }

@@ -27,7 +27,7 @@ package struct DataOwner: Hashable, Sendable, Comparable, CustomStringConvertibl
     ]
 
     /// By CSI driver: the objects in which a storage system shows the health of its volumes. They own no pod.
-    static let byVolumeDriver = [Volume.longhorn: DataOwner(kind: "Volume", apiVersion: "longhorn.io/v1beta2")]
+    package static let byVolumeDriver = [Volume.longhorn: DataOwner(kind: "Volume", apiVersion: "longhorn.io/v1beta2")]
 
     package var description: String { name.isEmpty ? "\(kind) of \(apiVersion)" : "\(kind) \(namespace)/\(name)" }
 
@@ -35,11 +35,13 @@ package struct DataOwner: Hashable, Sendable, Comparable, CustomStringConvertibl
         (left.namespace, left.name, left.kind) < (right.namespace, right.name, right.kind)
     }
 
-    /// A gate for the settings file that waits until `kubectl get` shows this owner as healthy.
+    /// A gate for the settings file that waits until `kubectl get` shows no bad word for this owner. Many owners have
+    /// no word for being healthy.
     package var suggestedGate: String {
-        RecoveryGateText.text(
+        let bad = (HealthCell.badValues + ["false", "notready"]).joined(separator: "|")
+        return RecoveryGateText.text(
             name: name,
-            command: "kubectl -n \(namespace) get \(kind) \(name) --no-headers | grep -iwE 'green|healthy|health_ok'"
+            command: "kubectl -n \(namespace) get \(kind) \(name) --no-headers | grep -viE ' (\(bad))( |$)'"
         )
     }
 }

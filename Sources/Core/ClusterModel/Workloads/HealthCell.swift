@@ -21,6 +21,11 @@ package struct HealthCell: Hashable, Sendable {
     private static let goodValues: Set<String> = [
         "green", "healthy", "health_ok", "ok", "ready", "running", "true", "online", "synced",
     ]
+    /// The words with which owners say that copies of their data are missing.
+    static let badValues = [
+        "red", "yellow", "degraded", "faulted", "failed", "unhealthy", "rebuilding", "recovering", "health_warn",
+        "health_err",
+    ]
     /// Longhorn attaches and detaches a volume with its pod, and does not know the robustness of a detached one.
     private static let neutralValues: [String: Set<String>] = [
         "STATE": ["attached", "detached"], "ROBUSTNESS": ["unknown"],
@@ -34,6 +39,10 @@ package struct HealthCell: Hashable, Sendable {
         let word = value.lowercased()
         return Self.goodValues.contains(word) || Self.neutralValues[column]?.contains(word) == true
     }
+
+    package var isBad: Bool { Self.badValues.contains(value.lowercased()) }
+
+    package var text: String { "\(object) shows \(column) \u{201C}\(value)\u{201D}" }
 
     /// True if the value is good, the same as before, or a count that is at least as high as before.
     ///

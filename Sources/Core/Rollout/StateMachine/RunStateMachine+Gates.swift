@@ -35,7 +35,8 @@ extension RunStateMachine {
     }
 
     func awaitGatesAtEnd() -> Decision? {
-        awaitGates(spec.gates.end.map { TriggeredHealthGate(gate: $0, point: .end) })
+        let builtIn = recorded.ownerHealthBefore.owners.isEmpty ? [] : [RecordedOwnerHealth.gateName]
+        return awaitGates((spec.gates.end + builtIn).map { TriggeredHealthGate(gate: $0, point: .end) })
     }
 
     private func awaitGates(_ gates: [TriggeredHealthGate], since: Instant? = nil) -> Decision? {

@@ -9,28 +9,45 @@ extension RunExecutor {
 
     func awaitGate(_ name: String, _ position: HealthGateTrigger) async throws -> [RunEvent] {
         guard let gate = setup.gates.first(where: { $0.name == name }), let gates else {
-            return [.gateFailed(gate: name, point: position, reason: "nobody knows this gate any more")]
+            guard name == RecordedOwnerHealth.gateName else {
+                return [.gateFailed(gate: name, point: position, reason: "nobody knows this gate any more")]
+            }
+            return try await pollGate(name, position, timeout: stateMachine.spec.timeouts.recover, stableFor: .zero) {
+                try await ownerHealthProblemAtEnd()
+            }
         }
-        let (start, deadline) = (time.now, time.now + gate.timeout)
-        var openSince: Instant?
-        while true {
-            let obstacle = try await gates.failureReason(
+        return try await pollGate(name, position, timeout: gate.timeout, stableFor: gate.stableFor) {
+            try await gates.failureReason(
                 of: gate,
                 variables: variables(at: position),
                 in: stateMachine.cluster?.snapshot
             )
+        }
+    }
+
+    private func pollGate(
+        _ name: String,
+        _ position: HealthGateTrigger,
+        timeout: Duration,
+        stableFor: Duration,
+        failureReason: () async throws -> String?
+    ) async throws -> [RunEvent] {
+        let (start, deadline) = (time.now, time.now + timeout)
+        var openSince: Instant?
+        while true {
+            let obstacle = try await failureReason()
             let now = time.now
             openSince = obstacle == nil ? openSince ?? now : nil
-            if let openSince, now.since(openSince) >= gate.stableFor {
+            if let openSince, now.since(openSince) >= stableFor {
                 return [.gatePassed(gate: name, point: position)]
             }
             if now >= deadline {
-                let reason = obstacle ?? "was not open for \(DurationFormatter.text(gate.stableFor)) without a break"
+                let reason = obstacle ?? "was not open for \(DurationFormatter.text(stableFor)) without a break"
                 return [
                     .gateFailed(
                         gate: name,
                         point: position,
-                        reason: "\(reason), after \(DurationFormatter.text(gate.timeout))"
+                        reason: "\(reason), after \(DurationFormatter.text(timeout))"
                     )
                 ]
             }

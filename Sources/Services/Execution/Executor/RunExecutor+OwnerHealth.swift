@@ -19,7 +19,10 @@ extension RunExecutor {
         var problems: [String: String] = [:]
         for (owner, ownerNodes) in nodesByOwner.sorted(by: { $0.key < $1.key }) {
             let waiting = ownerNodes.intersection(nodes)
-            guard !waiting.isEmpty, let problem = try await healthProblem(of: owner, &reader) else { continue }
+            // The copies on a dead node are lost already, and its removal is the repair.
+            let losesCopies = !stateMachine.spec.returnsNodes && waiting.contains { cluster.node($0)?.ready == true }
+            guard !waiting.isEmpty, let problem = try await healthProblem(of: owner, &reader, losesCopies: losesCopies)
+            else { continue }
             for node in waiting where problems[node] == nil { problems[node] = problem }
         }
         return problems
@@ -41,19 +44,38 @@ extension RunExecutor {
         return isComplete ? try await healthProblem(of: owner, &reader) : nil
     }
 
+    /// Returns which owner is not as healthy as before the run. An owner whose pods are all gone does not count.
+    func ownerHealthProblemAtEnd() async throws -> String? {
+        guard let api = control.ownerHealth else { return nil }
+        guard let cluster = stateMachine.cluster else { return "the cluster cannot be read now" }
+        var reader = OwnerHealthReader(api)
+        for owner in cluster.snapshot.nodesByDataOwner.keys.sorted() {
+            if let problem = try await healthProblem(of: owner, &reader) { return problem }
+        }
+        return nil
+    }
+
     private func owns(_ owner: DataOwner, _ workload: WorkloadID, in cluster: Cluster) -> Bool {
         let above = cluster.workloads[workload]?.owner
         return workload.namespace == owner.namespace
             && (above?.kind ?? workload.kind, above?.name ?? workload.name) == (owner.kind, owner.name)
     }
 
-    private func healthProblem(of owner: DataOwner, _ reader: inout OwnerHealthReader) async throws -> String? {
+    private func healthProblem(
+        of owner: DataOwner,
+        _ reader: inout OwnerHealthReader,
+        losesCopies: Bool = false
+    ) async throws -> String? {
         guard stateMachine.recorded.ownerHealthBefore.has(owner) else { return nil }
         let cells: [HealthCell]
         do { cells = try await reader.cells(of: owner) } catch let error as ClusterAPIError {
             return "the health of \(owner) cannot be read now: \(error)"
         }
         if cells.isEmpty, !owner.name.isEmpty { return "the health of \(owner) cannot be read any more" }
+        if losesCopies, let bad = cells.first(where: \.isBad) {
+            return
+                "\(bad.text), and a node that goes for good takes its copies with it (`evenkeel drain` does not wait for this)"
+        }
         return stateMachine.recorded.ownerHealthBefore.problem(in: cells)
     }
 
@@ -69,6 +91,8 @@ extension RunExecutor {
             do {
                 let cells = try await reader.cells(of: owner)
                 if cells.isEmpty { unreadable.append(owner) } else { found.add(cells, of: owner) }
+                let bad = cells.filter(\.isBad).map(\.text)
+                if !bad.isEmpty { report(.notice("not healthy before the run: \(Self.list(bad, limit: 3))")) }
             } catch let error as ClusterAPIError {
                 DebugLog.dropped(error)
                 unreadable.append(owner)

@@ -597,6 +597,10 @@ enum KoreanFindingTranslations {
         "the nodes do not report their build, so it is unknown whether they run …":
             "노드가 빌드 번호를 알리지 않아 $1 버전인지 알 수 없습니다",
         "choose a later patch release, or install this build by hand": "이후 패치 릴리스를 선택하거나 이 빌드를 직접 설치하세요",
+        "… goes for good, and takes the copies of data with it that … keeps there":
+            "$1 노드가 완전히 빠지면 그곳에 있는 $2의 데이터 복제본도 사라집니다",
+        "move these copies away first, or let them be rebuilt before the next node goes":
+            "복제본을 먼저 옮기거나, 다음 노드를 빼기 전에 재구성이 끝나기를 기다리세요",
         "check other add-ons yourself": "그 밖의 애드온은 직접 확인하세요",
         "… are not served by this API: their rules are not applied": "$1: 이 API에서 제공하지 않아서 해당 규칙을 적용하지 않습니다",
         "… are not served by this API: their rules are not applied (and … more like it)":

@@ -11,8 +11,19 @@ struct ServingDaemonSetCheck: PreflightCheck {
         let services = cluster.sharedServices
         for daemons in services.dataKeepers {
             let (all, drained) = nodeNames(of: daemons.workloads)
-            // After the only node of a plan, no other node leaves too early.
-            if drained.count > 1 { result.add(copiesWarning(daemons, nodeCount: all.count)) }
+            if !context.request.letsPodsWait, let node = drained.first {
+                result.add(lostCopiesWarning(of: "\(daemons.name)", on: node))
+            } else if drained.count > 1 {
+                // After the only node of a maintenance, no other node leaves too early.
+                result.add(copiesWarning(daemons, nodeCount: all.count))
+            }
+        }
+        if !context.request.letsPodsWait, result.findings.isEmpty {
+            for node in nodes.map(nodeName) {
+                for driver in DataOwner.byVolumeDriver.keys.sorted() where cluster.volumeLimits[node]?[driver] != nil {
+                    result.add(lostCopiesWarning(of: driver, on: node))
+                }
+            }
         }
         for entryPoint in services.entryPoints where !services.hasLoadBalancer {
             let (all, drained) = nodeNames(of: [entryPoint.workload])
@@ -36,6 +47,16 @@ struct ServingDaemonSetCheck: PreflightCheck {
             message: "\(daemons.name) keeps copies of data on \(nodeCount, "node"), so these leave one at a time; "
                 + "the plan cannot see when the copies are in sync again",
             fix: "add a gate to the settings that succeeds when they are: \(gate)"
+        )
+    }
+
+    private func lostCopiesWarning(of system: String, on node: String) -> Finding {
+        Finding(
+            rule: .dataCopies,
+            severity: .warning,
+            node: node,
+            message: "\(node) goes for good, and takes the copies of data with it that \(system) keeps there",
+            fix: "move these copies away first, or let them be rebuilt before the next node goes"
         )
     }
 
