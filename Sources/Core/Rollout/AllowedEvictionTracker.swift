@@ -3,8 +3,9 @@ import Planning
 
 /// Counts how many pods may be evicted right now.
 ///
-/// The API server enforces PDBs. Two other rules are enforced only here:
+/// The API server enforces PDBs. Three other rules are enforced only here:
 /// - Workloads without a PDB have Evenkeel's own disruption limit.
+/// - The StatefulSets of one owner lose one pod at a time, even if each has a PDB of its own.
 /// - If the user bypasses a PDB, its pods are deleted one at a time.
 struct AllowedEvictionTracker {
     enum EvictionDecision: Hashable {
@@ -38,6 +39,8 @@ struct AllowedEvictionTracker {
     /// The PDBs that a pod deletion has already bypassed in this batch. Even with the user's permission, only one pod
     /// at a time may bypass a PDB.
     private var bypassedBudgets: Set<BudgetID> = []
+    /// The entries of `Cluster.dataSystems` of which a pod is leaving.
+    private var busyDataSystems: Set<[WorkloadID]> = []
 
     private enum PDBOrDefaultBudgetID: Hashable {
         case budget(BudgetID)
@@ -69,6 +72,7 @@ struct AllowedEvictionTracker {
         self.pinnedPodCounts = pinnedPodCounts
         for (uid, id) in leaving {
             guard let pod = cluster.pod(id), pod.uid == uid, !pod.terminating, !pod.isFinished else { continue }
+            if let members = dataSystem(of: pod) { busyDataSystems.insert(members) }
             let accounts =
                 cluster.budgets(of: pod).map { PDBOrDefaultBudgetID.budget($0.id) }
                 + (pod.workload.map { [limitKey(of: $0)] } ?? [])
@@ -82,6 +86,24 @@ struct AllowedEvictionTracker {
     /// Decides whether the pod may be evicted now. If so, uses up one allowed disruption of the pod's PDBs, or of its
     /// workload's default limit.
     mutating func reserveEviction(of pod: Pod) -> EvictionDecision {
+        guard let members = dataSystem(of: pod) else { return reserveFromBudgets(for: pod) }
+        // Pods that wait for this very node come back only after its drain.
+        let waiting = pod.node.flatMap { pinnedPodCounts[$0] } ?? [:]
+        let isWhole = members.allSatisfy { member in
+            let wanted = min(healthyBefore[member, default: 0], cluster.expectedPods(of: member))
+            return cluster.healthyPods[member, default: 0] + waiting[member, default: 0] >= wanted
+        }
+        guard isWhole, !busyDataSystems.contains(members) else { return .mustStay }
+        let decision = reserveFromBudgets(for: pod)
+        if decision == .mayBeEvicted { busyDataSystems.insert(members) }
+        return decision
+    }
+
+    private func dataSystem(of pod: Pod) -> [WorkloadID]? {
+        defaultBudget != nil && pod.isHealthy ? pod.workload.flatMap { cluster.snapshot.dataSystems[$0] } : nil
+    }
+
+    private mutating func reserveFromBudgets(for pod: Pod) -> EvictionDecision {
         guard pod.phase == .running else { return .mayBeEvicted }
         let budgets = cluster.budgets(of: pod)
         if budgets.isEmpty { return reserveFromDefaultBudget(for: pod) }

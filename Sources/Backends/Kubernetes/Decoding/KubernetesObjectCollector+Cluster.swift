@@ -52,6 +52,7 @@ extension KubernetesObjectCollector {
         cluster.exposedDaemonSets = ServiceIndex(all.serviceSelectors.filter { open.contains($0.key) }).daemonSets(
             in: cluster
         )
+        cluster.dataSystems = OperatorManagedWorkloadGroups.dataSystems(in: cluster)
         LeaderWorkerSets.groupWorkloads(in: &cluster)
         SharedServiceFinder.addSharedServices(to: &cluster, all.addresses, all.storage)
         return cluster

@@ -84,6 +84,9 @@ package struct Cluster: Hashable, Sendable {
     package var dependentsByAddress: [String: Set<String>] = [:]
     /// The data owners whose health a run can read. Empty for a snapshot.
     package var ownersWithReadableHealth: Set<DataOwner> = []
+    /// Maps a StatefulSet to all StatefulSets with data of its owner, sorted, if no single PDB limits them together.
+    /// One of their pods leaves at a time.
+    package var dataSystems: [WorkloadID: [WorkloadID]] = [:]
     /// True if the settings have a gate before each wave. Evenkeel assumes that it waits until data is in sync.
     package var hasGateBeforeWaves = false
     /// Whether KubeVirt creates PDBs for its VMs. Only a partial copy of the cluster stores this, because it cannot

@@ -10,8 +10,14 @@ extension Cluster {
     /// The display name of Evenkeel's disruption limit for a workload without a PDB, such as `StatefulSet shop/keeper-0
     /// and 2 others`.
     package func defaultBudgetName(of workload: WorkloadID) -> String {
-        guard let members = serviceGroups[workload], let first = members.first else { return "\(workload)" }
-        return "\(first) and \((members.count - 1).counted("other"))"
+        serviceGroups[workload].map(Self.name(ofGroup:)) ?? "\(workload)"
+    }
+
+    /// Each of the `dataSystems` once.
+    package var sortedDataSystems: [[WorkloadID]] { Set(dataSystems.values).sorted { $0[0] < $1[0] } }
+
+    package static func name(ofGroup members: [WorkloadID]) -> String {
+        "\(members[0]) and \((members.count - 1).counted("other"))"
     }
 }
 

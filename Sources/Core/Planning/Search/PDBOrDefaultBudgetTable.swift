@@ -14,8 +14,7 @@ struct PDBOrDefaultBudgetTable {
     /// For each pod: the index of the disruption limit (such as a PDB) that its eviction counts against. -1 if there is
     /// none.
     private var firstLimit: [Int32]
-    /// The second and further PDBs of a pod, by pod. A pod is listed only if the user allows evicting it despite
-    /// overlapping PDBs.
+    /// By pod: the limit of its data system, and its further PDBs if the user allows evicting it despite them.
     private var furtherLimitsOfPod: [Int: [Int]] = [:]
     /// For each pod that several PDBs select: these PDBs. The API server refuses to evict such a pod.
     private(set) var overlappingBudgets: [Int: [Int]] = [:]
@@ -75,6 +74,29 @@ struct PDBOrDefaultBudgetTable {
             }
         }
         if let node = cluster.onlyNode { markBudgets(brokenBy: node, in: cluster, waivers) }
+        if defaultBudget != nil {
+            for members in cluster.sortedDataSystems { addLimit(forDataSystem: members, in: cluster) }
+        }
+    }
+
+    /// The limit only spreads the evictions over time. The PDBs decide whether a pod may leave at all.
+    private mutating func addLimit(forDataSystem members: [WorkloadID], in cluster: Cluster) {
+        let pods = cluster.runningPodIndices(of: Set(members)).filter { cluster.pods[$0].ready && firstLimit[$0] >= 0 }
+        if pods.isEmpty { return }
+        var limit = PDBOrDefaultBudget(
+            name: Cluster.name(ofGroup: members),
+            rule: .maxUnavailable(.count(1)),
+            allowed: 1,
+            expected: pods.count,
+            healthy: pods.count,
+            desired: pods.count - 1,
+            unready: 0,
+            allowsEvictingUnready: true
+        )
+        (limit.isShared, limit.toleratesNodeOutage, limit.allowedOnNode) = (true, true, 1)
+        for pod in pods { furtherLimitsOfPod[pod, default: []].append(limits.count) }
+        limits.append(limit)
+        allowed.append(1)
     }
 
     /// Marks the PDBs that a drain would violate in a one-node cluster. If the user accepts that, all pods of the PDB

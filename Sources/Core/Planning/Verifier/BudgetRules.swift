@@ -47,6 +47,7 @@ extension PlanVerifier.WaveReplay {
 
     private func countedPods(_ pods: [Int]) -> [Int: Int] {
         pods.reduce(into: [:]) { counts, pod in
+            if let limit = verifier.disruptionsAllowed.dataSystemLimits[pod] { counts[limit, default: 0] += 1 }
             switch verifier.disruptionsAllowed.applicableLimits(for: pod) {
             case .free: break
             case .counted(let limit): counts[limit, default: 0] += 1

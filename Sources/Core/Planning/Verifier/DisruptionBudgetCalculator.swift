@@ -39,6 +39,8 @@ extension PlanVerifier {
         private(set) var limits: [BudgetStatus]
         /// For each pod: the disruption limits, such as PDBs, that its eviction counts against.
         private var limitsOfPod: [BudgetCoverageOfPod] = []
+        /// By pod: the limit that it shares with the other StatefulSets of its owner, in addition to its own.
+        private(set) var dataSystemLimits: [Int: Int] = [:]
 
         /// Computes how many evictions each PDB or other limit allows. With `letsJobsEnd`, drains wait for Job pods to
         /// finish, so no limit applies to them.
@@ -88,6 +90,21 @@ extension PlanVerifier {
                 for index in row where cluster.pods[index].phase != .pending {
                     limitsOfPod[index] = costs[cluster.pods[index].ready ? 1 : 0]
                 }
+            }
+            for members in defaultBudget == nil ? [] : cluster.sortedDataSystems {
+                for pod in cluster.runningPodIndices(of: Set(members)) where cluster.pods[pod].ready {
+                    if case .counted = limitsOfPod[pod] { dataSystemLimits[pod] = limits.count }
+                }
+                let name = Cluster.name(ofGroup: members)
+                limits.append(
+                    BudgetStatus(
+                        name: name,
+                        waiverSubject: name,
+                        allowed: 1,
+                        isDefault: true,
+                        allowsEvictingUnready: true
+                    )
+                )
             }
         }
 

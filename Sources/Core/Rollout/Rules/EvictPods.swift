@@ -132,6 +132,11 @@ struct EvictPods: NodeRule {
     }
 
     private func budgetText(of pod: Pod, _ cluster: WatchedClusterCache) -> String? {
+        if let members = pod.workload.flatMap({ cluster.snapshot.dataSystems[$0] }),
+            cluster.budgets(of: pod).allSatisfy({ cluster.count(under: $0).allowed(by: $0) > 0 })
+        {
+            return "\(pod.id): too few pods of \(Cluster.name(ofGroup: members)) are healthy"
+        }
         if let budget = cluster.budgets(of: pod).first { return "\(pod.id): PDB \(budget.id) allows no eviction now" }
         return pod.workload.map { "\(pod.id): too few pods of \($0) are healthy" }
     }

@@ -24,6 +24,21 @@ enum OperatorManagedWorkloadGroups {
         for group in groups.values where group.count > 1 { addGroup(group, to: &cluster) }
     }
 
+    /// Finds the owners whose StatefulSets have separate PDBs. An operator that changes its PDBs during a drain limits
+    /// its pods itself.
+    static func dataSystems(in cluster: Cluster) -> [WorkloadID: [WorkloadID]] {
+        var systems: [WorkloadID: [WorkloadID]] = [:]
+        for indices in cluster.podsByDataOwner.values {
+            let pods = indices.map { cluster.pods[$0] }.filter { $0.workload?.kind == "StatefulSet" }
+            let members = Set(pods.compactMap(\.workload)).sorted()
+            guard members.count > 1 else { continue }
+            let budgets = Set(pods.map { cluster.budgets(of: $0) })
+            guard budgets.count > 1, budgets.joined().allSatisfy({ $0.managingOperator == nil }) else { continue }
+            for member in members { systems[member] = members }
+        }
+        return systems
+    }
+
     /// Records that these workloads form one application. Merges groups that overlap, for example because of a shared
     /// Service.
     private static func addGroup(_ group: Set<WorkloadID>, to cluster: inout Cluster) {

@@ -89,7 +89,7 @@ struct WorkloadOutageCheck: PreflightCheck {
 
     private func coveringLimit(of pod: Int) -> Int? {
         var found: Int?
-        context.ledger.forEachLimit(of: pod) { found = $0 }
+        context.ledger.forEachLimit(of: pod) { found = found ?? $0 }
         return found
     }
 
