@@ -143,6 +143,8 @@ extension Finding {
         /// Clients reach a volume or a Service only at the IP address of one node, so a drain of that node affects
         /// them.
         case neededAddress = "needed-address"
+        /// A Service selects only one pod of a workload that has several.
+        case serviceOfOnePod = "service-of-one-pod"
         /// The playbook does not support this kind of plan, this Kubernetes distribution, or this operating system.
         case playbookRequirement = "playbook-requirement"
         /// A check over SSH has found that the playbook would fail on a node, or that something on the node would be
@@ -391,6 +393,7 @@ package struct FindingHeadline: Hashable, Sendable {
             "has an address that volumes or Services need",
             "have addresses that volumes or Services need"
         ),
+        .serviceOfOnePod: .init("pod", "is the only one behind a Service", "are each the only one behind a Service"),
         .alreadyAtVersion: .init("node", "has this version already", "have this version already"),
         .versionNote: .init("node", "needs a change before the upgrade", "need a change before the upgrade"),
         .missingNode: .init("name", "is not a node of the cluster", "are not nodes of the cluster"),

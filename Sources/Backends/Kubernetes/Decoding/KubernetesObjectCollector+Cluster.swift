@@ -53,6 +53,7 @@ extension KubernetesObjectCollector {
             in: cluster
         )
         cluster.dataSystems = OperatorManagedWorkloadGroups.dataSystems(in: cluster)
+        cluster.servicesOfOnePod = ServiceIndex(all.serviceSelectors).servicesOfOnePod(in: cluster)
         LeaderWorkerSets.groupWorkloads(in: &cluster)
         SharedServiceFinder.addSharedServices(to: &cluster, all.addresses, all.storage)
         return cluster

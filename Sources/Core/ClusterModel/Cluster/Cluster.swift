@@ -87,6 +87,8 @@ package struct Cluster: Hashable, Sendable {
     /// Maps a StatefulSet to all StatefulSets with data of its owner, sorted, if no single PDB limits them together.
     /// One of their pods leaves at a time.
     package var dataSystems: [WorkloadID: [WorkloadID]] = [:]
+    /// For a pod with a role of its own among the replicas of its workload: the Service that selects only this pod.
+    package var servicesOfOnePod: [PodID: PodID] = [:]
     /// True if the settings have a gate before each wave. Evenkeel assumes that it waits until data is in sync.
     package var hasGateBeforeWaves = false
     /// Whether KubeVirt creates PDBs for its VMs. Only a partial copy of the cluster stores this, because it cannot

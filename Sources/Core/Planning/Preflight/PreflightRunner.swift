@@ -81,6 +81,7 @@ struct PreflightRunner {
         run(VirtualMachineRestartCheck(context: context, nodes: drained))
         run(SingleNodeIngressCheck(context: context, nodes: drained))
         run(NodeIPDependencyCheck(context: context, nodes: drained))
+        run(ServiceOfOnePodCheck(context: context, nodes: drained))
         run(SealedVaultCheck(context: context, nodes: drained))
         run(WebhookOutageCheck(context: context, nodes: drained, draft: search.draft))
         run(PodsLeftPendingCheck(context: context, search: search, earlierFindings: report.findings))

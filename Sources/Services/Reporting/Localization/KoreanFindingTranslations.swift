@@ -601,6 +601,10 @@ enum KoreanFindingTranslations {
             "$1 노드가 완전히 빠지면 그곳에 있는 $2의 데이터 복제본도 사라집니다",
         "move these copies away first, or let them be rebuilt before the next node goes":
             "복제본을 먼저 옮기거나, 다음 노드를 빼기 전에 재구성이 끝나기를 기다리세요",
+        "is the only one behind a Service": "Service 뒤의 유일한 파드입니다",
+        "are each the only one behind a Service": "Service 뒤의 유일한 파드입니다",
+        "the Service … selects only …, and is down until that pod is back or another has its role":
+            "$1 Service는 $2 파드만 선택하므로, 그 파드가 돌아오거나 다른 파드가 역할을 맡을 때까지 중단됩니다",
         "check other add-ons yourself": "그 밖의 애드온은 직접 확인하세요",
         "… are not served by this API: their rules are not applied": "$1: 이 API에서 제공하지 않아서 해당 규칙을 적용하지 않습니다",
         "… are not served by this API: their rules are not applied (and … more like it)":

@@ -40,4 +40,27 @@ extension ServiceIndex {
         }
         return found
     }
+
+    /// Maps a pod to the Service that selects only this pod. If every pod of a workload has such a Service, clients
+    /// know all members and can use another one, so these are left out.
+    func servicesOfOnePod(in cluster: Cluster) -> [PodID: PodID] {
+        if selectors.isEmpty { return [:] }
+        var selected: [PodID: (pod: Int, count: Int)] = [:]
+        var sizes: [WorkloadID?: Int] = [:]
+        for row in cluster.templateRanges {
+            let live = row.filter { !cluster.pods[$0].isFinished && !cluster.pods[$0].terminating }
+            guard let first = live.first else { continue }
+            sizes[cluster.pods[first].workload, default: 0] += live.count
+            for service in selecting(cluster.pods[first]) { selected[service, default: (first, 0)].count += live.count }
+        }
+        var byWorkload: [WorkloadID: [PodID: PodID]] = [:]
+        for (service, pods) in selected where pods.count == 1 {
+            let pod = cluster.pods[pods.pod]
+            guard let workload = pod.workload, pod.drainBehavior == .moves else { continue }
+            byWorkload[workload, default: [:]].merge([pod.id: service], uniquingKeysWith: min)
+        }
+        return byWorkload.filter { $0.value.count < sizes[$0.key, default: 0] }.values.reduce(into: [:]) {
+            $0.merge($1) { $1 }
+        }
+    }
 }

@@ -26,7 +26,7 @@ struct UnknownControllerCheck: PreflightCheck {
                         pods: pods.count,
                         message:
                             "\(subject) to a \(kind), and Evenkeel does not know whether that recreates evicted pods",
-                        fix: context.indexed.pod(first).isBatch
+                        fix: endsByItself(context.indexed.pod(first))
                             ? batchFix + groupWarning(for: first, batchGroups)
                             : "make sure that the controller of \(kind) replaces evicted pods"
                     )
@@ -34,6 +34,11 @@ struct UnknownControllerCheck: PreflightCheck {
             }
         }
         return result
+    }
+
+    /// The workers of a service can have the restart policy of a batch pod, and never end.
+    private func endsByItself(_ pod: Pod) -> Bool {
+        pod.isBatch && !cluster.servicesOfOnePod.keys.contains { cluster.pod($0)?.workload == pod.workload }
     }
 
     private func podsByControllerKind(on node: Int) -> [String: [Int]] {

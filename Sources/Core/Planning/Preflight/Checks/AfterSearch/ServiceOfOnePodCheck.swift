@@ -1,0 +1,31 @@
+import ClusterModel
+
+/// Reports Services that are down while their only pod moves. ``SingleReplicaCheck`` reports workloads of one pod.
+struct ServiceOfOnePodCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let planned = Set(nodes.map(nodeName))
+        for (id, service) in cluster.servicesOfOnePod.sorted(by: { $0.key < $1.key }) {
+            // An operator that manages the pod's PDB gives the role to another pod before it allows the eviction.
+            guard let pod = cluster.pod(id), pod.isHealthy, let node = pod.node, planned.contains(node),
+                cluster.budgets(of: pod).allSatisfy({ $0.managingOperator == nil })
+            else { continue }
+            result.add(
+                Finding(
+                    rule: .serviceOfOnePod,
+                    severity: .warning,
+                    node: node,
+                    pod: id,
+                    workload: pod.workload,
+                    message:
+                        "the Service \(service) selects only \(id), and is down until that pod is back or another has its role",
+                    fix: "accept the outage, and choose a quiet time for it"
+                )
+            )
+        }
+        return result
+    }
+}
