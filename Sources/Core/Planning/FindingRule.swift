@@ -145,6 +145,8 @@ extension Finding {
         case neededAddress = "needed-address"
         /// A Service selects only one pod of a workload that has several.
         case serviceOfOnePod = "service-of-one-pod"
+        /// A node holds a short Lease, and loses its role when it leaves or when the API is away.
+        case leaseHolder = "lease-holder"
         /// The playbook does not support this kind of plan, this Kubernetes distribution, or this operating system.
         case playbookRequirement = "playbook-requirement"
         /// A check over SSH has found that the playbook would fail on a node, or that something on the node would be
@@ -394,6 +396,7 @@ package struct FindingHeadline: Hashable, Sendable {
             "have addresses that volumes or Services need"
         ),
         .serviceOfOnePod: .init("pod", "is the only one behind a Service", "are each the only one behind a Service"),
+        .leaseHolder: .init("node", "holds a Lease for a role", "hold Leases for roles"),
         .alreadyAtVersion: .init("node", "has this version already", "have this version already"),
         .versionNote: .init("node", "needs a change before the upgrade", "need a change before the upgrade"),
         .missingNode: .init("name", "is not a node of the cluster", "are not nodes of the cluster"),

@@ -209,7 +209,7 @@ extension WatchEventMapper.WatchedObjectCache {
     /// Returns a change only if the leaders now run on different nodes. Most events of a leader election Lease are just
     /// renewals.
     private mutating func changes(by lease: LeaderLease, gone: Bool) -> [ClusterChange] {
-        guard lease.isElection else { return [] }
+        guard lease.isElection || leaders[lease.id.name] != nil else { return [] }
         var after = leaders
         after[lease.id.name] = gone ? nil : lease.node
         return changes(of: after)

@@ -54,6 +54,9 @@ extension KubernetesObjectCollector {
         )
         cluster.dataSystems = OperatorManagedWorkloadGroups.dataSystems(in: cluster)
         cluster.servicesOfOnePod = ServiceIndex(all.serviceSelectors).servicesOfOnePod(in: cluster)
+        cluster.roleHolders = all.leaderNodes.filter {
+            !LeaderLease.components.contains($0.key) && names.contains($0.value)
+        }
         LeaderWorkerSets.groupWorkloads(in: &cluster)
         SharedServiceFinder.addSharedServices(to: &cluster, all.addresses, all.storage)
         return cluster

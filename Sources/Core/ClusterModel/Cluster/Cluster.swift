@@ -20,7 +20,7 @@ package struct Cluster: Hashable, Sendable {
     package private(set) var devices: DRADeviceInventory
     /// The labels of the namespaces by name.
     package private(set) var namespaces: [String: Labels]
-    /// The nodes that run the leading controller manager or scheduler, if known.
+    /// The nodes that run the leading controller manager or scheduler, and the `roleHolders`, if known.
     package var leaders: Set<String>
     /// The kinds of objects that the snapshot does not contain at all.
     package var missingKinds: Set<ObjectKind>
@@ -89,6 +89,8 @@ package struct Cluster: Hashable, Sendable {
     package var dataSystems: [WorkloadID: [WorkloadID]] = [:]
     /// For a pod with a role of its own among the replicas of its workload: the Service that selects only this pod.
     package var servicesOfOnePod: [PodID: PodID] = [:]
+    /// By Lease in `kube-system`: the node that holds it for a role, such as announcing a floating address.
+    package var roleHolders: [String: String] = [:]
     /// True if the settings have a gate before each wave. Evenkeel assumes that it waits until data is in sync.
     package var hasGateBeforeWaves = false
     /// Whether KubeVirt creates PDBs for its VMs. Only a partial copy of the cluster stores this, because it cannot

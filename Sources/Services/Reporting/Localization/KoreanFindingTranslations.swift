@@ -605,6 +605,13 @@ enum KoreanFindingTranslations {
         "are each the only one behind a Service": "Service 뒤의 유일한 파드입니다",
         "the Service … selects only …, and is down until that pod is back or another has its role":
             "$1 Service는 $2 파드만 선택하므로, 그 파드가 돌아오거나 다른 파드가 역할을 맡을 때까지 중단됩니다",
+        "holds a Lease for a role": "역할을 위한 Lease를 갖고 있습니다",
+        "hold Leases for roles": "역할을 위한 Lease를 갖고 있습니다",
+        "… loses the Lease … while the API on … is away: if it announces an address, requests from outside stop":
+            "$3 노드의 API가 멈춘 동안 $1 노드는 $2 Lease를 잃습니다. 이 노드가 주소를 알리고 있다면 외부 요청이 끊깁니다",
+        "… holds the Lease …: its role, such as a floating address, must move when it leaves":
+            "$1 노드가 $2 Lease를 갖고 있습니다. 이 노드가 빠지면 유동 주소 같은 역할이 옮겨져야 합니다",
+        "test beforehand that another node takes this role over": "다른 노드가 이 역할을 넘겨받는지 미리 시험하세요",
         "check other add-ons yourself": "그 밖의 애드온은 직접 확인하세요",
         "… are not served by this API: their rules are not applied": "$1: 이 API에서 제공하지 않아서 해당 규칙을 적용하지 않습니다",
         "… are not served by this API: their rules are not applied (and … more like it)":

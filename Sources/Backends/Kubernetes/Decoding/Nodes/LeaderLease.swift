@@ -3,7 +3,7 @@ import ClusterModel
 /// A Lease in `kube-system`, for example for the scheduler's leader election.
 struct LeaderLease: Hashable {
     var id: PodID
-    /// The node of the Lease holder. Taken from the `holderIdentity`, which has the form `NODE_UUID`.
+    /// The node of the Lease holder. Taken from the `holderIdentity`, which has the form `NODE_UUID`, or `NODE` for a role.
     var node: String?
     /// The `holderIdentity`. Empty if the Lease is not held.
     var holder: String
@@ -15,21 +15,26 @@ struct LeaderLease: Hashable {
     /// True for the Lease that Evenkeel's runs use as the cluster lock.
     var isEvenkeelLock: Bool { id == PodID(namespace: "kube-system", name: "evenkeel") }
 
-    var isElection: Bool { id.namespace == "kube-system" && Self.components.contains(id.name) }
+    var isElection: Bool { id.namespace == "kube-system" && (Self.components.contains(id.name) || node == holder) }
+
+    /// A program loses a Lease of this length even in a short outage of the API.
+    private static let maxRoleSeconds = 15
 
     init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
-        var name = ""
+        var spec: [String: String] = [:]
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
-            case "spec": try cursor.object(at: "holderIdentity") { name = try $0.text() }
+            case "spec": spec = try cursor.map()
             default: try cursor.skip()
             }
         }
         id = head.id
-        holder = name
+        holder = spec["holderIdentity"] ?? ""
         node = holder.lastIndex(of: "_").map { String(holder[..<$0]) }
+        let isShort = spec["leaseDurationSeconds"].flatMap { Int($0) }.map { $0 <= Self.maxRoleSeconds } ?? false
+        if node == nil, isShort, !holder.isEmpty, !isEvenkeelLock { node = holder }
         if head.labels["apiserver.kubernetes.io/identity"] == "kube-apiserver" {
             apiHost = head.labels["kubernetes.io/hostname"]
         }

@@ -110,7 +110,10 @@ extension FieldAllowlist {
             "metadata": plainHead, "data": .object(["spec": .object(["template": template])]),
         ],
         "Namespace": ["metadata": labelledHead],
-        "Lease": ["metadata": labelledHead, "spec": .object(["holderIdentity": .leaseHolder])],
+        "Lease": [
+            "metadata": labelledHead,
+            "spec": .object(["holderIdentity": .leaseHolder, "leaseDurationSeconds": .verbatim]),
+        ],
         "Endpoints": [
             "metadata": labelledHead,
             "subsets": .list(.object(["addresses": .list(.object(["ip": .name]))])),

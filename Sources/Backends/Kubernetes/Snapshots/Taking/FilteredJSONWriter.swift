@@ -83,7 +83,7 @@ struct FilteredJSONWriter {
 
     private func rename(_ text: String, _ allowlist: FieldAllowlist) -> String {
         var text = text
-        if case .leaseHolder = allowlist { text = text.lastIndex(of: "_").map { String(text[...$0]) } ?? "" }
+        if case .leaseHolder = allowlist { text = text.lastIndex(of: "_").map { String(text[...$0]) } ?? text }
         guard let anonymizer else { return text }
         return switch allowlist {
         case .image: anonymizer.image(text)

@@ -1,0 +1,44 @@
+import ClusterModel
+
+/// Names the roles that nodes hold by a Lease, if the holder leaves or the API is away.
+struct LeaseHolderCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+    let earlierFindings: [Finding]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        let planned = Set(nodes.map(nodeName))
+        let onlyServer = earlierFindings.first { $0.rule == .controlPlaneQuorum && $0.severity == .warning }?.node
+        let byNode = Dictionary(grouping: cluster.roleHolders.sorted { $0.key < $1.key }, by: \.value)
+        for (node, held) in byNode.sorted(by: { $0.key < $1.key }) where cluster.onlyNode == nil {
+            let leases = held.map { Self.text(ofLease: $0.key) }.joined(separator: ", ")
+            if let onlyServer {
+                let message: LocalizableMessage =
+                    "\(node) loses the Lease \(leases) while the API on \(onlyServer) is away: "
+                    + "if it announces an address, requests from outside stop"
+                let fix: LocalizableMessage = "accept the outage, and choose a quiet time for it"
+                result.add(Finding(rule: .leaseHolder, severity: .warning, node: node, message: message, fix: fix))
+            } else if planned.contains(node) {
+                result.add(
+                    Finding(
+                        rule: .leaseHolder,
+                        severity: context.indexed.controlPlane.contains(node) ? .warning : .note,
+                        node: node,
+                        message:
+                            "\(node) holds the Lease \(leases): its role, such as a floating address, must move when it leaves",
+                        fix: "test beforehand that another node takes this role over"
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    /// The products whose Leases do not have the product's name, by the start of the Lease's name.
+    private static let products = ["plndr-": "kube-vip"]
+
+    private static func text(ofLease name: String) -> String {
+        products.first { name.hasPrefix($0.key) }.map { "\(name) (\($0.value))" } ?? name
+    }
+}

@@ -1,0 +1,6 @@
+source: kube-vip/kube-vip#732
+situation: The cluster has one server, and a worker holds kube-vip's Lease for the address of the ingress.
+runs:
+  - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
+    findings: [lease-holder w-2]
+    says: [requests from outside stop]
