@@ -23,11 +23,11 @@ struct SnapshotInputOptions: ParsableArguments {
 
     /// Returns the cluster, and its name if known.
     ///
-    /// - Parameter forUpgrade: true to also fetch the data for the upgrade checks.
+    /// - Parameter withSettings: true to also fetch the data for the checks of an upgrade or a replacement.
     func read(
         _ settings: Settings,
         at clusterOptions: ClusterOptions,
-        forUpgrade: Bool = false
+        withSettings: Bool = false
     ) async throws -> (cluster: Cluster, name: ClusterIdentity?) {
         let stated = try statedVersion()
         if !cluster.isEmpty {
@@ -39,7 +39,7 @@ struct SnapshotInputOptions: ParsableArguments {
         }
         return try await clusterOptions.withBackend(settings) { backend in
             var cluster = try await backend.snapshot()
-            if forUpgrade, let found = try await backend.health?.preUpgradeFacts() {
+            if withSettings, let found = try await backend.health?.preUpgradeFacts() {
                 cluster.upgradeCheckData.merge(found)
             }
             await cluster.findOwnersWithHealthCheck(settings, through: backend.ownerHealth)

@@ -29,6 +29,8 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     package var failedQueries: [DataToFetch: String] = [:]
     /// The nodes whose kubelet arguments could not be read over SSH, each with the reason.
     package var unreadNodes: [String: String] = [:]
+    /// By host name or address: the settings that name it. A replacement needs this too. Snapshots do not store it.
+    package var settingsByHost: [String: Set<String>] = [:]
 
     package init() {}
 
@@ -39,6 +41,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
         addOns += other.addOns.filter { !addOns.contains($0) }
         objectsByRemovedFeature.merge(other.objectsByRemovedFeature) { $0.union($1) }
         objectsByRemovedAPI.merge(other.objectsByRemovedAPI) { $0.union($1) }
+        settingsByHost.merge(other.settingsByHost) { $0.union($1) }
         deprecatedAPIs += other.deprecatedAPIs
         isKubeadm = isKubeadm || other.isKubeadm
         installerSigns.formUnion(other.installerSigns)

@@ -612,6 +612,9 @@ enum KoreanFindingTranslations {
         "… holds the Lease …: its role, such as a floating address, must move when it leaves":
             "$1 노드가 $2 Lease를 갖고 있습니다. 이 노드가 빠지면 유동 주소 같은 역할이 옮겨져야 합니다",
         "test beforehand that another node takes this role over": "다른 노드가 이 역할을 넘겨받는지 미리 시험하세요",
+        "the ConfigMap … has the address of …, which goes for good": "$1 ConfigMap에 완전히 빠질 $2 노드의 주소가 있습니다",
+        "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join":
+            "이 값과 노드의 kubeconfig 파일을 먼저 바꾸세요. 그러지 않으면 노드가 API에 닿지 못하고 새 노드도 합류할 수 없습니다",
         "check other add-ons yourself": "그 밖의 애드온은 직접 확인하세요",
         "… are not served by this API: their rules are not applied": "$1: 이 API에서 제공하지 않아서 해당 규칙을 적용하지 않습니다",
         "… are not served by this API: their rules are not applied (and … more like it)":

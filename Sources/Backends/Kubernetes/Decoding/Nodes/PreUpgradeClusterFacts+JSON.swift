@@ -159,6 +159,12 @@ extension PreUpgradeClusterFacts {
             }
         }
         guard ControlPlane.isSystemNamespace(head.namespace) else { return }
+        for match in texts.flatMap({
+            $0.matches(of: /(controlPlaneEndpoint|server): *["']?(?:https?:\/\/)?(?:\[([0-9a-f:]+)|([\w.\-]+))/)
+        }) {
+            guard let host = match.2 ?? match.3 else { continue }
+            settingsByHost[String(host), default: []].insert("\(head.namespace)/\(head.name) (\(match.1))")
+        }
         if head.name == "kubeadm-config" {
             isKubeadm = true
             installerSigns.formUnion(texts.flatMap(DetectedClusterInstaller.all(inKubeadmConfiguration:)))

@@ -7,6 +7,9 @@ struct NodeIPDependencyCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
+        if !context.request.letsPodsWait {
+            result.findings = nodes.compactMap { settingsWarning(context.indexed.node($0)) }
+        }
         if cluster.dependentsByAddress.isEmpty { return result }
         for index in nodes {
             let node = context.indexed.node(index)
@@ -26,5 +29,19 @@ struct NodeIPDependencyCheck: PreflightCheck {
             )
         }
         return result
+    }
+
+    private func settingsWarning(_ node: Node) -> Finding? {
+        let settings = Set(node.namesAndAddresses.flatMap { cluster.upgradeCheckData.settingsByHost[$0, default: []] })
+        if settings.isEmpty { return nil }
+        let names: String = settings.sorted().joined(separator: ", ")
+        return Finding(
+            rule: .neededAddress,
+            severity: .warning,
+            node: node.name,
+            message: "the ConfigMap \(names) has the address of \(node.name), which goes for good",
+            fix:
+                "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join"
+        )
     }
 }
