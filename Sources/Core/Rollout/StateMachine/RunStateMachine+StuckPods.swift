@@ -61,6 +61,7 @@ extension RunStateMachine {
     /// Describes missing replicas. Names a pod that does not start, with the reason and the way out.
     func text(_ short: MissingReplicas) -> String {
         let count = "\(short.workload) has only \(short.healthy) of \(short.wanted) pods healthy"
+        if let failure = cluster?.workloads[short.workload]?.failure, !failure.isEmpty { return "\(count): \(failure)" }
         guard let cluster, let pod = cluster.stuckPods(of: short.workload).first,
             let problem = pod.startProblem
         else { return count }

@@ -74,7 +74,9 @@ struct WorkloadSpecAndStatus {
         var failure: String?
         try cursor.object(at: "conditions") { cursor in
             try StatusCondition.each(&cursor) { condition in
-                if condition.isTrue, condition.is("ReplicaFailure") { failure = condition.reason?.text ?? "" }
+                if condition.isTrue, condition.is("ReplicaFailure") {
+                    failure = (condition.message ?? condition.reason)?.text ?? ""
+                }
             }
         }
         return failure

@@ -53,7 +53,7 @@ extension FieldAllowlist {
 
     private static let securityContext = FieldAllowlist.object([
         "privileged": .verbatim, "allowPrivilegeEscalation": .verbatim, "runAsNonRoot": .verbatim,
-        "capabilities": .object(["add": .verbatim]),
+        "capabilities": .object(["add": .verbatim, "drop": .verbatim]), "seccompProfile": .object(["type": .verbatim]),
     ])
 
     private static let resources = FieldAllowlist.strict(
