@@ -615,6 +615,9 @@ enum KoreanFindingTranslations {
         "the ConfigMap … has the address of …, which goes for good": "$1 ConfigMap에 완전히 빠질 $2 노드의 주소가 있습니다",
         "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join":
             "이 값과 노드의 kubeconfig 파일을 먼저 바꾸세요. 그러지 않으면 노드가 API에 닿지 못하고 새 노드도 합류할 수 없습니다",
+        "… may start with another image: … has … with another digest":
+            "$1 파드가 다른 이미지로 시작할 수 있습니다. $2 노드의 $3 이미지는 다이제스트가 다릅니다",
+        "pin the digest that it runs now": "지금 실행 중인 다이제스트로 고정하세요",
         "check other add-ons yourself": "그 밖의 애드온은 직접 확인하세요",
         "… are not served by this API: their rules are not applied": "$1: 이 API에서 제공하지 않아서 해당 규칙을 적용하지 않습니다",
         "… are not served by this API: their rules are not applied (and … more like it)":

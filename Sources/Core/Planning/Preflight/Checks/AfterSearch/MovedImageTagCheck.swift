@@ -1,0 +1,55 @@
+import ClusterModel
+
+/// Warns if a pod with data could start on a node on which its tag means another image. Another version of a database
+/// might not read the data.
+struct MovedImageTagCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        var cache: [String: [Set<String>: [Int]]] = [:]
+        let first = context.firstEvictedPods(on: nodes) { pod, _ in !context.indexed.pod(pod).claims.isEmpty }
+        for (workload, index) in first.sorted(by: { $0.key < $1.key }) {
+            let pod = context.indexed.pod(index)
+            for image in pod.images where image.pullPolicy != .always {
+                guard let own = pod.node.flatMap(cluster.node).flatMap({ Self.digests(of: image.fullName, on: $0) })
+                else { continue }
+                let groups = cache[image.name] ?? nodesByDigests(of: image.fullName)
+                cache[image.name] = groups
+                let others = groups.filter { $0.key.isDisjoint(with: own) }.values.joined()
+                guard let other = others.filter({ context.indexed.nodeFilters.admits(index, on: $0) }).min() else {
+                    continue
+                }
+                result.add(
+                    Finding(
+                        rule: .wrongNode,
+                        severity: .warning,
+                        pod: pod.id,
+                        workload: workload,
+                        message:
+                            "\(pod.id) may start with another image: \(nodeName(other)) has \(image.name) with another digest",
+                        fix: "pin the digest that it runs now"
+                    )
+                )
+            }
+        }
+        return result
+    }
+
+    private func nodesByDigests(of name: String) -> [Set<String>: [Int]] {
+        cluster.nodes.indices.reduce(into: [:]) { groups, node in
+            if let digests = Self.digests(of: name, on: cluster.nodes[node]) {
+                groups[digests, default: []].append(node)
+            }
+        }
+    }
+
+    /// The node's digests of all tags in the image's repository. Nil unless the node lists this tag and a digest.
+    private static func digests(of name: String, on node: Node) -> Set<String>? {
+        guard let images = node.images, images.contains(name), let colon = name.lastIndex(of: ":") else { return nil }
+        let prefix = "\(name[..<colon])@"
+        let digests = images.filter { $0.hasPrefix(prefix) }
+        return digests.isEmpty ? nil : digests
+    }
+}
