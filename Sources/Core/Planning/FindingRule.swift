@@ -147,6 +147,8 @@ extension Finding {
         case serviceOfOnePod = "service-of-one-pod"
         /// A node holds a short Lease, and loses its role when it leaves or when the API is away.
         case leaseHolder = "lease-holder"
+        /// A pod of a DaemonSet fails to start, already before the run.
+        case brokenDaemon = "broken-daemon"
         /// The playbook does not support this kind of plan, this Kubernetes distribution, or this operating system.
         case playbookRequirement = "playbook-requirement"
         /// A check over SSH has found that the playbook would fail on a node, or that something on the node would be
@@ -397,6 +399,7 @@ package struct FindingHeadline: Hashable, Sendable {
         ),
         .serviceOfOnePod: .init("pod", "is the only one behind a Service", "are each the only one behind a Service"),
         .leaseHolder: .init("node", "holds a Lease for a role", "hold Leases for roles"),
+        .brokenDaemon: .init("DaemonSet", "has a broken pod already", "have broken pods already"),
         .alreadyAtVersion: .init("node", "has this version already", "have this version already"),
         .versionNote: .init("node", "needs a change before the upgrade", "need a change before the upgrade"),
         .missingNode: .init("name", "is not a node of the cluster", "are not nodes of the cluster"),

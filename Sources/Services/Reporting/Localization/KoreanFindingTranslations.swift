@@ -618,6 +618,12 @@ enum KoreanFindingTranslations {
         "… may start with another image: … has … with another digest":
             "$1 파드가 다른 이미지로 시작할 수 있습니다. $2 노드의 $3 이미지는 다이제스트가 다릅니다",
         "pin the digest that it runs now": "지금 실행 중인 다이제스트로 고정하세요",
+        "… is down already: it waits for …, which somebody has cordoned": "$1 파드는 이미 중단되어, 다른 사람이 코든한 $2 노드를 기다립니다",
+        "has a broken pod already": "이미 고장 난 파드가 있습니다",
+        "have broken pods already": "이미 고장 난 파드가 있습니다",
+        "… is broken already on …, so pods that need it may fail there":
+            "$1: $2 노드에서 이미 고장 나 있어, 이를 필요로 하는 파드가 그곳에서 실패할 수 있습니다",
+        "repair it first, unless this maintenance is the repair": "이번 유지보수가 그 수리가 아니라면 먼저 고치세요",
         "check other add-ons yourself": "그 밖의 애드온은 직접 확인하세요",
         "… are not served by this API: their rules are not applied": "$1: 이 API에서 제공하지 않아서 해당 규칙을 적용하지 않습니다",
         "… are not served by this API: their rules are not applied (and … more like it)":

@@ -64,7 +64,8 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
             message:
                 "without \(nodeName(node)) only \(available) of \(count) members of \(store) are in service, "
                 + "and \(quorum) is \(majority): \(unavailable.map(\.why).joined(separator: "; "))",
-            fix: first.fix
+            fix: first.fix,
+            waiverLosesMajority: true
         )
     }
 

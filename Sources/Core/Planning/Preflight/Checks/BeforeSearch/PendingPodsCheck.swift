@@ -6,7 +6,10 @@ struct PendingPodsCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let pending = cluster.pods.indices.filter { cluster.pods[$0].waitsForScheduler }
+        var pending: [Int] = []
+        for pod in cluster.pods.indices where cluster.pods[pod].waitsForScheduler {
+            if let finding = cordonWarning(for: pod) { result.add(finding) } else { pending.append(pod) }
+        }
         guard let first = pending.first else { return result }
         let sum = pending.reduce(ResourceAmounts.zero) { $0 + cluster.pods[$1].requests }
         let amounts: LocalizableMessage =
@@ -24,5 +27,19 @@ struct PendingPodsCheck: PreflightCheck {
             )
         )
         return result
+    }
+
+    /// Nil unless every node on which the pod may run is cordoned. Such a pod takes no room from the plan.
+    private func cordonWarning(for pod: Int) -> Finding? {
+        let filters = context.indexed.nodeFilters
+        let fitting = cluster.nodes.lazy.filter { filters.admits(pod, onReturnOf: $0, isUncordoned: true) }
+        guard let node = fitting.first?.name, fitting.allSatisfy(\.staysCordoned) else { return nil }
+        return Finding(
+            rule: .pendingPods,
+            severity: .warning,
+            pod: cluster.pods[pod].id,
+            message: "\(cluster.pods[pod].id) is down already: it waits for \(node), which somebody has cordoned",
+            fix: "ask who did, and wait until they are done"
+        )
     }
 }
