@@ -43,13 +43,16 @@ ansible_reason() {
     /^\.\.\.ignoring/ { reason = before; is_open = 0 }
     is_open && match($0, /"msg": "([^"\\]|\\.)*/) {
       reason = task ": " substr($0, RSTART + 8, RLENGTH - 8); is_open = 0
+      if (reason ~ /non-zero return code/ && match($0, /"stderr": "([^"\\]|\\.)+/)) {
+        skip = RLENGTH > 511 ? RLENGTH - 500 : 11; reason = reason ": " substr($0, RSTART + skip, RLENGTH - skip)
+      }
     }
     error == "" && sub(/^(ERROR!|\[ERROR\]:|ansible-playbook: error:) */, "") { error = $0 }
     error != "" && sub(/^(The error appears to be in|Origin:) /, "") { sub(/, but may$/, ""); place = " (" $0 ")" }
     NF { last = $0 }
     END {
       text = reason != "" ? reason : error != "" ? error place : last
-      gsub(/(\\[rn])+/, " ", text); gsub(/\\"/, "\"", text); print substr(text, 1, 400)
+      gsub(/(\\[rn])+/, " ", text); gsub(/\\"/, "\"", text); print substr(text, 1, 700)
     }' "$ansible_log"
 }
 

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154  # ansible.sh sets the variables that begin with ansible_.
+# shellcheck shell=sh disable=SC2154,SC2034  # ansible.sh sets and reads the variables that begin with ansible_.
 # Runs Kubespray from the input KUBESPRAY, in scripts with `on: operator`. It needs ansible.sh.
 #
 # The paths, tags and variables are those of kubernetes-sigs/kubespray 2.24 to 2.31: see its files
@@ -99,8 +99,11 @@ upgrade_with_kubespray() (
   case $ROLE in *[cC]ontrolPlane) skipped=$skipped,$kubespray_network_tags,$kubespray_application_tags,csi-driver ;; esac
   set -- --skip-tags "$skipped"
   # Only this host runs `kubeadm upgrade apply` (roles/kubernetes/control-plane/tasks/kubeadm-upgrade.yml). Kubespray's
-  # own choice may come later in the plan.
-  if [ "$ROLE" = firstControlPlane ]; then set -- "$@" --extra-vars "first_kube_control_plane=$ansible_host"; fi
+  # own choice may come later in the plan, and would then run it a second time.
+  if [ "$ROLE" = firstControlPlane ]; then echo "$ansible_host" >"$kubespray_facts/.first"; fi
+  if [ "$ROLE" != worker ] && [ -s "$kubespray_facts/.first" ]; then
+    set -- "$@" --extra-vars "first_kube_control_plane=$(cat "$kubespray_facts/.first")"
+  fi
   kubespray_upgrade --limit "$ansible_host" "$@" && return
   if ansible_reason | grep -q ': Source '; then : >"$lost"; fi
   return 1
@@ -256,6 +259,6 @@ kubespray_check_machines() {
 
 report_kubespray_reach() {
   report_warning kubespray-other-nodes "Kubespray also restarts pods on nodes that are in service: the network plugin \
-after the control plane, kube-proxy with the last control-plane node and the first worker, and CoreDNS and the other \
+after the control plane, kube-proxy with the control plane and the first worker, and CoreDNS and the other \
 applications at the end" "choose a time at which these may restart"
 }

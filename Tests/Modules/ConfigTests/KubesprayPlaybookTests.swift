@@ -98,6 +98,8 @@ struct KubesprayPlaybookTests {
         #expect(work(try site.run(once[0])) == Self.downloads)
         (site.environment.node, site.environment.role) = ("cp-2", .firstControlPlane)
         #expect(work(try site.runStep()) == ["cp-2 1.33.4 cp-2", "cp-2 preinstall"])
+        (site.environment.node, site.environment.role) = ("cp-1", .controlPlane)
+        #expect(work(try site.runStep()) == ["cp-1 1.33.4 cp-2", "cp-1 preinstall"])
         #expect(site.files.exists(".cache/evenkeel/kubespray/run-1.33.4"))
 
         site.environment.node = ""
