@@ -1,5 +1,6 @@
-# Only for `evenkeel run --rollback`, which checks in a dry run whether all workloads can still create pods. Without
-# this right, the command says that it could not check. Apply it in addition to `rbac.yaml`.
+# For `evenkeel plan` and `evenkeel run --rollback`, which check in a dry run whether workloads can still create pods.
+# Without this right, a plan knows only Pod Security, quotas and webhooks that are down, and the rollback says that it
+# could not check. Apply it in addition to `rbac.yaml`.
 #
 #    kubectl apply -f docs/rbac-way-back.yaml
 #

@@ -12,7 +12,9 @@ package protocol ClusterHealthSource: Sendable {
     func configuration() async throws -> PreUpgradeClusterFacts
 
     /// Creates one pod of each workload as a dry run, to find out whether the API server admits it.
-    func dryRunPodTemplates() async throws -> PodDryRunResult
+    ///
+    /// - Parameter workloads: nil for all.
+    func dryRunPodTemplates(of workloads: Set<WorkloadID>?) async throws -> PodDryRunResult
 }
 
 /// The default implementations return empty results. Only Kubernetes deprecates API versions, publishes its
@@ -20,7 +22,9 @@ package protocol ClusterHealthSource: Sendable {
 extension ClusterHealthSource {
     package func deprecatedAPIs() async throws -> [DeprecatedAPI] { [] }
     package func configuration() async throws -> PreUpgradeClusterFacts { PreUpgradeClusterFacts() }
-    package func dryRunPodTemplates() async throws -> PodDryRunResult { PodDryRunResult() }
+    package func dryRunPodTemplates(of workloads: Set<WorkloadID>?) async throws -> PodDryRunResult {
+        PodDryRunResult()
+    }
 }
 
 /// The result of a dry run that checks whether the API server still admits the pods of each workload.

@@ -338,4 +338,23 @@ import Testing
         let warnings = findings.filter { $0.severity == .warning && [.addOn, .nothingToDo].contains($0.rule) }
         #expect(warnings.map(\.message) == expected)
     }
+
+    @Test func `a pod whose successor the API server refuses blocks its node, with the server's words`() {
+        var cluster = Cluster(nodes: ["w-1", "w-2"].map { Node(name: $0, allocatable: .zero) })
+        let workload = WorkloadID(kind: "StatefulSet", namespace: "shop", name: "db")
+        var pod = Pod(id: PodID(namespace: "shop", name: "db-0"))
+        (pod.node, pod.workload, pod.owner) = (
+            "w-1", workload, OwnerReference(kind: workload.kind, name: workload.name)
+        )
+        cluster = cluster.withPods([pod])
+        cluster.refusedPodTemplates = [workload: "the policy wants a team"]
+        let plan = Planner(
+            cluster: cluster,
+            policy: .init(),
+            request: PlanRequest(purpose: .maintenance),
+            createdAt: Instant(milliseconds: 0)
+        ).plan()
+        #expect(plan.finding(.evictionForbidden)?.message.hasSuffix("the policy wants a team") == true)
+        #expect(!plan.nodes.contains("w-1"))
+    }
 }

@@ -1,5 +1,5 @@
 package import BackendAPI
-import ClusterModel
+package import ClusterModel
 import Foundation
 import HTTP
 import Support
@@ -13,10 +13,11 @@ extension KubernetesClient {
         ("Deployment", "deployments"), ("StatefulSet", "statefulsets"), ("DaemonSet", "daemonsets"),
     ]
 
-    package func dryRunPodTemplates() async throws -> PodDryRunResult {
+    package func dryRunPodTemplates(of workloads: Set<WorkloadID>?) async throws -> PodDryRunResult {
         var trial = PodDryRunResult()
-        for (kind, plural) in Self.templateKinds {
-            for (workload, pod) in try await podManifests(of: kind, plural) {
+        for (kind, plural) in Self.templateKinds where workloads?.contains(where: { $0.kind == kind }) ?? true {
+            for (workload, pod) in try await podManifests(of: kind, plural) where workloads?.contains(workload) ?? true
+            {
                 trial.testedWorkloadCount += 1
                 if let reason = try await rejectionReason(of: pod, in: workload.namespace) {
                     trial.rejectionReasons[workload] = reason
@@ -48,10 +49,18 @@ extension KubernetesClient {
         let claims = (spec?["volumeClaimTemplates"] as? [[String: Any]] ?? [])
             .compactMap { ($0["metadata"] as? [String: Any])?["name"] as? String }
         pod["volumes"] =
-            (pod["volumes"] as? [[String: Any]] ?? [])
+            (pod["volumes"] as? [[String: Any]] ?? []).filter { !claims.contains($0["name"] as? String ?? "") }
             + claims.map { ["name": $0, "persistentVolumeClaim": ["claimName": "\($0)-\(name)-0"]] }
         var head = template["metadata"] as? [String: Any] ?? [:]
-        head["generateName"] = "evenkeel-trial-"
+        // Policies often except pods by their name, or refuse those without a controller.
+        (head["name"], head["namespace"], head["generateName"]) = (nil, nil, "\(name)-")
+        if let uid = metadata?["uid"] {
+            let controller = kind == "Deployment" ? "ReplicaSet" : kind
+            let owner: [String: Any] = [
+                "apiVersion": "apps/v1", "kind": controller, "name": name, "uid": uid, "controller": true,
+            ]
+            head["ownerReferences"] = [owner]
+        }
         let object: [String: Any] = ["apiVersion": "v1", "kind": "Pod", "metadata": head, "spec": pod]
         guard let data = tryOrLog({ try JSONSerialization.data(withJSONObject: object, options: .sortedKeys) }) else {
             return nil
@@ -74,7 +83,7 @@ extension KubernetesClient {
             if answer.isSuccess { return nil }
             let status = APIStatus(answer)
             let isForbidden = status.code == 403 && status.message.contains("cannot create resource")
-            if isForbidden || status.code == 401 || status.code >= 429 && !status.isDenial {
+            if isForbidden || status.code == 401 || status.code >= 429 && !status.isDenial && !status.isWebhookFailure {
                 throw status.failure(request, at: self.transport.serverName)
             }
             // Ignore an exceeded quota: the evicted pod frees its share for the replacement pod.

@@ -162,7 +162,7 @@ enum PodCreationDryRunCheck {
     static func runAndPrint(_ backend: any ClusterBackend) async throws {
         guard let health = backend.health else { return }
         do {
-            let trial = try await health.dryRunPodTemplates()
+            let trial = try await health.dryRunPodTemplates(of: nil)
             Console.printNote("evenkeel: \(text(trial))")
         } catch let error as ClusterAPIError {
             Console.printNote("evenkeel: cannot try whether all workloads can still make pods: \(error)")

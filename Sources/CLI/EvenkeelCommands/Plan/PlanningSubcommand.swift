@@ -51,10 +51,9 @@ extension PlanningSubcommand {
         }
         let policy = try policy.policy(over: settings.policy, file: clusterOptions.settingsFileName, at: now)
         let isUpgrade = request.targetVersion != nil
-        let needsSettings = isUpgrade || !request.returnsNodes
         let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
-        var (cluster, name) = try await progress.during("reading the cluster") { [self] in
-            try await snapshot.read(settings.following(policy), at: clusterOptions, withSettings: needsSettings)
+        var (cluster, name) = try await progress.during("reading the cluster") { [self, request] in
+            try await snapshot.read(settings.following(policy), at: clusterOptions, for: request)
         }
         if isUpgrade, let playbook = chosen?.playbook {
             PlaybookRequirementCheck.assumeDistribution(of: playbook, in: &cluster)

@@ -2,7 +2,9 @@ import ArgumentParser
 import BackendAPI
 import ClusterModel
 import Config
+import Planning
 import Storage
+import Support
 
 /// Command-line options that read the cluster from snapshot files instead of the live API.
 struct SnapshotInputOptions: ParsableArguments {
@@ -23,11 +25,11 @@ struct SnapshotInputOptions: ParsableArguments {
 
     /// Returns the cluster, and its name if known.
     ///
-    /// - Parameter withSettings: true to also fetch the data for the checks of an upgrade or a replacement.
+    /// - Parameter request: what is planned. It decides what else the live cluster is asked.
     func read(
         _ settings: Settings,
         at clusterOptions: ClusterOptions,
-        withSettings: Bool = false
+        for request: PlanRequest? = nil
     ) async throws -> (cluster: Cluster, name: ClusterIdentity?) {
         let stated = try statedVersion()
         if !cluster.isEmpty {
@@ -39,8 +41,19 @@ struct SnapshotInputOptions: ParsableArguments {
         }
         return try await clusterOptions.withBackend(settings) { backend in
             var cluster = try await backend.snapshot()
-            if withSettings, let found = try await backend.health?.preUpgradeFacts() {
+            if let request, request.targetVersion != nil || !request.returnsNodes,
+                let found = try await backend.health?.preUpgradeFacts()
+            {
                 cluster.upgradeCheckData.merge(found)
+            }
+            if let request, let health = backend.health {
+                let nodes = Set(cluster.nodes.filter(request.includes).map(\.name))
+                let moving = Set(
+                    cluster.pods.lazy.filter { $0.isEvictable && nodes.contains($0.node ?? "") }.compactMap(\.workload)
+                )
+                // Without the right to create pods, Evenkeel's own copies of the admission rules decide alone.
+                cluster.refusedPodTemplates =
+                    await tryOrLog { try await health.dryRunPodTemplates(of: moving) }?.rejectionReasons ?? [:]
             }
             await cluster.findOwnersWithHealthCheck(settings, through: backend.ownerHealth)
             return (cluster, await ClusterIdentity(of: backend, settings))

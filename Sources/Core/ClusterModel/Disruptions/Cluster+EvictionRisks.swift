@@ -24,6 +24,7 @@ package struct EvictionRiskFinder: Sendable {
     private let strictNamespaces: [String: PodSecurityLevel]
     /// By namespace: exceeded quotas, which would reject a replacement pod.
     private let exceededQuotas: [String: [QuotaUsage]]
+    private let refusedTemplates: [WorkloadID: String]
     private let unavailableWebhooks: [UnavailableWebhook]
     /// For the only pod of a webhook that the scheduler must ask to place that pod: the name of the webhook.
     private var ownBindingWebhooks: [PodID: String] = [:]
@@ -34,6 +35,7 @@ package struct EvictionRiskFinder: Sendable {
 
     package init(_ cluster: Cluster) {
         strictNamespaces = cluster.namespacesRejectingReplacements
+        refusedTemplates = cluster.refusedPodTemplates
         exceededQuotas = cluster.exceededQuotas
         unavailableWebhooks = cluster.unavailableWebhooks
         unavailableComponents = cluster.unavailableComponents
@@ -83,6 +85,17 @@ package struct EvictionRiskFinder: Sendable {
             caveats.append(risk)
         }
         if !unavailableWebhooks.isEmpty { caveats += unavailableWebhooks.compactMap { $0.risk(for: pod) } }
+        // The rules above know a better fix for the refusals that they foresee.
+        if !refusedTemplates.isEmpty, let reason = pod.workload.flatMap({ refusedTemplates[$0] }),
+            !caveats.contains(where: { if case .forbidden = $0 { true } else { false } })
+        {
+            caveats.append(
+                .forbidden(
+                    why: "the API server refuses its next pod: \(reason)",
+                    fix: "correct the pod's template, or the rule that refuses it"
+                )
+            )
+        }
         if !ownBindingWebhooks.isEmpty, let webhook = ownBindingWebhooks[pod.id] {
             caveats.append(.judgesOwnBinding(in: webhook))
         }
@@ -144,7 +157,7 @@ package struct EvictionRiskFinder: Sendable {
             && revisions.isEmpty
             && claimsBlockingMigration.isEmpty && strictNamespaces.isEmpty && exceededQuotas.isEmpty
             && unavailableWebhooks.isEmpty && ownBindingWebhooks.isEmpty
-            && unavailableComponents.isEmpty
+            && unavailableComponents.isEmpty && refusedTemplates.isEmpty
     }
 }
 

@@ -624,6 +624,8 @@ enum KoreanFindingTranslations {
         "… is broken already on …, so pods that need it may fail there":
             "$1: $2 노드에서 이미 고장 나 있어, 이를 필요로 하는 파드가 그곳에서 실패할 수 있습니다",
         "repair it first, unless this maintenance is the repair": "이번 유지보수가 그 수리가 아니라면 먼저 고치세요",
+        "the API server refuses its next pod: …": "API 서버가 다음 파드를 거부합니다: $1",
+        "correct the pod's template, or the rule that refuses it": "파드 템플릿이나 이를 거부하는 규칙을 고치세요",
         "check other add-ons yourself": "그 밖의 애드온은 직접 확인하세요",
         "… are not served by this API: their rules are not applied": "$1: 이 API에서 제공하지 않아서 해당 규칙을 적용하지 않습니다",
         "… are not served by this API: their rules are not applied (and … more like it)":
