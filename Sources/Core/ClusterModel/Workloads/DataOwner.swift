@@ -41,7 +41,8 @@ package struct DataOwner: Hashable, Sendable, Comparable, CustomStringConvertibl
         let bad = (HealthCell.badValues + ["false", "notready"]).joined(separator: "|")
         return RecoveryGateText.text(
             name: name,
-            command: "kubectl -n \(namespace) get \(kind) \(name) --no-headers | grep -viE ' (\(bad))( |$)'"
+            command:
+                "kubectl -n \(namespace) get \(kind) \(name) --no-headers | grep -viE '[^-a-z0-9](\(bad))([^a-z]|$)'"
         )
     }
 }

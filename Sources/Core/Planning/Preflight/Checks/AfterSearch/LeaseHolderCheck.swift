@@ -9,7 +9,9 @@ struct LeaseHolderCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         let planned = Set(nodes.map(nodeName))
-        let onlyServer = earlierFindings.first { $0.rule == .controlPlaneQuorum && $0.severity == .warning }?.node
+        // In a replacement, a warning of this rule can be about the member of etcd, and not about an outage.
+        let outages = context.request.returnsNodes ? earlierFindings.filter { $0.rule == .controlPlaneQuorum } : []
+        let onlyServer = outages.first { $0.severity == .warning }?.node
         let byNode = Dictionary(grouping: cluster.roleHolders.sorted { $0.key < $1.key }, by: \.value)
         for (node, held) in byNode.sorted(by: { $0.key < $1.key }) where cluster.onlyNode == nil {
             let leases = held.map { Self.text(ofLease: $0.key) }.joined(separator: ", ")
