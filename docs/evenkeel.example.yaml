@@ -51,7 +51,7 @@ ssh:
   become: sudo                    # sudo | none; ignored if the user is root
   sudoPasswordFile:               # mode 600, the password in its first line; default: sudo needs none
   connectTimeout: 10s
-  stagingFolder: /srv/ops         # on the nodes, if the user's home is too small for uploads
+  stagingFolder:                  # on the nodes, if the user's home is too small for uploads
   config:                         # in place of ~/.ssh/config and /etc/ssh/ssh_config
 
 nodes:                            # default: none
