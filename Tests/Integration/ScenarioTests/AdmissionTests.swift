@@ -62,7 +62,20 @@ private enum PodSecurityCases {
     static let rights: [(level: String, context: FakeAPIJSONValue, mayLeave: Bool)] = [
         ("baseline", [:], true), ("baseline", ["capabilities": ["add": ["NET_BIND_SERVICE"], "drop": ["ALL"]]], true),
         ("restricted", [:], false), ("restricted", ["allowPrivilegeEscalation": false], false),
-        ("restricted", ["allowPrivilegeEscalation": false, "runAsNonRoot": true], true),
+        ("restricted", ["allowPrivilegeEscalation": false, "runAsNonRoot": true], false),
+        (
+            "restricted", ["allowPrivilegeEscalation": false, "runAsNonRoot": true, "capabilities": ["drop": ["ALL"]]],
+            false
+        ),
+        (
+            "restricted",
+            [
+                "allowPrivilegeEscalation": false, "runAsNonRoot": true, "capabilities": ["drop": ["ALL"]],
+                "seccompProfile": ["type": "RuntimeDefault"],
+            ], true
+        ),
+        // The snapshots of earlier releases have this in place of the row above.
+        ("restricted", ["allowPrivilegeEscalation": false, "runAsNonRoot": true, "capabilities": [:]], true),
     ]
 
     @PlanCases static var cases: [PlanCase] {

@@ -64,12 +64,14 @@ extension KubernetesBreakingChange {
             return controlPlane(arguments, info: ["kernelVersion": "4.18.0-553.el8_10.x86_64"])
         }
         if when.cgroups != nil { return controlPlane(info: ["osImage": "Rocky Linux 8.10 (Green Obsidian)"]) }
-        if when.addOn != nil {
-            let container: FakeAPIJSONValue = [
-                "name": "controller", "image": "rancher/nginx-ingress-controller:v1.14.5",
-            ]
+        if let addOn = when.addOn {
+            let (image, suffix) =
+                addOn == "Traefik"
+                ? ("rancher/mirrored-library-traefik:2.11.18", "+k3s1")
+                : ("rancher/nginx-ingress-controller:v1.14.5", "+rke2r1")
+            let container: FakeAPIJSONValue = ["name": "controller", "image": .string(image)]
             let spec: FakeAPIJSONValue = ["template": ["spec": ["containers": [container]]]]
-            return server(suffix: "+rke2r1").object("DaemonSet", "kube-system/ingress", ["spec": spec])
+            return server(suffix: suffix).object("DaemonSet", "kube-system/ingress", ["spec": spec])
         }
         if when.member != nil { return controlPlane(etcd: "3.5.21-0") }
         if when.servers != nil { return controlPlane(on: ["cp-1", "cp-2"]) }

@@ -112,7 +112,7 @@ extension Playbook {
                 "orders.reports", "orders.signers", "orders.site", "policy.perZone", "policy.watchFirstNode",
                 "report.contract",
                 "report.customer", "secrets", "ssh.config", "ssh.identity", "ssh.jump", "ssh.knownHosts", "ssh.port",
-                "ssh.sudoPasswordFile", "ssh.user", "swarm.socket", "swarm.via", "timeouts.pod",
+                "ssh.stagingFolder", "ssh.sudoPasswordFile", "ssh.user", "swarm.socket", "swarm.via", "timeouts.pod",
             ]
         )
     }

@@ -58,11 +58,12 @@ extension ClusterFixture {
         await server.withCluster { $0.objects(.event).map(\.object).filter { $0.at("reason").string == reason } }
     }
 
-    /// Returns the successful write requests, except those for Leases.
+    /// Returns the successful write requests, except those for Leases. A dry run writes nothing.
     func writes() async -> [String] {
         await server.withCluster { cluster in
             cluster.auditLog
                 .filter { $0.method != "GET" && $0.status < 300 && !$0.path.contains("/leases") }
+                .filter { !$0.path.hasSuffix("/pods?dryRun=All") }
                 .map { "\($0.method) \($0.path)" }
         }
     }
