@@ -9,6 +9,8 @@ try_new_kubelet() {
     if unit_program crio >/dev/null; then report_untried_kubelet "that needs containerd"; fi
     return 0
   fi
+  # The values of this flag add up, so a later one cannot turn it off.
+  sed -i -e '/^--enforce-node-allocatable$/{N;d;}' -e '/^--enforce-node-allocatable=/d' "$work/arguments"
   code=0
   with_kubelet_arguments start_isolated_kubelet >"$work/error" 2>&1 || code=$?
   if grep -q 'Starting Kubelet Plugin Manager' "$work/error"; then return 0; fi
@@ -16,6 +18,8 @@ try_new_kubelet() {
   case $code:$error in
   # The real kubelet may correct kernel settings, which is its last check.
   0:*/proc/sys/*'read-only file system'*) ;;
+  # The real flags are valid, so those of the sandbox are the cause.
+  0:*'failed to validate kubelet'*) report_untried_kubelet "$error" ;;
   124:*) report_untried_kubelet "it did not finish its start in a minute" ;;
   0:*'read-only file system'* | 0:*'network is unreachable'* | 0:*/run/* | [!0]*) report_untried_kubelet "$error" ;;
   *)

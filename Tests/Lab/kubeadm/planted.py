@@ -61,8 +61,8 @@ def is_reported(defect: Defect, findings: Sequence[Finding]) -> bool:
     return any(re.match(defect.expected, str(each)) for each in obstacles)
 
 
-def missed_defects(evenkeel: Evenkeel, each_round: Round) -> list[str]:
-    answer = check_machines(evenkeel, [*each_round.arguments, "--input", "LOCK_WAIT=5"])
+def missed_defects(evenkeel: Evenkeel, each_round: Round, *options: str) -> list[str]:
+    answer = check_machines(evenkeel, [*each_round.arguments, *options])
     expect_equal("exit code of a plan with defects", answer.exit_code, REFUSED)
     return [defect.name for defect in each_round.defects if not is_reported(defect, answer.findings)]
 
@@ -88,7 +88,7 @@ def planted_defects(cluster: Cluster, evenkeel: Evenkeel) -> str:
     missed = []
     for each_round in ROUNDS:
         with planted(cluster, each_round.defects):
-            missed += missed_defects(evenkeel, each_round)
+            missed += missed_defects(evenkeel, each_round, "--input", "LOCK_WAIT=5")
             if each_round is ROUNDS[0]:
                 expect_refused_run(cluster, evenkeel)
     expect_equal("defects that the plan has not named", missed, [])
