@@ -73,7 +73,7 @@ kubespray_assertions() {
 kubespray_prepare() {
   kubespray_assertions >"$ansible_work/assertions.yml"
   (umask 077 && mkdir -p "$kubespray_facts") &&
-    kubespray_run --limit all --tags download,system-packages "$ansible_work/hosts.yml" upgrade-cluster.yml \
+    kubespray_run --limit all --tags bastion,download,system-packages "$ansible_work/hosts.yml" upgrade-cluster.yml \
       "$ansible_work/assertions.yml" &&
     ansible_listed_hosts >"$kubespray_facts/.hosts"
 }
@@ -122,6 +122,7 @@ upgrade_kubespray_applications() (
 kubespray_check_playbook() {
   cat <<YAML
 - import_playbook: checkout/playbooks/boilerplate.yml
+  tags: always
 - hosts: k8s_cluster:etcd
   gather_facts: false
   tags: always
