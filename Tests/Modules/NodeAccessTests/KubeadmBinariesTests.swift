@@ -38,7 +38,7 @@ struct KubeadmBinariesTests {
             machine in
             machine.environment.fromVersion = "v1.35.4"
             for stage in machine.playbook.stages.indices {
-                machine.playbook.stages[stage].preflight.removeAll { $0.run?.hasSuffix("_binaries") != true }
+                machine.playbook.stages[stage].preflight.removeAll { $0.run?.contains(/check_\w+_binaries/) != true }
             }
             try await machine.installFake(Self.systemctl, for: "systemctl")
             try await machine.installFake("", for: "systemd-analyze")

@@ -245,6 +245,7 @@ struct RancherUpgradeTests {
                     + release("1.36.2", in: "\(Self.folder)/v1.36.2+rke2r1")
                     + site.make("rke2-server", "1.36.2~rke2r1", in: "\(Self.folder)/v1.36.2+rke2r1")
             )
+            try await machine.installFake("", for: "ctr", in: "/var/lib/rancher/rke2/bin")
             for version in ["v1.35.6", "v1.36.2+rke2r1"] {
                 machine.environment.targetVersion = version
                 let result = try await machine.preflight()
