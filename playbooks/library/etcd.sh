@@ -411,15 +411,16 @@ is_whole_etcd_snapshot() (
 # etcd_download FILE: the gateway sends one line of JSON for each piece of the database.
 etcd_download() {
   file=$1
+  set -- --speed-limit 1 --speed-time 60
   case $etcd_tool in
-  curl) set -- etcd_curl --data '{}' "$etcd_url/v3/maintenance/snapshot" ;;
-  grpc) set -- etcd_grpc maintenance/snapshot "$etcd_url" ;;
+  curl) set -- etcd_curl "$@" --data '{}' "$etcd_url/v3/maintenance/snapshot" ;;
+  grpc) set -- etcd_grpc maintenance/snapshot "$etcd_url" "$@" ;;
   *)
     etcd_ctl "$etcd_url" snapshot save "$file" 2>&1 | sed -n '/^Error/p' >&2
     return
     ;;
   esac
-  "$@" --speed-limit 1 --speed-time 60 |
+  "$@" |
     LC_ALL=C awk -F '"' '{ for (i = 2; i < NF; i += 2) if ($i == "blob") { print $(i + 2); next } }
       { print substr($0, 1, 300) >"/dev/stderr" }' | base64 -d >"$file"
 }
