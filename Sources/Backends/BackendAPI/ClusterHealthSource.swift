@@ -10,30 +10,13 @@ package protocol ClusterHealthSource: Sendable {
 
     /// Reads the settings of the cluster's components that might conflict with an upgrade.
     func configuration() async throws -> PreUpgradeClusterFacts
-
-    /// Creates one pod of each workload as a dry run, to find out whether the API server admits it.
-    ///
-    /// - Parameter workloads: nil for all.
-    func dryRunPodTemplates(of workloads: Set<WorkloadID>?) async throws -> PodDryRunResult
 }
 
-/// The default implementations return empty results. Only Kubernetes deprecates API versions, publishes its
-/// configuration, and offers dry runs for pods.
+/// The default implementations return empty results. Only Kubernetes deprecates API versions, and publishes its
+/// configuration.
 extension ClusterHealthSource {
     package func deprecatedAPIs() async throws -> [DeprecatedAPI] { [] }
     package func configuration() async throws -> PreUpgradeClusterFacts { PreUpgradeClusterFacts() }
-    package func dryRunPodTemplates(of workloads: Set<WorkloadID>?) async throws -> PodDryRunResult {
-        PodDryRunResult()
-    }
-}
-
-/// The result of a dry run that checks whether the API server still admits the pods of each workload.
-package struct PodDryRunResult: Sendable {
-    package var testedWorkloadCount = 0
-    /// Why the API server rejected each workload's pod.
-    package var rejectionReasons: [WorkloadID: String] = [:]
-
-    package init() {}
 }
 
 package struct HealthReport: Sendable {

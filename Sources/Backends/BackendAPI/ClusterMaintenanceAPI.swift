@@ -40,6 +40,9 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// Nil if the orchestrator has no custom resources.
     var ownerHealth: (any OwnerHealthAPI)? { get }
 
+    /// Nil if the orchestrator has no dry runs.
+    var podAdmission: (any PodAdmissionAPI)? { get }
+
     /// Deletes the pod with this UID and ignores all PDBs. Only used if the user has explicitly allowed the deletion.
     ///
     /// Returns `admitted`, `gone`, `overloaded` or `namespaceTerminating`.
@@ -80,6 +83,7 @@ package protocol ClusterMaintenanceAPI: Sendable {
 extension ClusterMaintenanceAPI {
     package var startFirstMoves: (any StartFirstMoveAPI)? { nil }
     package var ownerHealth: (any OwnerHealthAPI)? { nil }
+    package var podAdmission: (any PodAdmissionAPI)? { nil }
     package func leaseAcquireTime() async throws -> Instant? { nil }
     package func disableScaleDown(node: String) async throws {}
     package func closeForMaintenance(node: String, owner: String) async throws {}

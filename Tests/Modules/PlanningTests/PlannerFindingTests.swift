@@ -347,7 +347,7 @@ import Testing
             "w-1", workload, OwnerReference(kind: workload.kind, name: workload.name)
         )
         cluster = cluster.withPods([pod])
-        cluster.refusedPodTemplates = [workload: "the policy wants a team"]
+        cluster.podAdmission.rejectionReasons = [workload: "the policy wants a team"]
         let plan = Planner(
             cluster: cluster,
             policy: .init(),

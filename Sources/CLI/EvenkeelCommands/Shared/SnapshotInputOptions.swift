@@ -41,20 +41,7 @@ struct SnapshotInputOptions: ParsableArguments {
         }
         return try await clusterOptions.withBackend(settings) { backend in
             var cluster = try await backend.snapshot()
-            if let request, request.targetVersion != nil || !request.returnsNodes,
-                let found = try await backend.health?.preUpgradeFacts()
-            {
-                cluster.upgradeCheckData.merge(found)
-            }
-            if let request, let health = backend.health {
-                let nodes = Set(cluster.nodes.filter(request.includes).map(\.name))
-                let moving = Set(
-                    cluster.pods.lazy.filter { $0.isEvictable && nodes.contains($0.node ?? "") }.compactMap(\.workload)
-                )
-                // Without the right to create pods, Evenkeel's own copies of the admission rules decide alone.
-                cluster.refusedPodTemplates =
-                    await tryOrLog { try await health.dryRunPodTemplates(of: moving) }?.rejectionReasons ?? [:]
-            }
+            if let request { try await cluster.addFacts(for: request, from: backend) }
             await cluster.findOwnersWithHealthCheck(settings, through: backend.ownerHealth)
             return (cluster, await ClusterIdentity(of: backend, settings))
         }
@@ -76,4 +63,20 @@ struct SnapshotInputOptions: ParsableArguments {
 extension ClusterOptions {
     /// For use in messages.
     var settingsFileName: String { config ?? "evenkeel.yaml" }
+}
+
+extension Cluster {
+    fileprivate mutating func addFacts(for request: PlanRequest, from backend: any ClusterBackend) async throws {
+        let selected = Set(nodes.filter(request.includes).map(\.name))
+        if let health = backend.health {
+            if request.targetVersion != nil {
+                upgradeCheckData.merge(try await health.preUpgradeFacts())
+            } else if !request.returnsNodes || !selected.isDisjoint(with: controlPlane.servers.keys) {
+                upgradeCheckData.merge(try await health.configuration())
+            }
+        }
+        guard let api = backend.podAdmission else { return }
+        let moving = movingWorkloads(on: selected)
+        podAdmission = await tryOrLog { try await api.dryRunNextPods(of: moving) } ?? PodAdmission()
+    }
 }

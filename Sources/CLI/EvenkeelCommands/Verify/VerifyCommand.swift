@@ -67,7 +67,7 @@ struct VerifyCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let plan = try readPlan().plan
             let settings = try clusterOptions.settings().following(plan.policy)
-            let cluster = try await snapshot.read(settings, at: clusterOptions).cluster
+            let cluster = try await snapshot.read(settings, at: clusterOptions, for: plan.request).cluster
             let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, request: plan.request)
             // A run lets users leave before their servers, whatever the order of the moves in the file.
             let violations = verifier.violations(of: plan, at: MonotonicWallClock().now).filter { violation in

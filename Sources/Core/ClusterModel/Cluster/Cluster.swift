@@ -91,8 +91,8 @@ package struct Cluster: Hashable, Sendable {
     package var servicesOfOnePod: [PodID: PodID] = [:]
     /// By Lease in `kube-system`: the node that holds it for a role, such as announcing a floating address.
     package var roleHolders: [String: String] = [:]
-    /// Why the API server has refused a dry run of each workload's next pod. Only a plan for a live cluster asks.
-    package var refusedPodTemplates: [WorkloadID: String] = [:]
+    /// Empty for a snapshot, and without the right to create pods. Evenkeel's copies of admission rules decide then.
+    package var podAdmission = PodAdmission()
     /// True if the settings have a gate before each wave. Evenkeel assumes that it waits until data is in sync.
     package var hasGateBeforeWaves = false
     /// Whether KubeVirt creates PDBs for its VMs. Only a partial copy of the cluster stores this, because it cannot

@@ -25,6 +25,7 @@ package struct EvictionRiskFinder: Sendable {
     /// By namespace: exceeded quotas, which would reject a replacement pod.
     private let exceededQuotas: [String: [QuotaUsage]]
     private let refusedTemplates: [WorkloadID: String]
+    private let admittedTemplates: Set<WorkloadID>
     private let unavailableWebhooks: [UnavailableWebhook]
     /// For the only pod of a webhook that the scheduler must ask to place that pod: the name of the webhook.
     private var ownBindingWebhooks: [PodID: String] = [:]
@@ -35,7 +36,8 @@ package struct EvictionRiskFinder: Sendable {
 
     package init(_ cluster: Cluster) {
         strictNamespaces = cluster.namespacesRejectingReplacements
-        refusedTemplates = cluster.refusedPodTemplates
+        refusedTemplates = cluster.podAdmission.rejectionReasons
+        admittedTemplates = cluster.podAdmission.admitted
         exceededQuotas = cluster.exceededQuotas
         unavailableWebhooks = cluster.unavailableWebhooks
         unavailableComponents = cluster.unavailableComponents
@@ -75,6 +77,7 @@ package struct EvictionRiskFinder: Sendable {
         }
         if !revisions.isEmpty, let risk = revisionRisk(of: pod) { caveats.append(risk) }
         if !strictNamespaces.isEmpty, let level = strictNamespaces[pod.id.namespace],
+            pod.workload.map(admittedTemplates.contains) != true,
             let risk = EvictionRisk.podSecurityRejection(of: pod, by: level)
         {
             caveats.append(risk)

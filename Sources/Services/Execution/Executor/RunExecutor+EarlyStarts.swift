@@ -49,9 +49,11 @@ extension RunExecutor {
             },
             finishedNodes: Set(nodes([.returned, .recovered]))
         )
-        let earlyStarts = await inBackground { [validator] in validator.earlyStarts(for: request, in: cluster.snapshot)
+        let known = nextPods.added(to: cluster.snapshot)
+        let earlyStarts = await inBackground { [validator] in validator.earlyStarts(for: request, in: known) }
+        guard !earlyStarts.isEmpty, try await askAboutNextPods(on: earlyStarts.map(\.node), in: known) else {
+            return []
         }
-        if earlyStarts.isEmpty { return [] }
         let leaving = out + earlyStarts.map(\.node)
         return try await quorum?.reasonToStayUp(leaving: leaving, in: cluster.snapshot) == nil ? earlyStarts : []
     }

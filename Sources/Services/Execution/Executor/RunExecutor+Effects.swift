@@ -50,17 +50,19 @@ extension RunExecutor {
         let settled = Set(stateMachine.nodes.filter { $0.value.phase == .recovered }.map(\.key))
         let later = stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
         let remaining = wave.nodes + later.filter { !stateMachine.recorded.isSkipPermanent($0) }
+        try await askAboutNextPods(on: wave.nodes, in: cluster.snapshot)
+        let known = nextPods.added(to: cluster.snapshot)
         let question = LastFailedWaveSafetyCheck.CheckedWaveAndCluster(
             wave: wave,
             remaining: remaining,
             settled: settled,
-            cluster: cluster.snapshot
+            cluster: known
         )
         if let lastFailedValidation, lastFailedValidation.isValid(question, at: time.now) {
             return reportUnproven(number, lastFailedValidation.reason, fix: lastFailedValidation.fix)
         }
         let verdict = await inBackground { [validator, first = stateMachine.spec.leader] in
-            let snapshot = cluster.snapshot.keepingFirst(first, among: remaining)
+            let snapshot = known.keepingFirst(first, among: remaining)
             return validator.validate(wave, remaining: remaining, settled: settled, in: snapshot)
         }
         switch verdict {

@@ -64,6 +64,7 @@ package actor RunExecutor {
     var admittedEvictions: [String: PodID] = [:]
     /// The data owners whose health cannot be read. Kept only in memory.
     var ownersWithoutHealth: Set<DataOwner> = []
+    var nextPods = NextPodAnswers()
     /// All nodes seen so far, used to detect nodes that join the cluster. Nil before the first snapshot.
     var knownNodes: Set<String>?
     var watchFreshness = WatchStalenessTracker()

@@ -1,6 +1,6 @@
 extension Array where Element: Sendable {
     /// Transforms up to `limit` elements at a time, and keeps their order.
-    func concurrentMap<Value: Sendable>(
+    package func concurrentMap<Value: Sendable>(
         limit: Int,
         _ transform: @escaping @Sendable (Element) async throws -> Value
     ) async rethrows -> [Value] {

@@ -1,0 +1,158 @@
+package import BackendAPI
+package import ClusterModel
+import Foundation
+import HTTP
+import Support
+
+/// Tests the pod templates of workloads by creating a pod in a server-side dry run.
+///
+/// If the API server rejects a template, an evicted pod gets no replacement. The workload's controller might not report
+/// this problem.
+extension KubernetesClient: PodAdmissionAPI {
+    private struct NextPod: Sendable {
+        var workload: WorkloadID
+        var json: String
+        /// True for the copy of a running pod. A webhook can make it invalid, by adding a container a second time.
+        var isCopy = false
+    }
+
+    private static let templateKinds = [
+        "Deployment": "deployments", "StatefulSet": "statefulsets", "DaemonSet": "daemonsets",
+    ]
+    private static let concurrentDryRuns = 8
+
+    package var podAdmission: (any PodAdmissionAPI)? { self }
+
+    package func dryRunNextPods(of workloads: [WorkloadID: PodID]?) async throws -> PodAdmission {
+        var all = PodAdmission()
+        guard let workloads else {
+            for (kind, plural) in Self.templateKinds.sorted(by: <) {
+                try await dryRun(nextPods(of: kind, plural, in: nil), into: &all)
+            }
+            return all
+        }
+        let groups = Dictionary(grouping: workloads.keys) {
+            WorkloadID(kind: $0.kind, namespace: $0.namespace, name: "")
+        }
+        for (group, members) in groups.sorted(by: { $0.key < $1.key }) {
+            if let plural = Self.templateKinds[group.kind] {
+                let pods = try await nextPods(of: group.kind, plural, in: group.namespace)
+                try await dryRun(pods.filter { workloads[$0.workload] != nil }, into: &all)
+                continue
+            }
+            for member in members.sorted() {
+                guard let id = workloads[member], let pod = try await copy(of: id, in: member) else { continue }
+                try await dryRun([pod], into: &all)
+            }
+        }
+        return all
+    }
+
+    /// The very first request goes alone, so that a missing right costs only one refusal in the audit log.
+    private func dryRun(_ pods: [NextPod], into all: inout PodAdmission) async throws {
+        let alone = all.answeredCount == 0 ? 1 : 0
+        for pod in pods.prefix(alone) { all.merge(try await answer(to: pod)) }
+        let answers = try await Array(pods.dropFirst(alone)).concurrentMap(limit: Self.concurrentDryRuns) {
+            try await self.answer(to: $0)
+        }
+        for answer in answers { all.merge(answer) }
+    }
+
+    private func nextPods(of kind: String, _ plural: String, in namespace: String?) async throws -> [NextPod] {
+        let scope = namespace.map { "/namespaces/\($0)" } ?? ""
+        let list = try await jsonObject(at: "/apis/apps/v1\(scope)/\(plural)", purpose: "list \(plural)")
+        return (list["items"] as? [[String: Any]] ?? []).compactMap { Self.pod(of: $0, kind) }
+    }
+
+    /// Empty if the object is gone.
+    private func jsonObject(at path: String, purpose: String) async throws -> [String: Any] {
+        let request = APITransport.Request(path: path, purpose: purpose)
+        let data = try await retryPolicy.run {
+            let answer = try await self.transport.exchange(request)
+            if answer.status == 404 { return Data("{}".utf8) }
+            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.serverName) }
+            return Data(answer.bytes)
+        }
+        return tryOrLog { try JSONSerialization.jsonObject(with: data) as? [String: Any] } ?? [:]
+    }
+
+    /// Evenkeel cannot read the template of a custom controller, so a running pod stands for its next one.
+    private func copy(of id: PodID, in workload: WorkloadID) async throws -> NextPod? {
+        let pod = try await jsonObject(at: "/api/v1/namespaces/\(id.namespace)/pods/\(id.name)", purpose: "get pods")
+        guard let metadata = pod["metadata"] as? [String: Any], var spec = pod["spec"] as? [String: Any] else {
+            return nil
+        }
+        for field in ["nodeName", "ephemeralContainers", "priority", "overhead"] { spec[field] = nil }
+        var head = metadata.filter { ["labels", "annotations"].contains($0.key) }
+        head["generateName"] = "\(workload.name)-"
+        // `blockOwnerDeletion` can need a right on the owner.
+        head["ownerReferences"] = (metadata["ownerReferences"] as? [[String: Any]])?.map {
+            $0.filter { $0.key != "blockOwnerDeletion" }
+        }
+        return Self.manifest(head, spec).map { NextPod(workload: workload, json: $0, isCopy: true) }
+    }
+
+    private static func manifest(_ head: [String: Any], _ spec: [String: Any]) -> String? {
+        let object: [String: Any] = ["apiVersion": "v1", "kind": "Pod", "metadata": head, "spec": spec]
+        return tryOrLog { String(decoding: try JSONSerialization.data(withJSONObject: object), as: UTF8.self) }
+    }
+
+    private static func pod(of item: [String: Any], _ kind: String) -> NextPod? {
+        let metadata = item["metadata"] as? [String: Any]
+        let spec = item["spec"] as? [String: Any]
+        guard let name = metadata?["name"] as? String, let namespace = metadata?["namespace"] as? String,
+            let template = spec?["template"] as? [String: Any], var pod = template["spec"] as? [String: Any]
+        else { return nil }
+        // A StatefulSet adds the claims from `volumeClaimTemplates` to the pod's volumes.
+        let claims = (spec?["volumeClaimTemplates"] as? [[String: Any]] ?? [])
+            .compactMap { ($0["metadata"] as? [String: Any])?["name"] as? String }
+        pod["volumes"] =
+            (pod["volumes"] as? [[String: Any]] ?? []).filter { !claims.contains($0["name"] as? String ?? "") }
+            + claims.map { ["name": $0, "persistentVolumeClaim": ["claimName": "\($0)-\(name)-0"]] }
+        var head = template["metadata"] as? [String: Any] ?? [:]
+        // Policies often except pods by their name, or refuse those without a controller.
+        (head["name"], head["namespace"], head["generateName"]) = (nil, nil, "\(name)-")
+        if let uid = metadata?["uid"] {
+            let controller = kind == "Deployment" ? "ReplicaSet" : kind
+            let owner: [String: Any] = [
+                "apiVersion": "apps/v1", "kind": controller, "name": name, "uid": uid, "controller": true,
+            ]
+            head["ownerReferences"] = [owner]
+        }
+        let workload = WorkloadID(kind: kind, namespace: namespace, name: name)
+        return manifest(head, pod).map { NextPod(workload: workload, json: $0) }
+    }
+
+    /// Empty if the API server's answer says nothing about the real next pod.
+    private func answer(to pod: NextPod) async throws -> PodAdmission {
+        let namespace = pod.workload.namespace
+        let request = APITransport.Request(
+            method: .POST,
+            path: "/api/v1/namespaces/\(namespace)/pods?dryRun=All",
+            purpose: "create pods in namespace \(namespace)",
+            json: pod.json
+        )
+        return try await retryPolicy.run {
+            let answer = try await self.transport.exchange(request)
+            var result = PodAdmission()
+            if answer.isSuccess {
+                result.admitted = [pod.workload]
+                return result
+            }
+            let status = APIStatus(answer)
+            let isForbidden = status.code == 403 && status.message.contains("cannot create resource")
+            if isForbidden || status.code == 401 || status.code >= 429 && !status.isDenial && !status.isWebhookFailure {
+                throw status.failure(request, at: self.transport.serverName)
+            }
+            // Quotas are checked last, and the evicted pod frees its share for the replacement pod.
+            if status.message.contains("exceeded quota") {
+                result.admitted = [pod.workload]
+            } else if status.isDenial || status.isWebhookFailure || status.code == 403
+                || status.code == 422 && !pod.isCopy
+            {
+                result.rejectionReasons[pod.workload] = status.message
+            }
+            return result
+        }
+    }
+}
