@@ -21,7 +21,7 @@ package struct EvictionRiskFinder: Sendable {
     private let brokenRevisions: [WorkloadID: [String: PodID]]
     /// The namespaces in which Pod Security admission would reject the replacement of an existing pod. The value is the
     /// enforced level.
-    private let strictNamespaces: [String: PodSecurityLevel]
+    private let strictNamespaces: [String: PodSecurityStandard]
     /// By namespace: exceeded quotas, which would reject a replacement pod.
     private let exceededQuotas: [String: [QuotaUsage]]
     private let refusedTemplates: [WorkloadID: String]

@@ -54,6 +54,9 @@ extension FieldAllowlist {
     private static let securityContext = FieldAllowlist.object([
         "privileged": .verbatim, "allowPrivilegeEscalation": .verbatim, "runAsNonRoot": .verbatim,
         "capabilities": .object(["add": .verbatim, "drop": .verbatim]), "seccompProfile": .object(["type": .verbatim]),
+        "runAsUser": .verbatim, "procMount": .verbatim, "appArmorProfile": .object(["type": .verbatim]),
+        "seLinuxOptions": .object(["type": .verbatim, "user": .name, "role": .name]),
+        "windowsOptions": .object(["hostProcess": .verbatim]), "sysctls": .list(.object(["name": .verbatim])),
     ])
 
     private static let resources = FieldAllowlist.strict(

@@ -43,7 +43,7 @@ enum NamesExemptFromAnonymization {
     static let labelsWithStandardValues: Set<String> = [
         "kubernetes.io/os", "kubernetes.io/arch", "beta.kubernetes.io/os", "beta.kubernetes.io/arch",
         Node.windowsBuildLabel, "kubernetes.io/role", "apiserver.kubernetes.io/identity",
-        PodSecurityLevel.label,
+        PodSecurityLevel.label, PodSecurityLevel.versionLabel,
     ]
 }
 
