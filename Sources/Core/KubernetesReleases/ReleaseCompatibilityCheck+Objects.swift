@@ -121,8 +121,8 @@ extension ReleaseCompatibilityCheck {
                 return keys.contains(Self.master)
             }
             // Custom resources select nodes too, and Evenkeel does not read them. So to find no user is no proof.
-            guard users.isEmpty, cluster.nodes.contains(where: { $0.labels[Self.master] != nil }) else { return users }
-            return ["whatever selects \(Self.master), also outside pods"]
+            guard cluster.nodes.contains(where: { $0.labels[Self.master] != nil }) else { return users }
+            return users + ["whatever selects \(Self.master), also outside pods"]
         case .toleratesOnlyMaster:
             return podNames { pod in
                 guard pod.node.map(servers.contains) == true, !pod.isMirror else { return false }

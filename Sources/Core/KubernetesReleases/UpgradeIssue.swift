@@ -14,6 +14,8 @@ package struct UpgradeIssue: Hashable, Sendable {
     /// True for etcd, the kubelet and kube-proxy, which an upgrade with `--trial` leaves unchanged.
     package var isOutsideTrial: Bool { change.kind == .etcd || ["etcd", "kubelet", "kube-proxy"].contains(component) }
 
+    package var isAboutAddOn: Bool { change.when?.addOn != nil }
+
     /// Creates an issue with a message such as `<subject>: from 1.35 on <effect>`.
     ///
     /// - Parameter subject: The affected node, object or argument.

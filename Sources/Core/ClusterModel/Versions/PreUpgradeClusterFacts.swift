@@ -29,8 +29,12 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     package var failedQueries: [DataToFetch: String] = [:]
     /// The nodes whose kubelet arguments could not be read over SSH, each with the reason.
     package var unreadNodes: [String: String] = [:]
-    /// By host name or address: the settings that name it. A replacement needs this too. Snapshots do not store it.
-    package var settingsByHost: [String: Set<String>] = [:]
+    /// The settings that name hosts, by the node that has them, or by "" for the cluster. Every plan uses these.
+    package var addressSettings: [String: Set<AddressSetting>] = [:]
+    /// True if a ConfigMap of a system namespace was read.
+    package var hasConfigMaps = false
+    /// The programs that run from images of the distribution, each with its tag.
+    package var packagedPrograms: Set<String> = []
 
     package init() {}
 
@@ -41,7 +45,9 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
         addOns += other.addOns.filter { !addOns.contains($0) }
         objectsByRemovedFeature.merge(other.objectsByRemovedFeature) { $0.union($1) }
         objectsByRemovedAPI.merge(other.objectsByRemovedAPI) { $0.union($1) }
-        settingsByHost.merge(other.settingsByHost) { $0.union($1) }
+        addressSettings.merge(other.addressSettings) { $0.union($1) }
+        hasConfigMaps = hasConfigMaps || other.hasConfigMaps
+        packagedPrograms.formUnion(other.packagedPrograms)
         deprecatedAPIs += other.deprecatedAPIs
         isKubeadm = isKubeadm || other.isKubeadm
         installerSigns.formUnion(other.installerSigns)

@@ -611,8 +611,14 @@ enum KoreanFindingTranslations {
             "$3 노드의 API가 멈춘 동안 $1 노드는 $2 Lease를 잃습니다. 이 노드가 주소를 알리고 있다면 외부 요청이 끊깁니다",
         "… holds the Lease …: its role, such as a floating address, must move when it leaves":
             "$1 노드가 $2 Lease를 갖고 있습니다. 이 노드가 빠지면 유동 주소 같은 역할이 옮겨져야 합니다",
+        "… goes for good, and its address is in …": "완전히 빠질 $1 노드의 주소가 다음 설정에 있습니다: $2",
+        "… does not answer while it is out, and is the only address in …":
+            "$1 노드는 빠져 있는 동안 응답하지 않는데, 다음 설정에는 이 주소만 있습니다: $2",
+        "give that setting an address that does not depend on this node": "그 설정에 이 노드와 무관한 주소를 넣으세요",
+        "… also upgrades what it packages, with its first server: …": "$1의 첫 서버를 업그레이드할 때 내장 구성 요소도 함께 바뀝니다: $2",
+        "read in its release notes which versions come, and whether your settings fit them":
+            "릴리스 노트에서 새 버전을 확인하고, 지금 설정이 그 버전에 맞는지 살펴보세요",
         "test beforehand that another node takes this role over": "다른 노드가 이 역할을 넘겨받는지 미리 시험하세요",
-        "the ConfigMap … has the address of …, which goes for good": "$1 ConfigMap에 완전히 빠질 $2 노드의 주소가 있습니다",
         "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join":
             "이 값과 노드의 kubeconfig 파일을 먼저 바꾸세요. 그러지 않으면 노드가 API에 닿지 못하고 새 노드도 합류할 수 없습니다",
         "… may start with another image: … has … with another digest":

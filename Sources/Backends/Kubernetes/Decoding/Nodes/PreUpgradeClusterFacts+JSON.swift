@@ -24,13 +24,11 @@ extension PreUpgradeClusterFacts {
                 var cursor = JSONCursor(bytes)
                 return tryOrLog { try cursor.strings() }
             }
-            addArguments(
-                Self.componentArguments(
-                    commandLine ?? [],
-                    of: annotation.hasPrefix("k3s") ? "k3s" : "rke2",
-                    on: node.name
-                )
-            )
+            let distribution = annotation.hasPrefix("k3s") ? "k3s" : "rke2"
+            addArguments(Self.componentArguments(commandLine ?? [], of: distribution, on: node.name))
+            var reader = AddressSettingReader()
+            reader.read(commandLine: commandLine ?? [])
+            add(reader.settings(of: distribution, areForJoining: true), on: node.name)
         }
     }
 
@@ -76,6 +74,7 @@ extension PreUpgradeClusterFacts {
     /// Reads the arguments of control plane components from a static pod.
     mutating func readStaticPod(_ pod: Pod, json cursor: JSONCursor) {
         for program in ContainerImageAndCommand.all(ofPodAt: cursor) {
+            add(program.addressSettings(of: "Pod \(pod.id)"), on: pod.node ?? "")
             guard let component = program.component else { continue }
             addArguments(KubernetesComponentSetting.parse(program.commandLine, of: component, on: pod.node))
             if component == "kube-apiserver" {
@@ -121,7 +120,7 @@ extension PreUpgradeClusterFacts {
         tryOrLog {
             try cursor.object(at: "spec") { cursor in
                 try cursor.object(at: "template") { cursor in
-                    readImages(ofPodAt: cursor, in: id.name)
+                    readImages(ofPodAt: cursor, in: id)
                     var head = ObjectMetadata()
                     var start = cursor
                     try start.object(at: "metadata") { try head.read(&$0) }
@@ -134,9 +133,14 @@ extension PreUpgradeClusterFacts {
         }
     }
 
-    private mutating func readImages(ofPodAt cursor: JSONCursor, in workload: String) {
+    private mutating func readImages(ofPodAt cursor: JSONCursor, in workload: WorkloadID) {
         for program in ContainerImageAndCommand.all(ofPodAt: cursor) {
-            if let addOn = AddOnTable.standard.addOn(ofImage: program.image, in: workload), !addOns.contains(addOn) {
+            add(program.addressSettings(of: "\(workload)"))
+            if ["kube-system", "calico-system"].contains(workload.namespace), let name = program.packagedProgram {
+                packagedPrograms.insert(name)
+            }
+            if let addOn = AddOnTable.standard.addOn(ofImage: program.image, in: workload.name), !addOns.contains(addOn)
+            {
                 addOns.append(addOn)
             }
             if let component = program.component {
@@ -148,23 +152,22 @@ extension PreUpgradeClusterFacts {
     /// Reads the configuration files in a ConfigMap of a system namespace.
     mutating func readConfiguration(_ cursor: JSONCursor) {
         var (cursor, head) = (cursor, ObjectMetadata())
-        var texts: [String] = []
+        var files: [String: String] = [:]
         tryOrLog {
             try cursor.object { cursor, key in
                 switch key {
                 case "metadata": try head.read(&cursor, annotations: .none)
-                case "data": texts = try Array(cursor.map().values)
+                case "data": files = try cursor.map()
                 default: try cursor.skip()
                 }
             }
         }
+        var reader = AddressSettingReader()
+        for (name, text) in files { reader.read(file: text, named: name) }
+        add(reader.settings(of: "ConfigMap \(head.id)", areForJoining: head.namespace == "kube-public"))
         guard ControlPlane.isSystemNamespace(head.namespace) else { return }
-        for match in texts.flatMap({
-            $0.matches(of: /(controlPlaneEndpoint|server): *["']?(?:https?:\/\/)?(?:\[([0-9a-f:]+)|([\w.\-]+))/)
-        }) {
-            guard let host = match.2 ?? match.3 else { continue }
-            settingsByHost[String(host), default: []].insert("\(head.namespace)/\(head.name) (\(match.1))")
-        }
+        hasConfigMaps = true
+        let texts = Array(files.values)
         if head.name == "kubeadm-config" {
             isKubeadm = true
             installerSigns.formUnion(texts.flatMap(DetectedClusterInstaller.all(inKubeadmConfiguration:)))
@@ -199,6 +202,10 @@ extension PreUpgradeClusterFacts {
             return parts.count == 4 && parts.allSatisfy { (1...3).contains($0.count) }
                 && parts.contains { $0.count > 1 && $0.first == 0x30 }
         }
+    }
+
+    private mutating func add(_ settings: [AddressSetting], on node: String = "") {
+        if !settings.isEmpty { addressSettings[node, default: []].formUnion(settings) }
     }
 
     private mutating func addArguments(_ found: [KubernetesComponentSetting]) {

@@ -50,6 +50,15 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
         }
     }
 
+    /// The facts without the hosts that are no nodes. An anonymized copy has lost these already.
+    private var storedFacts: PreUpgradeClusterFacts {
+        if keptImages == nil { return preUpgradeFacts }
+        var (whole, facts) = (cluster, preUpgradeFacts)
+        whole.upgradeCheckData = facts
+        facts.addressSettings = ["": Set(whole.settingsByNode.values.joined())]
+        return facts
+    }
+
     /// The objects without the images that no plan needs. Which these are is known only after all objects are read.
     private func objectsWithKeptImages() throws -> SnapshotObjectsJSON {
         try keptImages.map(objects.keepingImages) ?? objects
@@ -73,7 +82,7 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
         (snapshot.missingImages, snapshot.nodeImages) = (renamed(missingImages), renamed(nodeImages))
         snapshot.serverVersions = serverVersions.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
         snapshot.etcdVersions = etcdVersions.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
-        snapshot.preUpgradeFacts = preUpgradeFacts.renamed(aliases)
+        snapshot.preUpgradeFacts = storedFacts.renamed(aliases)
         return (snapshot, aliases.allAliases.sorted { $0.key < $1.key }.map { (name: $0.key, alias: $0.value) })
     }
 
@@ -108,7 +117,7 @@ extension KubernetesSnapshot {
             "{\"name\":\(quoted($0.name)),\"removedIn\":\(quoted($0.removedIn))}"
         }
         members.append("\"deprecatedAPIs\":[\(used.joined(separator: ","))]")
-        members.append("\"upgradeEvidence\":\(preUpgradeFacts.json)")
+        members.append("\"upgradeEvidence\":\(storedFacts.json)")
         members.append("\"notListed\":[\(notListed.joined(separator: ","))]")
         for (key, imagesByNode) in [("missingImages", missingImages), ("nodeImages", nodeImages)]
         where !imagesByNode.isEmpty {

@@ -19,8 +19,13 @@ extension PreUpgradeClusterFacts {
         let installers = signs.isEmpty ? "" : ",\"installerSigns\":\(list(signs))"
         let uses = objectsByRemovedFeature.filter { $0.key.contains(" ") }.sorted { $0.key < $1.key }
             .map { "\(quoted($0.key)):\(list($0.value.sorted().map(quoted)))" }
+        let addresses = addressSettings.values.joined().map {
+            object([("host", $0.host), ("name", $0.name), ("isAlwaysNeeded", "\($0.isAlwaysNeeded)")])
+        }
         return """
             {"arguments":\(list(arguments)),"addOns":\(list(addOns)),"uses":{\(uses.joined(separator: ","))},\
+            "addresses":\(list(addresses.sorted())),"hasConfigMaps":\(hasConfigMaps),\
+            "packaged":\(list(packagedPrograms.sorted().map(quoted))),\
             "seenNodes":\(list(inspectedNodes.sorted().map(quoted))),"isOfKubeadm":\(isKubeadm)\(installers)\(unread)}
             """
     }
@@ -55,6 +60,18 @@ extension PreUpgradeClusterFacts {
                 let reasons = try cursor.map()
                 for part in DataToFetch.allCases { failedQueries[part] = reasons[part.rawValue] }
             case "uses": try cursor.object { objectsByRemovedFeature[$1.text] = Set(try $0.strings()) }
+            case "addresses":
+                for fields in try cursor.list({ try $0.map() }) {
+                    let (host, name) = (fields["host"] ?? "", fields["name"] ?? "")
+                    let setting = AddressSetting(
+                        host: host,
+                        name: name,
+                        isAlwaysNeeded: fields["isAlwaysNeeded"] == "true"
+                    )
+                    addressSettings["", default: []].insert(setting)
+                }
+            case "hasConfigMaps": hasConfigMaps = try cursor.boolean()
+            case "packaged": packagedPrograms = Set(try cursor.strings())
             case "seenNodes": inspectedNodes = Set(try cursor.strings())
             case "isOfKubeadm": isKubeadm = try cursor.boolean()
             case "installerSigns": installerSigns = Set(try cursor.strings().compactMap(DetectedClusterInstaller.init))
@@ -73,6 +90,13 @@ extension PreUpgradeClusterFacts {
         var other = self
         for index in arguments.indices { other.arguments[index].node = arguments[index].node.map(aliases.name) }
         other.objectsByRemovedFeature = objectsByRemovedFeature.mapValues { Set($0.map(rename)) }
+        other.addressSettings = addressSettings.mapValues { settings in
+            Set(
+                settings.map {
+                    AddressSetting(host: aliases.name($0.host), name: "a setting", isAlwaysNeeded: $0.isAlwaysNeeded)
+                }
+            )
+        }
         other.inspectedNodes = Set(inspectedNodes.map(aliases.name))
         // Replace the error messages with a fixed text, because they contain the real names of the server and the user.
         other.failedQueries = failedQueries.mapValues { _ in "it could not be read when the snapshot was taken" }

@@ -7,8 +7,8 @@ struct NodeIPDependencyCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        if !context.request.letsPodsWait {
-            result.findings = nodes.compactMap { settingsWarning(context.indexed.node($0)) }
+        let settings = cluster.onlyNode == nil ? cluster.settingsByNode : [:]
+        result.findings = nodes.map(nodeName).compactMap { node in settings[node].flatMap { warning($0, naming: node) }
         }
         if cluster.dependentsByAddress.isEmpty { return result }
         for index in nodes {
@@ -31,17 +31,23 @@ struct NodeIPDependencyCheck: PreflightCheck {
         return result
     }
 
-    private func settingsWarning(_ node: Node) -> Finding? {
-        let settings = Set(node.namesAndAddresses.flatMap { cluster.upgradeCheckData.settingsByHost[$0, default: []] })
-        if settings.isEmpty { return nil }
-        let names: String = settings.sorted().joined(separator: ", ")
+    private func warning(_ settings: Set<AddressSetting>, naming node: String) -> Finding? {
+        let (servers, returns) = (context.indexed.controlPlane.servers, context.request.letsPodsWait)
+        let isServer = servers[node] != nil
+        let all = Set(settings.filter { !returns || $0.isAlwaysNeeded }.map(\.name)).sorted()
+        // `ControlPlaneQuorumCheck` reports the outage of the only API server.
+        if all.isEmpty || returns && isServer && servers.count == 1 { return nil }
+        let names: String = all.prefix(3).joined(separator: ", ") + (all.count > 3 ? ", …" : "")
         return Finding(
             rule: .neededAddress,
             severity: .warning,
-            node: node.name,
-            message: "the ConfigMap \(names) has the address of \(node.name), which goes for good",
-            fix:
-                "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join"
+            node: node,
+            message: returns
+                ? "\(node) does not answer while it is out, and is the only address in \(names)"
+                : "\(node) goes for good, and its address is in \(names)",
+            fix: isServer && !returns
+                ? "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join"
+                : "give that setting an address that does not depend on this node"
         )
     }
 }

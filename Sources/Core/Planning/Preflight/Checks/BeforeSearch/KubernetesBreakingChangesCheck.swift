@@ -49,6 +49,9 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
         checkAddOns(target, isManaged: servers.isEmpty, changesMinor: changesMinor, into: &result)
         result.findings += missedChecks(target, changesMinor: changesMinor).map { Finding($0) }
         if changesMinor { result.findings += runtimesLeftBehind(by: target) }
+        if !selectedServers.isEmpty || context.request.upgradesControllers {
+            result.findings += packagedProgramFindings(hasDetails: concerns.contains(where: \.isAboutAddOn))
+        }
         checkEmulationFlags(target, on: selectedServers, into: &result)
         return result
     }
@@ -180,6 +183,20 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
                 fix: concern.fix
             )
         )
+    }
+
+    /// - Parameter hasDetails: true if another warning already tells what changes in one of these programs.
+    private func packagedProgramFindings(hasDetails: Bool) -> [Finding] {
+        let programs: String = cluster.upgradeCheckData.packagedPrograms.sorted().joined(separator: ", ")
+        guard !programs.isEmpty, let name = cluster.nodes.first?.kubeletVersion?.distribution?.name else { return [] }
+        return [
+            Finding(
+                rule: .addOn,
+                severity: hasDetails ? .note : .warning,
+                message: "\(name) also upgrades what it packages, with its first server: \(programs)",
+                fix: "read in its release notes which versions come, and whether your settings fit them"
+            )
+        ]
     }
 
     /// The runtimes that have one minor for each minor of Kubernetes, by the prefix that a Node reports.
