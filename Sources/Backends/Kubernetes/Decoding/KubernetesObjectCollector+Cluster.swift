@@ -57,6 +57,9 @@ extension KubernetesObjectCollector {
         cluster.roleHolders = all.leaderNodes.filter {
             !LeaderLease.components.contains($0.key) && names.contains($0.value)
         }
+        cluster.otherShortLeases = all.shortLeases.subtracting(cluster.roleHolders.keys).subtracting(
+            LeaderLease.components
+        )
         LeaderWorkerSets.groupWorkloads(in: &cluster)
         SharedServiceFinder.addSharedServices(to: &cluster, all.addresses, all.storage)
         return cluster

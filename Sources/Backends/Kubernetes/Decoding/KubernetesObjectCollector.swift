@@ -28,6 +28,7 @@ struct KubernetesObjectCollector: Sendable {
     var clusterIDs: Set<String> = []
     /// The node of each component's elected leader, for example the scheduler's.
     var leaderNodes: [String: String] = [:]
+    var shortLeases: Set<String> = []
     /// The addresses and host names of the API servers.
     var apiHosts: Set<String> = []
     var reportedServerVersion: APIServerVersion?
@@ -181,7 +182,8 @@ struct KubernetesObjectCollector: Sendable {
             namespaces[name] = labels
             if name == "kube-system", !uid.isEmpty { clusterIDs.insert(uid) }
         case .lease(let lease):
-            if lease.isElection { leaderNodes[lease.id.name] = lease.node }
+            if lease.isElection { leaderNodes[lease.key] = lease.node }
+            if lease.isShort { shortLeases.insert(lease.key) }
             if let host = lease.apiHost { apiHosts.insert(host) }
         case .apiHosts(let service): apiHosts.formUnion(service.hosts)
         case .webhooks(_, let found): webhooks += found
@@ -223,6 +225,7 @@ struct KubernetesObjectCollector: Sendable {
         namespaces.merge(other.namespaces) { _, last in last }
         clusterIDs.formUnion(other.clusterIDs)
         leaderNodes.merge(other.leaderNodes) { _, last in last }
+        shortLeases.formUnion(other.shortLeases)
         apiHosts.formUnion(other.apiHosts)
         reportedServerVersion = other.reportedServerVersion ?? reportedServerVersion
         serverPods.merge(other.serverPods) { _, last in last }

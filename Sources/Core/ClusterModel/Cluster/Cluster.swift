@@ -89,8 +89,10 @@ package struct Cluster: Hashable, Sendable {
     package var dataSystems: [WorkloadID: [WorkloadID]] = [:]
     /// For a pod with a role of its own among the replicas of its workload: the Service that selects only this pod.
     package var servicesOfOnePod: [PodID: PodID] = [:]
-    /// By Lease in `kube-system`: the node that holds it for a role, such as announcing a floating address.
+    /// By Lease: the node that holds it for a role, such as announcing a floating address.
     package var roleHolders: [String: String] = [:]
+    /// The Leases of controllers outside the control plane that end in a short outage of the API.
+    package var otherShortLeases: Set<String> = []
     /// Empty for a snapshot, and without the right to create pods. Evenkeel's copies of admission rules decide then.
     package var podAdmission = PodAdmission()
     /// True if the settings have a gate before each wave. Evenkeel assumes that it waits until data is in sync.

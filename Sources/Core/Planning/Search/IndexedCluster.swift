@@ -100,7 +100,10 @@ final class IndexedCluster: Sendable {
             requests: requests,
             capacity: capacity
         )
+        // The holder of a Lease leaves last for the same reason as a primary: its role then moves only once.
+        let holders = Set(cluster.roleHolders.values)
         primaryNodes = Self.primaryNodes(cluster, initial.initialNode)
+            .union(cluster.nodes.indices.filter { holders.contains(cluster.nodes[$0].name) })
     }
 
     /// Computes what happens to each pod after its eviction.

@@ -618,6 +618,8 @@ enum KoreanFindingTranslations {
         "… also upgrades what it packages, with its first server: …": "$1의 첫 서버를 업그레이드할 때 내장 구성 요소도 함께 바뀝니다: $2",
         "read in its release notes which versions come, and whether your settings fit them":
             "릴리스 노트에서 새 버전을 확인하고, 지금 설정이 그 버전에 맞는지 살펴보세요",
+        "while the API on … is away, the holders of these Leases stop: …":
+            "$1 노드의 API가 멈춘 동안 다음 Lease를 가진 프로그램이 멈춥니다: $2",
         "test beforehand that another node takes this role over": "다른 노드가 이 역할을 넘겨받는지 미리 시험하세요",
         "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join":
             "이 값과 노드의 kubeconfig 파일을 먼저 바꾸세요. 그러지 않으면 노드가 API에 닿지 못하고 새 노드도 합류할 수 없습니다",

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A Lease in `kube-system`, for example for the scheduler's leader election.
+/// A Lease, for example for the scheduler's leader election.
 struct LeaderLease: Hashable {
     var id: PodID
     /// The node of the Lease holder. Taken from the `holderIdentity`, which has the form `NODE_UUID`, or `NODE` for a role.
@@ -15,10 +15,15 @@ struct LeaderLease: Hashable {
     /// True for the Lease that Evenkeel's runs use as the cluster lock.
     var isEvenkeelLock: Bool { id == PodID(namespace: "kube-system", name: "evenkeel") }
 
-    var isElection: Bool { id.namespace == "kube-system" && (Self.components.contains(id.name) || node == holder) }
+    /// True if the holder loses the Lease even in a short outage of the API.
+    private(set) var isShort = false
 
-    /// A program loses a Lease of this length even in a short outage of the API.
-    private static let maxRoleSeconds = 15
+    var isElection: Bool { Self.components.contains(key) || node == holder }
+
+    /// The name, with the namespace unless that is `kube-system`.
+    var key: String { id.namespace == "kube-system" ? id.name : "\(id)" }
+
+    private static let maxRoleSeconds = 30
 
     init(json cursor: inout JSONCursor, _ shared: JSONParseCache) throws {
         var head = ObjectMetadata()
@@ -33,8 +38,10 @@ struct LeaderLease: Hashable {
         id = head.id
         holder = spec["holderIdentity"] ?? ""
         node = holder.lastIndex(of: "_").map { String(holder[..<$0]) }
-        let isShort = spec["leaseDurationSeconds"].flatMap { Int($0) }.map { $0 <= Self.maxRoleSeconds } ?? false
-        if node == nil, isShort, !holder.isEmpty, !isEvenkeelLock { node = holder }
+        let seconds = spec["leaseDurationSeconds"].flatMap { Int($0) } ?? .max
+        isShort =
+            seconds <= Self.maxRoleSeconds && !holder.isEmpty && !isEvenkeelLock && id.namespace != "kube-node-lease"
+        if node == nil, isShort { node = holder }
         if head.labels["apiserver.kubernetes.io/identity"] == "kube-apiserver" {
             apiHost = head.labels["kubernetes.io/hostname"]
         }

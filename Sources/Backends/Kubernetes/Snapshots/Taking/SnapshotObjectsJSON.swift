@@ -69,7 +69,7 @@ struct SnapshotObjectsJSON: Sendable {
         switch type.kind {
         case "Lease":
             let lease = try LeaderLease(json: &ahead, JSONParseCache())
-            return lease.isElection || lease.apiHost != nil
+            return lease.isElection || lease.isShort || lease.apiHost != nil
         case "ResourceQuota": return try PodResourceQuota(json: &ahead, JSONParseCache()).mayRefusePods
         case "Endpoints", "EndpointSlice": return try !APIServerAddresses(json: &ahead, JSONParseCache()).hosts.isEmpty
         case "ControllerRevision":

@@ -34,6 +34,18 @@ struct LeaseHolderCheck: PreflightCheck {
                 )
             }
         }
+        if let onlyServer, cluster.onlyNode == nil, !cluster.otherShortLeases.isEmpty {
+            let leases: String = cluster.otherShortLeases.sorted().joined(separator: ", ")
+            result.add(
+                Finding(
+                    rule: .leaseHolder,
+                    severity: .note,
+                    node: onlyServer,
+                    message: "while the API on \(onlyServer) is away, the holders of these Leases stop: \(leases)",
+                    fix: "accept the outage, and choose a quiet time for it"
+                )
+            )
+        }
         return result
     }
 
