@@ -49,6 +49,8 @@ package struct ClusterHealthTracker: Sendable {
     private var selections: [BudgetID: PDBPodCounts] = [:]
     private var inNamespace: [String: Set<PodID>] = [:]
     private var nodes: [String: (ready: Bool, zone: String?, isCordoned: Bool)] = [:]
+    private let services: [WorkloadID: ServiceOfOnePod]
+    private let servicesByWorkload: [WorkloadID: [ServiceOfOnePod]]
     private var touched: Set<ClusterObjectHealth.ObjectID> = []
 
     /// Counts the healthy pods in a snapshot.
@@ -56,6 +58,8 @@ package struct ClusterHealthTracker: Sendable {
     /// - Parameter guarded: the known workloads of each PDB. A workload might have no pods now, so pod labels cannot
     ///   link it to its PDB.
     package init(_ cluster: Cluster, guarded: [BudgetID: [WorkloadID]] = [:]) {
+        services = Dictionary(cluster.servicesOfOnePod.values.map { ($0.reportedID, $0) }) { $1 }
+        servicesByWorkload = Dictionary(grouping: services.values, by: \.workload)
         for node in cluster.nodes { apply(.node(node)) }
         for workload in cluster.workloads.values { apply(.workload(workload)) }
         for pod in cluster.pods { apply(.pod(pod)) }
@@ -105,7 +109,7 @@ package struct ClusterHealthTracker: Sendable {
     /// The current health of all workloads, PDBs and nodes, in no particular order.
     package var currentHealth: [ClusterObjectHealth] {
         let subjects =
-            replicas.keys.map { ClusterObjectHealth.ObjectID.workload($0) }
+            (Array(replicas.keys) + Array(services.keys)).map { ClusterObjectHealth.ObjectID.workload($0) }
             + selections.keys.map { .budget($0) }
             + nodes.keys.map { .node($0) }
         return subjects.compactMap(objectHealth)
@@ -126,7 +130,7 @@ extension ClusterHealthTracker {
     private func objectHealth(_ subject: ClusterObjectHealth.ObjectID) -> ClusterObjectHealth? {
         switch subject {
         case .workload(let id):
-            guard let wanted = replicas[id].flatMap(\.self) else { return nil }
+            guard let wanted = replicas[id].flatMap(\.self) ?? services[id].map(wantedPods) else { return nil }
             return ClusterObjectHealth(subject: subject, healthy: healthy[id, default: 0], wanted: wanted)
         case .node(let name):
             return nodes[name].map {
@@ -149,6 +153,13 @@ extension ClusterHealthTracker {
                 workloads: selection.pods.filter { exists($0.key, pods: $0.value) }.keys.compactMap(\.self).sorted()
             )
         }
+    }
+
+    /// Services are not watched. One without a pod is taken as deleted or changed, unless its workload lacks a pod too.
+    private func wantedPods(of service: ServiceOfOnePod) -> Int {
+        let id = service.workload
+        let size = replicas[id].flatMap(\.self) ?? (unfinishedPodCounts[id, default: 0] > 0 ? service.workloadSize : 0)
+        return healthy[service.reportedID, default: 0] > 0 || healthy[id, default: 0] < size ? 1 : 0
     }
 
     private func exists(_ workload: WorkloadID?, pods: Int) -> Bool {
@@ -195,6 +206,10 @@ extension ClusterHealthTracker {
             healthy[workload, default: 0] += sign
             touched.insert(.workload(workload))
         }
+        for service in member.workload.flatMap({ servicesByWorkload[$0] }) ?? [] {
+            if member.isHealthy, service.selects(member.labels) { healthy[service.reportedID, default: 0] += sign }
+            touched.insert(.workload(service.reportedID))
+        }
         guard !member.isFinished else { return }
         if let workload = member.workload { unfinishedPodCounts[workload, default: 0] += sign }
         for budget in budgets[id.namespace, default: [:]].values {
@@ -239,6 +254,7 @@ extension ClusterHealthTracker {
 
     private mutating func touch(_ id: WorkloadID) {
         touched.insert(.workload(id))
+        for service in servicesByWorkload[id] ?? [] { touched.insert(.workload(service.reportedID)) }
         for budget in budgets[id.namespace, default: [:]].keys where selections[budget]?.pods[id] != nil {
             touched.insert(.budget(budget))
         }

@@ -88,7 +88,7 @@ package struct Cluster: Hashable, Sendable {
     /// One of their pods leaves at a time.
     package var dataSystems: [WorkloadID: [WorkloadID]] = [:]
     /// For a pod with a role of its own among the replicas of its workload: the Service that selects only this pod.
-    package var servicesOfOnePod: [PodID: PodID] = [:]
+    package var servicesOfOnePod: [PodID: ServiceOfOnePod] = [:]
     /// By Lease: the node that holds it for a role, such as announcing a floating address.
     package var roleHolders: [String: String] = [:]
     /// The Leases of controllers outside the control plane that end in a short outage of the API.

@@ -13,7 +13,7 @@ struct PodOwnerResolver {
     private static let randomSuffixLength = 5
 
     init(_ workloads: [WorkloadID]) {
-        for id in workloads {
+        for id in workloads where id.kind != ServiceOfOnePod.reportedKind {
             self.workloads["\(id.namespace)/\(id.name)", default: []].append(id)
             if id.name.count < Self.maxPrefixLength { continue }
             byTruncatedName["\(id.namespace)/\(id.name.prefix(Self.maxPrefixLength))", default: []].append(id)

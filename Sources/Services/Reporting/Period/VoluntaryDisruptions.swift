@@ -30,12 +30,22 @@ package struct VoluntaryDisruptions {
         // would otherwise get the pods of an Argo Rollout `web`.
         let workloadsWithReplicas = workloads.filter { $0.value.dataPoints.contains { $0.wanted > 0 } }
         let owners = PodOwnerResolver(workloadsWithReplicas.keys.sorted())
+        // The journal does not say which pod a Service had. So any eviction in its namespace can begin its outage.
+        let services = Dictionary(
+            grouping: workloads.keys.filter { $0.kind == ServiceOfOnePod.reportedKind },
+            by: \.namespace
+        )
         for evictedPod in runs.flatMap({ $0.recordedEvictions + $0.evictionsWithLateResponses }) {
-            guard let id = owners.owner(of: evictedPod.pod), let seen = workloads[id] else { continue }
-            guard let time = Self.disruptionInterval(of: evictedPod, seen) else { continue }
-            times[id, default: []].append(time)
-            causes[id, default: []].append((time, evictedPod.cause))
-            if evictedPod.leavesFailedNode { failures[id, default: []].append((time, evictedPod.cause.node)) }
+            for id in [owners.owner(of: evictedPod.pod)].compactMap(\.self)
+                + services[evictedPod.pod.namespace, default: []]
+            {
+                guard let seen = workloads[id], let time = Self.disruptionInterval(of: evictedPod, seen) else {
+                    continue
+                }
+                times[id, default: []].append(time)
+                causes[id, default: []].append((time, evictedPod.cause))
+                if evictedPod.leavesFailedNode { failures[id, default: []].append((time, evictedPod.cause.node)) }
+            }
         }
         let losses = recordedCauses.filter { $0.reason.code == .nodeNotReady }
         let notReady: [String: [RecordedOutageCause]] = Dictionary(grouping: losses) { $0.reason.subject ?? "" }

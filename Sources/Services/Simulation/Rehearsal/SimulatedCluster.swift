@@ -195,7 +195,8 @@ package struct SimulatedCluster: Sendable {
         currentPods[pod].ready = true
         changes.append(.pod(currentPods[pod]))
         guard missing.remove(pod) != nil else { return }
-        downtime.recover(input.workload[pod], at: now)
+        if input.pods[pod].drainBehavior != .leavesWithNode { downtime.recover(input.workload[pod], at: now) }
+        if let service = input.serviceOfPod[pod] { downtime.end(service, at: now) }
         guard let budget = input.budgetIndex[pod] else { return }
         budgets[budget].recover()
         changes.append(.budget(budgets[budget].apiObject))
@@ -206,7 +207,11 @@ package struct SimulatedCluster: Sendable {
     private mutating func markUnavailable(_ pod: Int) {
         guard missing.insert(pod).inserted else { return }
         let workload = input.workload[pod]
-        downtime.markUnavailable(workload, of: input.replicas[workload], at: now)
+        // Nobody notices a pod that serves only its own node.
+        if input.pods[pod].drainBehavior != .leavesWithNode {
+            downtime.markUnavailable(workload, of: input.replicas[workload], at: now)
+        }
+        if let service = input.serviceOfPod[pod] { downtime.begin(service, at: now) }
         guard let budget = input.budgetIndex[pod] else { return }
         let node = placement.nodeOfPod[pod]
         let podsOnNode =

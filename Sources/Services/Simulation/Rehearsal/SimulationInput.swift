@@ -32,6 +32,8 @@ package struct SimulationInput: Sendable {
     package private(set) var workloadNames: [String] = []
     /// For each node: the single-pod workloads that cannot leave it, and so are down whenever it is down.
     private(set) var nodeBoundWorkloads: [Int: [Int]] = [:]
+    /// By pod: the workload that stands for the Service that selects only this pod.
+    private(set) var serviceOfPod: [Int: Int] = [:]
 
     private let restartingMachines: Set<PodID>
     private let resources: [String]
@@ -96,6 +98,12 @@ package struct SimulationInput: Sendable {
         neighbours.findRelatedGroups(namespaces: cluster.namespaces)
         budgets = zip(cluster.budgets, selected).map { SimulatedDisruptionBudget($0, podCount: $1) }
         for service in cluster.singleNodeServices { add(service) }
+        for index in pods.indices {
+            guard let service = cluster.servicesOfOnePod[pods[index].id], service.workloadSize > 1 else { continue }
+            serviceOfPod[index] = replicas.count
+            workloadNames.append("\(service.id)")
+            replicas.append(1)
+        }
     }
 
     /// Counts a single pod as down with its node if a waiver of `image-unavailable` keeps it there.

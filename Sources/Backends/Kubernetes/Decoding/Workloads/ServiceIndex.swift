@@ -41,9 +41,8 @@ extension ServiceIndex {
         return found
     }
 
-    /// Maps a pod to the Service that selects only this pod. If every pod of a workload has such a Service, clients
-    /// know all members and can use another one, so these are left out.
-    func servicesOfOnePod(in cluster: Cluster) -> [PodID: PodID] {
+    /// Maps a pod to the Service that selects only this pod.
+    func servicesOfOnePod(in cluster: Cluster) -> [PodID: ServiceOfOnePod] {
         if selectors.isEmpty { return [:] }
         var selected: [PodID: (pod: Int, count: Int)] = [:]
         var sizes: [WorkloadID?: Int] = [:]
@@ -53,14 +52,27 @@ extension ServiceIndex {
             sizes[cluster.pods[first].workload, default: 0] += live.count
             for service in selecting(cluster.pods[first]) { selected[service, default: (first, 0)].count += live.count }
         }
-        var byWorkload: [WorkloadID: [PodID: PodID]] = [:]
-        for (service, pods) in selected where pods.count == 1 {
+        var candidates: [WorkloadID: [(pod: PodID, service: ServiceOfOnePod)]] = [:]
+        for (id, pods) in selected where pods.count == 1 {
             let pod = cluster.pods[pods.pod]
-            guard let workload = pod.workload, pod.drainBehavior == .moves else { continue }
-            byWorkload[workload, default: [:]].merge([pod.id: service], uniquingKeysWith: min)
+            // An operator that manages the pod's PDB gives the role to another pod before it allows the eviction.
+            guard let workload = pod.workload, pod.drainBehavior == .moves, !pod.isVirtualMachine,
+                let size = sizes[workload], size > 1 || cluster.workloads[workload] == nil,
+                let selector = selectors[id], cluster.budgets(of: pod).allSatisfy({ $0.managingOperator == nil })
+            else { continue }
+            let service = ServiceOfOnePod(id: id, selector: selector, workload: workload, workloadSize: size)
+            candidates[workload, default: []].append((pod.id, service))
         }
-        return byWorkload.filter { $0.value.count < sizes[$0.key, default: 0] }.values.reduce(into: [:]) {
-            $0.merge($1) { $1 }
+        var found: [PodID: ServiceOfOnePod] = [:]
+        for group in candidates.values {
+            for (pod, service) in group {
+                // If each member has such a Service, clients know all members and can use another one.
+                let alike = Set(group.filter { $0.service.selector.keys == service.selector.keys }.map(\.pod))
+                let isForEachMember = alike.count > 1 && alike.count == service.workloadSize
+                if isForEachMember, !PrimaryDatabaseLabels.marksPrimary(in: service.selector) { continue }
+                if found[pod].map({ service.id < $0.id }) ?? true { found[pod] = service }
+            }
         }
+        return found
     }
 }

@@ -9,9 +9,8 @@ struct ServiceOfOnePodCheck: PreflightCheck {
         var result = PreflightCheckResult()
         let planned = Set(nodes.map(nodeName))
         for (id, service) in cluster.servicesOfOnePod.sorted(by: { $0.key < $1.key }) {
-            // An operator that manages the pod's PDB gives the role to another pod before it allows the eviction.
             guard let pod = cluster.pod(id), pod.isHealthy, let node = pod.node, planned.contains(node),
-                cluster.budgets(of: pod).allSatisfy({ $0.managingOperator == nil })
+                service.workloadSize > 1
             else { continue }
             result.add(
                 Finding(
@@ -21,7 +20,7 @@ struct ServiceOfOnePodCheck: PreflightCheck {
                     pod: id,
                     workload: pod.workload,
                     message:
-                        "the Service \(service) selects only \(id), and is down until that pod is back or another has its role",
+                        "the Service \(service.id) selects only \(id), and is down until that pod is back or another has its role",
                     fix: "accept the outage, and choose a quiet time for it"
                 )
             )

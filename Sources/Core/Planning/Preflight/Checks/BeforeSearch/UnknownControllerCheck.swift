@@ -38,7 +38,7 @@ struct UnknownControllerCheck: PreflightCheck {
 
     /// The workers of a service can have the restart policy of a batch pod, and never end.
     private func endsByItself(_ pod: Pod) -> Bool {
-        pod.isBatch && !cluster.servicesOfOnePod.keys.contains { cluster.pod($0)?.workload == pod.workload }
+        pod.isBatch && !cluster.servicesOfOnePod.values.contains { $0.workload == pod.workload }
     }
 
     private func podsByControllerKind(on node: Int) -> [String: [Int]] {
