@@ -149,6 +149,8 @@ extension Finding {
         case leaseHolder = "lease-holder"
         /// A pod of a DaemonSet fails to start, already before the run.
         case brokenDaemon = "broken-daemon"
+        /// The owner of data shows a bad word, such as `degraded`, already before the run.
+        case unhealthyData = "unhealthy-data"
         /// The playbook does not support this kind of plan, this Kubernetes distribution, or this operating system.
         case playbookRequirement = "playbook-requirement"
         /// A check over SSH has found that the playbook would fail on a node, or that something on the node would be
@@ -399,6 +401,7 @@ package struct FindingHeadline: Hashable, Sendable {
         ),
         .serviceOfOnePod: .init("pod", "is the only one behind a Service", "are each the only one behind a Service"),
         .leaseHolder: .init("node", "holds a Lease for a role", "hold Leases for roles"),
+        .unhealthyData: .init("node", "has data that is not healthy", "have data that is not healthy"),
         .brokenDaemon: .init("DaemonSet", "has a broken pod already", "have broken pods already"),
         .alreadyAtVersion: .init("node", "has this version already", "have this version already"),
         .versionNote: .init("node", "needs a change before the upgrade", "need a change before the upgrade"),

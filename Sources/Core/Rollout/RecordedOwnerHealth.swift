@@ -19,9 +19,18 @@ package struct RecordedOwnerHealth: Hashable, Sendable, Codable {
         for cell in cells where !cell.isGood { values[cell.key] = cell.value }
     }
 
+    /// The cells that showed a bad word before, and are good now. Once this is recorded, they must stay good.
+    package func recoveries(in cells: [HealthCell]) -> RecordedOwnerHealth? {
+        var found = RecordedOwnerHealth()
+        for cell in cells where cell.isHealthy && values[cell.key].map(HealthCell.isBad) == true {
+            found.values[cell.key] = cell.value
+        }
+        return found.values.isEmpty ? nil : found
+    }
+
     mutating func merge(_ later: RecordedOwnerHealth) {
         owners += later.owners
-        values.merge(later.values) { first, _ in first }
+        values.merge(later.values) { first, next in HealthCell.isBad(first) ? next : first }
     }
 
     /// Describes the first value that is worse than before. Nil if there is none.

@@ -9,11 +9,13 @@ extension Cluster {
     /// - Parameter api: nil for a snapshot.
     mutating func findOwnersWithHealthCheck(_ settings: Settings, through api: (any OwnerHealthAPI)?) async {
         hasGateBeforeWaves = settings.gates.contains { $0.phases.contains(.waves) }
-        guard !hasGateBeforeWaves, let api else { return }
+        guard let api else { return }
         var reader = OwnerHealthReader(api)
-        for owner in unguardedDataOwners.keys {
+        for owner in nodesByDataOwner.keys {
             do {
-                if try await !reader.cells(of: owner).isEmpty { ownersWithReadableHealth.insert(owner) }
+                let cells = try await reader.cells(of: owner)
+                if !cells.isEmpty { ownersWithReadableHealth.insert(owner) }
+                if cells.contains(where: \.isBad) { badHealth[owner] = cells.filter(\.isBad) }
             } catch {
                 DebugLog.dropped(error)
             }

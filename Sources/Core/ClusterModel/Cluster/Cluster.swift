@@ -84,7 +84,9 @@ package struct Cluster: Hashable, Sendable {
     package var dependentsByAddress: [String: Set<String>] = [:]
     /// The data owners whose health a run can read. Empty for a snapshot.
     package var ownersWithReadableHealth: Set<DataOwner> = []
-    /// Maps a StatefulSet to all StatefulSets with data of its owner, sorted, if no single PDB limits them together.
+    /// The bad words that data owners show now. Empty for a snapshot.
+    package var badHealth: [DataOwner: [HealthCell]] = [:]
+    /// Maps a workload to all workloads with data of its owner, sorted, if no single PDB limits them together.
     /// One of their pods leaves at a time.
     package var dataSystems: [WorkloadID: [WorkloadID]] = [:]
     /// For a pod with a role of its own among the replicas of its workload: the Service that selects only this pod.

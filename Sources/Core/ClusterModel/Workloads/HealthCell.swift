@@ -35,12 +35,13 @@ package struct HealthCell: Hashable, Sendable {
     package var key: String { "\(object) \(column)" }
 
     /// True if the value gives no reason to wait, whatever the cell showed before.
-    package var isGood: Bool {
-        let word = value.lowercased()
-        return Self.goodValues.contains(word) || Self.neutralValues[column]?.contains(word) == true
-    }
+    package var isGood: Bool { isHealthy || Self.neutralValues[column]?.contains(value.lowercased()) == true }
 
-    package var isBad: Bool { Self.badValues.contains(value.lowercased()) }
+    package var isHealthy: Bool { Self.goodValues.contains(value.lowercased()) }
+
+    package var isBad: Bool { Self.isBad(value) }
+
+    package static func isBad(_ value: String) -> Bool { badValues.contains(value.lowercased()) }
 
     package var text: String { "\(object) shows \(column) \u{201C}\(value)\u{201D}" }
 

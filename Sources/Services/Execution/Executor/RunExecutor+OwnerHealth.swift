@@ -49,9 +49,13 @@ extension RunExecutor {
         guard let api = control.ownerHealth else { return nil }
         guard let cluster = stateMachine.cluster else { return "the cluster cannot be read now" }
         var reader = OwnerHealthReader(api)
-        for owner in cluster.snapshot.nodesByDataOwner.keys.sorted() {
+        var bad: [String] = []
+        for owner in cluster.snapshot.nodesByDataOwner.keys.sorted()
+        where stateMachine.recorded.ownerHealthBefore.has(owner) {
             if let problem = try await healthProblem(of: owner, &reader) { return problem }
+            bad += try await reader.cells(of: owner).filter(\.isBad).map(\.text)
         }
+        if !bad.isEmpty { report(.notice("still not healthy, as before the run: \(Self.list(bad, limit: 3))")) }
         return nil
     }
 
@@ -72,6 +76,9 @@ extension RunExecutor {
             return "the health of \(owner) cannot be read now: \(error)"
         }
         if cells.isEmpty, !owner.name.isEmpty { return "the health of \(owner) cannot be read any more" }
+        if let recovered = stateMachine.recorded.ownerHealthBefore.recoveries(in: cells) {
+            try await recordEvent(.ownerHealthRecorded(health: recovered))
+        }
         if losesCopies, let bad = cells.first(where: \.isBad) {
             return
                 "\(bad.text), and a node that goes for good takes its copies with it (`evenkeel drain` does not wait for this)"

@@ -24,12 +24,14 @@ enum OperatorManagedWorkloadGroups {
         for group in groups.values where group.count > 1 { addGroup(group, to: &cluster) }
     }
 
-    /// Finds the owners whose StatefulSets have separate PDBs. An operator that changes its PDBs during a drain limits
+    /// Finds the owners whose workloads with data have separate PDBs. An operator that changes its PDBs during a drain limits
     /// its pods itself.
     static func dataSystems(in cluster: Cluster) -> [WorkloadID: [WorkloadID]] {
         var systems: [WorkloadID: [WorkloadID]] = [:]
         for indices in cluster.podsByDataOwner.values {
-            let pods = indices.map { cluster.pods[$0] }.filter { $0.workload?.kind == "StatefulSet" }
+            let pods = indices.map { cluster.pods[$0] }.filter {
+                $0.workload?.kind == "StatefulSet" || $0.workload?.kind == "Deployment" && !$0.claims.isEmpty
+            }
             let members = Set(pods.compactMap(\.workload)).sorted()
             guard members.count > 1 else { continue }
             let budgets = Set(pods.map { cluster.budgets(of: $0) })

@@ -66,7 +66,7 @@ extension Finding {
         switch rule {
         case .imageUnavailable: return -4
         case .entryPoint: return -3
-        case .dataCopies: return -2
+        case .dataCopies, .unhealthyData: return -2
         case .lostMajority: return -1
         case .emptyDirectory: return severity == .warning ? 0 : 4
         case .singleReplica: return severity == .warning ? 1 : 6
@@ -90,6 +90,7 @@ extension Finding {
     /// messages are not grouped.
     private var ungroupedMessage: LocalizableMessage {
         let hasOwnAdvice = Rule.machineRules.contains(rule) || !addOnUpgrades.isEmpty
-        return [.inconsistentObject, .notChecked, .expiredWaiver].contains(rule) || hasOwnAdvice ? problem : ""
+        return [.inconsistentObject, .notChecked, .expiredWaiver, .unhealthyData].contains(rule) || hasOwnAdvice
+            ? problem : ""
     }
 }

@@ -1,16 +1,17 @@
 import ClusterModel
 
-/// Reports, once, the databases whose members leave one after another by their Ready condition alone.
+/// Reports data that is unhealthy already, and databases whose members leave by their Ready condition alone.
 struct DataRecoveryCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        if cluster.hasGateBeforeWaves { return result }
-        let unchecked = cluster.unguardedDataOwners.filter { !cluster.ownersWithReadableHealth.contains($0.key) }
-        if unchecked.isEmpty { return result }
         let planned = Set(nodes.map(nodeName))
+        result.findings = badHealthWarnings(on: planned)
+        if cluster.hasGateBeforeWaves { return result }
+        if let note = databasesWithoutOperator(on: planned) { result.add(note) }
+        let unchecked = cluster.unguardedDataOwners.filter { !cluster.ownersWithReadableHealth.contains($0.key) }
         let owners = unchecked.filter { _, members in
             members.count { cluster.pods[$0].node.map(planned.contains) == true } > 1
         }
@@ -28,5 +29,43 @@ struct DataRecoveryCheck: PreflightCheck {
             )
         )
         return result
+    }
+
+    private func badHealthWarnings(on planned: Set<String>) -> [Finding] {
+        if cluster.badHealth.isEmpty { return [] }
+        let nodesByOwner = cluster.nodesByDataOwner
+        return cluster.badHealth.sorted { $0.key < $1.key }.compactMap { owner, cells in
+            guard let cell = cells.first, let node = nodesByOwner[owner]?.intersection(planned).min() else {
+                return nil
+            }
+            let others: LocalizableMessage = cells.count == 1 ? "" : " and \(cells.count - 1, "other")"
+            return Finding(
+                rule: .unhealthyData,
+                severity: .warning,
+                node: node,
+                message:
+                    "the data of \(cell.object)\(others) is not healthy now (\(cell.value)): \(node) may have its last copy",
+                fix: "repair it first, unless this maintenance is the repair"
+            )
+        }
+    }
+
+    private func databasesWithoutOperator(on planned: Set<String>) -> Finding? {
+        var members: [WorkloadID: Int] = [:]
+        for row in cluster.templateRanges where !cluster.pods[row.lowerBound].claims.isEmpty {
+            let pod = cluster.pods[row.lowerBound]
+            guard let id = pod.workload, id.kind == "StatefulSet", cluster.dataOwner(of: pod) == nil else { continue }
+            members[id, default: 0] += cluster.pods[row].count { planned.contains($0.node ?? "") }
+        }
+        let all = members.filter { $0.value > 1 }.keys.sorted()
+        guard let first = all.first else { return nil }
+        let others: LocalizableMessage = all.count == 1 ? "" : " and \(all.count - 1, "other")"
+        return Finding(
+            rule: .readyNotRecovered,
+            severity: .note,
+            workload: first,
+            message: "no operator shows the recovery of \(first)\(others), so a Ready pod counts as recovered",
+            fix: "if its pods are Ready before their data is in sync, add a gate to the settings"
+        )
     }
 }

@@ -13,7 +13,7 @@ struct ServingDaemonSetCheck: PreflightCheck {
             let (all, drained) = nodeNames(of: daemons.workloads)
             if !context.request.letsPodsWait, let node = drained.first {
                 result.add(lostCopiesWarning(of: "\(daemons.name)", on: node))
-            } else if drained.count > 1 {
+            } else if drained.count > 1, !showsHealth(daemons) {
                 // After the only node of a maintenance, no other node leaves too early.
                 result.add(copiesWarning(daemons, nodeCount: all.count))
             }
@@ -38,8 +38,21 @@ struct ServingDaemonSetCheck: PreflightCheck {
         return (all, nodes.map(nodeName).filter(all.contains).sorted())
     }
 
+    private func driver(of daemons: DataKeepingDaemons) -> String? {
+        daemons.driver
+            ?? DataOwner.byVolumeDriver.keys.first { driver in
+                daemons.workloads.contains { KnownServerProducts.servesVolumes($0, of: driver) }
+            }
+    }
+
+    /// True if the run can read by itself when the copies are in sync.
+    private func showsHealth(_ daemons: DataKeepingDaemons) -> Bool {
+        driver(of: daemons).flatMap { DataOwner.byVolumeDriver[$0] }.map(cluster.ownersWithReadableHealth.contains)
+            == true
+    }
+
     private func copiesWarning(_ daemons: DataKeepingDaemons, nodeCount: Int) -> Finding {
-        let gate = RecoveryGateText.text(name: "copies in sync", command: Self.syncCommand(for: daemons.driver))
+        let gate = RecoveryGateText.text(name: "copies in sync", command: Self.syncCommand(for: driver(of: daemons)))
         return Finding(
             rule: .dataCopies,
             severity: cluster.hasGateBeforeWaves ? .note : .warning,
@@ -66,7 +79,8 @@ struct ServingDaemonSetCheck: PreflightCheck {
     }
 
     private static let syncCommands = [
-        "linstor.csi.linbit.com": "kubectl linstor -m resource list --faulty | jq -c flatten | grep -qxF '[]'"
+        "linstor.csi.linbit.com": "kubectl linstor -m resource list --faulty | jq -c flatten | grep -qxF '[]'",
+        Volume.longhorn: "v=$(kubectl get volumes.longhorn.io -A) && ! echo $v | grep -qwE 'degraded|faulted'",
     ]
 
     private func entryPointWarning(_ entryPoint: EntryPointDaemonSet, on drained: [String]) -> Finding {
