@@ -51,6 +51,10 @@ rules:
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
   verbs: [list]
+# Optional: to know whether a JobSet restarts after an eviction.
+- apiGroups: [jobset.x-k8s.io]
+  resources: [jobsets]
+  verbs: [list]
 # Optional: if your pods claim devices (ResourceClaims).
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims, resourceclaimtemplates, resourceslices, deviceclasses, devicetaintrules]

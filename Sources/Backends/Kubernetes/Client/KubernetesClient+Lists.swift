@@ -65,6 +65,11 @@ extension KubernetesClient {
                     all.notes.remove(.notPermitted(kind: WatchedResourceKind.ingresses.plural))
                 }
             }
+            if all.owners.controllers.values.contains(where: { $0.owner?.kind == JobSet.kind }) {
+                all.merge(try await list(.jobSets, retryPolicy, keepsObjects: keepsObjects).collector)
+                // The finding about a Job says so if its JobSet matters, and could not be read.
+                all.notes.remove(.notPermitted(kind: WatchedResourceKind.jobSets.plural))
+            }
             if !all.devices.hasClaims {
                 all.notes.subtract(kinds.filter(\.isDeviceKind).map { .notPermitted(kind: $0.plural) })
             }

@@ -116,7 +116,7 @@ extension WatchEventMapper.WatchedObjectCache {
         case .namespace(let name, let labels, _):
             namespaces.setMembership(name, !gone)
             return [gone ? .namespaceGone(name) : .namespace(name, labels: labels)]
-        case .controller(let controller): return changes(by: controller, gone: gone)
+        case .controller(let controller): return changes(by: controller.restarted(by: owners.jobSets), gone: gone)
         case .revision(let revision):
             owners.revisions[revision.id] = gone ? nil : revision.template
             return []
@@ -140,7 +140,7 @@ extension WatchEventMapper.WatchedObjectCache {
             return storage.unboundClaims.map { .volume(storage.volume($0)) }
         case .lease(let lease): return changes(by: lease, gone: gone)
         case .apiHosts, .webhooks, .service, .ingress, .quota, .storageDriver, .storagePool, .recommendation,
-            .autoscaler:
+            .autoscaler, .jobSet:
             return []
         }
     }

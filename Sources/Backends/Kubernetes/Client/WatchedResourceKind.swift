@@ -63,6 +63,13 @@ struct WatchedResourceKind: Sendable, Hashable {
         mayBeAbsent: true
     )
 
+    static let jobSets = WatchedResourceKind(
+        type: KubernetesObjectType(kind: JobSet.kind, apiVersion: "jobset.x-k8s.io/v1alpha2"),
+        plural: "jobsets",
+        isOptional: true,
+        isListOnly: true
+    )
+
     static let ingresses = WatchedResourceKind(
         type: KubernetesObjectType(kind: "Ingress", apiVersion: "networking.k8s.io/v1"),
         plural: "ingresses",

@@ -97,6 +97,9 @@ extension KubernetesObjectCollector {
         var owners = owners
         let versions = nodes.compactMap(\.kubeletVersion)
         owners.resizesPods = versions.isEmpty || versions.contains { $0 >= Version(major: 1, minor: 33) }
+        if !owners.jobSets.isEmpty {
+            owners.controllers = owners.controllers.mapValues { [sets = owners.jobSets] in $0.restarted(by: sets) }
+        }
         return owners
     }
 

@@ -177,6 +177,7 @@ struct KubernetesObjectCollector: Sendable {
             volumeLimits[limits.node] = limits.limitsByDriver
             storage.driverTopologyKeys.formUnion(limits.topologyKeys)
         case .podGroup(let group): owners.put(group, gone: false)
+        case .jobSet(let set): owners.jobSets[set.id] = set
         case .device(let object): devices.put(object, gone: false)
         case .namespace(let name, let labels, let uid):
             namespaces[name] = labels

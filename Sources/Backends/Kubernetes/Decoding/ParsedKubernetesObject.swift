@@ -14,6 +14,7 @@ enum ParsedKubernetesObject {
     case volumeLimits(CSINodeVolumeLimits)
     case device(DRAObject)
     case podGroup(PodGroup)
+    case jobSet(JobSet)
     case storageClass(StorageClass)
     case storageDriver(CSIDriver)
     case storagePool(CSIStorageCapacity)
@@ -75,6 +76,7 @@ enum ParsedKubernetesObject {
         case "ControllerRevision": return .revision(try ControllerRevision(json: &cursor, shared))
         case "CSINode": return .volumeLimits(try CSINodeVolumeLimits(json: &cursor, shared))
         case "PodGroup": return .podGroup(try PodGroup(json: &cursor, shared))
+        case JobSet.kind: return .jobSet(try JobSet(json: &cursor, shared))
         case "ResourceClaim":
             return .device(.claim(try ResourceClaimOrTemplate(json: &cursor, shared, isTemplate: false)))
         case "ResourceClaimTemplate":
@@ -123,6 +125,7 @@ enum ParsedKubernetesObject {
         case .volumeLimits(let limits): limits.node
         case .device(let object): object.name
         case .podGroup(let group): group.id.name
+        case .jobSet(let set): set.id.name
         case .budget(let budget): budget.id.name
         case .controller(let controller): controller.workload.id.name
         case .claim(let claim): claim.id.name

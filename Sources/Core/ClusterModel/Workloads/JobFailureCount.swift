@@ -12,3 +12,10 @@ package struct JobFailureCount: Hashable, Sendable {
     /// How many more pods may fail before the Job fails.
     package var remaining: Int { max(0, limit - count) }
 }
+
+/// How often the owner of a Job, such as a JobSet, still creates it again after a failure.
+package enum JobRestarts: Hashable, Sendable {
+    /// The owner could not be read.
+    case unknown
+    case left(Int)
+}

@@ -58,6 +58,8 @@ package struct Workload: Hashable, Sendable {
     package var revisions: StatefulSetRevisions?
     /// The Job's number of failed pods and its `backoffLimit`. Set only for a Job that counts an evicted pod as failed.
     package var jobFailures: JobFailureCount?
+    /// Set if an eviction may make the owner of this Job restart it.
+    package var restarts: JobRestarts?
 
     /// The annotation with which users ask to start a replacement pod before the old pod is stopped. In Docker Swarm it
     /// is a service label.

@@ -628,6 +628,12 @@ enum KoreanFindingTranslations {
             "$1의 복구 상태를 알려 주는 오퍼레이터가 없어, 파드가 Ready이면 복구된 것으로 봅니다",
         "if its pods are Ready before their data is in sync, add a gate to the settings":
             "데이터가 동기화되기 전에 파드가 Ready가 된다면 설정에 게이트를 추가하세요",
+        "an eviction of … fails its Job, and whether … restarts then could not be read":
+            "$1 파드를 축출하면 잡이 실패하는데, 그때 $2의 재시작 여부는 읽지 못했습니다",
+        "let the plan read jobsets, or use --jobs wait:DURATION": "계획이 jobsets를 읽게 하거나 --jobs wait:DURATION을 쓰세요",
+        "… restarts as a whole with each drain, and has too few restarts left for …":
+            "$1: 드레인할 때마다 전체가 재시작하는데, 남은 재시작 횟수가 $2에 모자랍니다",
+        "… restarts as a whole with each drain": "$1: 드레인할 때마다 전체가 재시작합니다",
         "test beforehand that another node takes this role over": "다른 노드가 이 역할을 넘겨받는지 미리 시험하세요",
         "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join":
             "이 값과 노드의 kubeconfig 파일을 먼저 바꾸세요. 그러지 않으면 노드가 API에 닿지 못하고 새 노드도 합류할 수 없습니다",

@@ -11,6 +11,9 @@ struct WorkloadController: Hashable {
     /// Set if an evicted pod would get no replacement, or the replacement would return to the same node.
     private var ownEvictionRisk: EvictionRisk?
     private var indexFailureLimit: JobPerIndexFailureLimit?
+    /// Set only for a Job of a JobSet.
+    private var jobFailureReason: String?
+    private var restartAttempt = 0
 
     init(kind: String, json cursor: inout JSONCursor, _ shared: JSONParseCache = JSONParseCache()) throws {
         var head = ObjectMetadata()
@@ -49,9 +52,30 @@ struct WorkloadController: Hashable {
         ownEvictionRisk = state.evictionRisk
         indexFailureLimit = state.indexFailureLimit
         workload.jobFailures = state.jobFailures
+        if state.kind == "Job", owner?.kind == JobSet.kind {
+            jobFailureReason = state.jobFailureReason
+            restartAttempt = head.labels[JobSet.attemptLabel].flatMap { Int32($0) }.map(Int.init) ?? 0
+            workload.restarts = .unknown
+        }
         if parent == nil, wanted != nil || state.kind == "Job" {
             workload.owner = head.owner.map { OwnerReference(kind: $0.kind, name: $0.name, apiVersion: $0.apiVersion) }
         }
+    }
+
+    /// The same controller, without the failure limits of a Job that its JobSet would create again.
+    func restarted(by jobSets: [PodID: JobSet]) -> WorkloadController {
+        guard let jobFailureReason, let owner,
+            let set = jobSets[PodID(namespace: workload.id.namespace, name: owner.name)]
+        else { return self }
+        let left = set.restartsLeft(afterFailureOf: workload.id.name, reason: jobFailureReason, attempt: restartAttempt)
+        var job = self
+        let failsAtOnce =
+            workload.jobFailures?.remaining == 0 || ownEvictionRisk != nil || indexFailureLimit?.failures == 0
+        job.workload.restarts = left > 0 && failsAtOnce ? .left(left) : nil
+        if left == 0 { return job }
+        (job.workload.jobFailures, job.indexFailureLimit) = (nil, nil)
+        job.ownEvictionRisk = template?.evictionRisk
+        return job
     }
 
     private static func annotations(of kind: String) -> ObjectMetadata.AnnotationFilter {

@@ -6,6 +6,7 @@ struct WorkloadControllerIndex: Sendable {
     var controllers: [WorkloadID: WorkloadController] = [:]
     /// The current and earlier pod templates of StatefulSets, by ControllerRevision.
     var revisions: [PodID: PodTemplate] = [:]
+    var jobSets: [PodID: JobSet] = [:]
     /// The requests that a VerticalPodAutoscaler recommends for a workload's next pod, summed over its containers.
     private var vpaRecommendations: [WorkloadID: ResourceAmounts] = [:]
     /// The PodGroups whose pods are scheduled together but may stop one by one.
@@ -62,6 +63,7 @@ struct WorkloadControllerIndex: Sendable {
 
     mutating func merge(_ other: WorkloadControllerIndex) {
         controllers.merge(other.controllers) { $1 }
+        jobSets.merge(other.jobSets) { $1 }
         revisions.merge(other.revisions) { $1 }
         independentPodGroups.formUnion(other.independentPodGroups)
         vpaRecommendations.merge(other.vpaRecommendations) { $1 }

@@ -32,6 +32,12 @@ struct WorkloadSpecAndStatus {
             ?? template.flatMap(\.evictionRisk)
     }
 
+    /// The reason with which the Job would fail after too many evictions.
+    var jobFailureReason: String {
+        job.evictionRisk(template) != nil
+            ? "PodFailurePolicy" : indexFailureLimit != nil ? "FailedIndexes" : "BackoffLimitExceeded"
+    }
+
     var indexFailureLimit: JobPerIndexFailureLimit? { job.indexFailureLimit(template) }
     var jobFailures: JobFailureCount? { kind == "Job" ? job.failureCount(of: template) : nil }
 

@@ -58,6 +58,16 @@ extension FieldAllowlist {
     /// which PDBs select the workload.
     private static let labelsOnlyTemplate = FieldAllowlist.object(["metadata": .object(["labels": .labels])])
 
+    private static let jobSet: [String: FieldAllowlist] = [
+        "metadata": plainHead, "status": .object(["restarts": .verbatim, "restartsCountTowardsMax": .verbatim]),
+        "spec": .object(["failurePolicy": .object(["maxRestarts": .verbatim, "rules": .list(jobSetRule)])]),
+    ]
+
+    private static let jobSetRule = FieldAllowlist.object([
+        "action": .verbatim, "onJobFailureReasons": .verbatim, "targetReplicatedJobs": .list(.name),
+        "onJobFailureMessagePatterns": .list(.name),
+    ])
+
     private static let controllerSpec: [String: FieldAllowlist] = [
         "replicas": .verbatim, "minReadySeconds": .verbatim, "podManagementPolicy": .verbatim,
         "ordinals": .object(["start": .verbatim]),
@@ -146,6 +156,7 @@ extension FieldAllowlist {
             ]),
         ],
         "PodGroup": ["metadata": plainHead, "spec": .object(["disruptionMode": .verbatim])],
+        "JobSet": jobSet,
         "ResourceClaim": deviceClaim,
         "ResourceClaimTemplate": ["metadata": plainHead, "spec": .object(["spec": deviceRequests])],
         "ResourceSlice": ["metadata": plainHead, "spec": deviceSlice],

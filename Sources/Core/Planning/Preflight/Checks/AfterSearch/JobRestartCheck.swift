@@ -35,7 +35,30 @@ struct JobRestartCheck: PreflightCheck {
             )
         case .never: return result
         }
+        result.findings += restartWarnings(for: pods)
         result.add(Finding(rule: .jobRunning, severity: .note, pod: id, message: message, fix: fix))
         return result
+    }
+
+    /// Each drained node can cost the owner of several Jobs one restart. The run keeps the pods of its last attempt.
+    private func restartWarnings(for pods: [Int]) -> [Finding] {
+        var groups: [WorkloadID: (left: Int, nodes: Set<String?>)] = [:]
+        for pod in pods.map(context.indexed.pod) {
+            guard case .left(let left)? = pod.workload.flatMap({ cluster.workloads[$0]?.restarts }),
+                let group = cluster.workGroup(of: pod)
+            else { continue }
+            groups[group, default: (left, [])].nodes.insert(pod.node)
+        }
+        return groups.sorted { $0.key < $1.key }.map { group, use in
+            Finding(
+                rule: .jobRunning,
+                severity: .warning,
+                workload: group,
+                message: use.nodes.count > use.left
+                    ? "\(group) restarts as a whole with each drain, and has too few restarts left for \(use.nodes.count, "node")"
+                    : "\(group) restarts as a whole with each drain",
+                fix: "wait until the Jobs have ended, or let the drain wait for them: --jobs wait:30m"
+            )
+        }
     }
 }

@@ -21,7 +21,12 @@ struct JobBackoffLimitCheck: PreflightCheck {
                 let group = cluster.workGroup(of: context.indexed.pod(pod))
                 let message: LocalizableMessage
                 var fix: LocalizableMessage = "use --jobs wait:DURATION"
-                if let (job, failures) = context.jobFailures(of: pod), failures.remaining == 0 {
+                if let (job, failures) = context.jobFailures(of: pod), failures.remaining == 0,
+                    cluster.workloads[job]?.restarts == .unknown, let group
+                {
+                    message = "an eviction of \(id) fails its Job, and whether \(group) restarts then could not be read"
+                    fix = "let the plan read jobsets, or use --jobs wait:DURATION"
+                } else if let (job, failures) = context.jobFailures(of: pod), failures.remaining == 0 {
                     let others: LocalizableMessage = group.map { $0 == job ? "" : ", and with it all of \($0)" } ?? ""
                     message =
                         "\(id): its Job allows no further failure (backoffLimit \(failures.limit)), and an eviction "
