@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Warns if a pod with data could start on a node on which its tag means another image. Another version of a database
-/// might not read the data.
+/// Warns if the next pod could get another image under the same tag. Another version of a database might not read the
+/// data. Without data, only tags without a version are compared.
 struct MovedImageTagCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -9,9 +9,26 @@ struct MovedImageTagCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         var cache: [String: [Set<String>: [Int]]] = [:]
-        let first = context.firstEvictedPods(on: nodes) { pod, _ in !context.indexed.pod(pod).claims.isEmpty }
+        let first = context.firstEvictedPods(on: nodes) { index, _ in
+            let pod = context.indexed.pod(index)
+            return !pod.claims.isEmpty || pod.images.contains(where: \.hasMovingTag)
+        }
         for (workload, index) in first.sorted(by: { $0.key < $1.key }) {
             let pod = context.indexed.pod(index)
+            if !pod.claims.isEmpty, let image = pod.images.first(where: { $0.pullPolicy == .always && $0.hasMovingTag })
+            {
+                result.add(
+                    Finding(
+                        rule: .wrongNode,
+                        severity: .warning,
+                        pod: pod.id,
+                        workload: workload,
+                        message:
+                            "\(pod.id) has data, and may start with a newer image: it pulls \(image.name) at each start",
+                        fix: "pin the digest that it runs now"
+                    )
+                )
+            }
             for image in pod.images where image.pullPolicy != .always {
                 guard let own = pod.node.flatMap(cluster.node).flatMap({ Self.digests(of: image.fullName, on: $0) })
                 else { continue }
