@@ -93,6 +93,12 @@ extension NodeMaintenanceByOthers {
         MaintenanceIndicator(.taint, "amd-gpu-driver-upgrade", by: "the AMD GPU operator"),
     ]
 
+    /// The labels with which tools queue a node for their own maintenance, and the value that says so.
+    package static let queueLabels: [(agent: String, key: String, value: String)] = markers.compactMap { marker in
+        let value = marker.idleValues.first { $0.hasSuffix("-required") }
+        return marker.kind == .label ? value.map { (marker.agent, marker.key, $0) } : nil
+    }
+
     private static let upToDate: Set<String> = ["upgrade-done", "upgrade-required", "unknown", ""]
 
     /// The signs of a machine repair or of general maintenance.

@@ -636,6 +636,9 @@ enum KoreanFindingTranslations {
         "… restarts as a whole with each drain": "$1: 드레인할 때마다 전체가 재시작합니다",
         "… has data, and may start with a newer image: it pulls … at each start":
             "$1 파드는 데이터를 갖고 있는데, 시작할 때마다 $2 이미지를 받으므로 더 새 이미지로 시작할 수 있습니다",
+        "… has its own work pending on … (…)": "$1: $2에 자체 작업이 대기 중입니다($3)",
+        "let it finish first, or pause it: it may drain a node beside the run":
+            "그 작업이 끝나기를 기다리거나 잠시 멈추세요. 실행 중에 다른 노드를 드레인할 수 있습니다",
         "test beforehand that another node takes this role over": "다른 노드가 이 역할을 넘겨받는지 미리 시험하세요",
         "change it first, and the kubeconfig files of the nodes too: otherwise they lose the API, and none can join":
             "이 값과 노드의 kubeconfig 파일을 먼저 바꾸세요. 그러지 않으면 노드가 API에 닿지 못하고 새 노드도 합류할 수 없습니다",

@@ -56,7 +56,21 @@ struct NodeMaintenanceByOthersCheck: PreflightCheck {
                 )
             }
         }
+        result.findings += queueWarnings
         return result
+    }
+
+    private var queueWarnings: [Finding] {
+        NodeMaintenanceByOthers.queueLabels.compactMap { agent, key, value in
+            let queued = nodes.filter { cluster.nodes[$0].labels[key] == value }
+            if queued.isEmpty { return nil }
+            return Finding(
+                rule: .externalMaintenance,
+                severity: .warning,
+                message: "\(agent) has its own work pending on \(queued.count, "node") (\(value))",
+                fix: "let it finish first, or pause it: it may drain a node beside the run"
+            )
+        }
     }
 
     private static func fix(for maintenance: NodeMaintenanceByOthers, on node: String) -> LocalizableMessage {
