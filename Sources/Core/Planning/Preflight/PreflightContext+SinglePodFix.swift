@@ -38,6 +38,7 @@ extension PreflightContext {
         }
         // Each replica of these would have different data, and a request could reach either replica.
         if id.kind == "StatefulSet" || pod.hasEmptyDir { return nil }
+        if pod.owner?.recreatesPods == true, !id.keepsReplicas { return nil }
         if let autoscaler = cluster.autoscalers[id] {
             return "\(advice): set minReplicas of its HorizontalPodAutoscaler \(autoscaler) to 2"
         }

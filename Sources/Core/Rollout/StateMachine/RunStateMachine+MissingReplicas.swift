@@ -19,11 +19,13 @@ extension RunStateMachine {
     }
 
     /// Returns a workload with fewer healthy pods than at the start of the wave. If a workload was scaled down since,
-    /// its new replica count is enough.
+    /// its new replica count is enough. A workload that is down comes first.
     ///
     /// - Parameter nodesAreOut: if true, pods that can run only on a cordoned node do not count as missing.
     func shortfall(in cluster: WatchedClusterCache, nodesAreOut: Bool = false) -> MissingReplicas? {
-        shortfalls(in: cluster, nodesAreOut: nodesAreOut).min { $0.workload < $1.workload }
+        shortfalls(in: cluster, nodesAreOut: nodesAreOut).min {
+            (min($0.healthy, 1), $0.workload) < (min($1.healthy, 1), $1.workload)
+        }
     }
 
     typealias MissingReplicas = (workload: WorkloadID, healthy: Int, wanted: Int)
