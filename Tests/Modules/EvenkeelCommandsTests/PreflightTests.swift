@@ -57,7 +57,7 @@ extension EndToEndTests {
             try await SSHClusterFixture.with { site in
                 try site.addToPlaybook(Self.defects)
                 try await site.run("plan maintenance \(SSHClusterFixture.selection) --save plan.json").prints(
-                    "The machines were not checked"
+                    "Not checked: the machines"
                 )
                 let run = try await site.run("run plan.json", exits: 4).says("all other nodes are done, but worker-1")
                 let beforeCordon = run.errorLines.prefix { !$0.contains("wave 1") }

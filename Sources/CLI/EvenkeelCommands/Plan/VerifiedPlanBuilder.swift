@@ -95,6 +95,8 @@ struct VerifiedPlanBuilder: Sendable {
         )
         notes.estimateDetails = length?.details ?? measured.assumptions
         notes.machinesChecked = checked != nil
+        let unchecked = UncheckedTopic.allCases.filter { $0.applies(to: plan, in: cluster) }
+        notes.notChecked = unchecked.isEmpty ? nil : unchecked.map(\.rawValue)
         notes.requiredFiles = checked.flatMap { $0.requiredFiles.isEmpty ? nil : $0.requiredFiles }
         if playbook == nil { notes.suggestedPlaybook = try fit.suggestion() }
         return PlanFileContent(plan: plan, notes: notes)

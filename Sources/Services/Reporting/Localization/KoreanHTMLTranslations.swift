@@ -117,11 +117,11 @@ package enum KoreanHTMLTranslations {
         "Some checks could not be made: see below. Judging by the others, … can be ….":
             "일부 검사를 수행하지 못했습니다. 아래를 확인하세요. 나머지 검사 기준으로 $1: $2 가능합니다.",
         "The machines were checked over SSH.": "SSH로 머신을 검사했습니다.",
-        "The machines were reached, but not checked: that needs a playbook.":
-            "머신에 접속했지만 검사하지는 않았습니다. 검사에는 플레이북이 필요합니다.",
-        "The machines were not checked: add --ssh. The run checks them first.":
-            "머신은 검사하지 않았습니다. --ssh를 추가하세요. 실행할 때 먼저 검사합니다.",
-        "The machines were not checked: add --playbook and --ssh.": "머신은 검사하지 않았습니다. --playbook과 --ssh를 추가하세요.",
+        "Not checked: ….": "검사하지 않은 것: $1.",
+        "the machines (reached; add --playbook)": "머신(접속은 됨, --playbook 추가)",
+        "the machines (add --ssh; a run does it)": "머신(--ssh 추가, 실행할 때는 검사함)",
+        "the machines (add --playbook and --ssh)": "머신(--playbook과 --ssh 추가)",
+        "admission rules": "어드미션 규칙", "the recovery of data": "데이터 복구", "addresses in ConfigMaps": "ConfigMap 안의 주소",
         "Files and images": "파일과 이미지", "Needed for": "용도", "Missing on": "없는 노드", "on nodes": "대상 노드",
         "Only a part of the cluster's pods is in the snapshot: take it with -A. Judging by these pods, … can be ….":
             "스냅샷에 파드가 일부만 있습니다. -A로 다시 만드세요. 지금 있는 파드만 보면 $1: $2할 수 있습니다.",

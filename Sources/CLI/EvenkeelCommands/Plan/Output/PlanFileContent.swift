@@ -124,6 +124,8 @@ struct PlanNotes: Codable {
     /// Whether the nodes' machines were checked over SSH during planning. Nil in plans that older Evenkeel releases
     /// have written.
     var machinesChecked: Bool?
+    /// The raw values of each ``UncheckedTopic`` that applies. Nil if there is none.
+    var notChecked: [String]?
     /// The name of the cluster. Nil for a snapshot, unless the settings have a name.
     var cluster: String?
     /// The value of `--cluster-name` that finds the cluster's records. It differs from `cluster` if two clusters have
@@ -153,7 +155,7 @@ struct PlanNotes: Codable {
     private enum CodingKeys: String, CodingKey {
         case objectives, windows, inherited, rebalance, terms, runOptions, machinesChecked, requiredFiles,
             suggestedPlaybook, plannedBy, upToDate
-        case cluster, clusterFolder, measuredNodes, estimateBasis
+        case cluster, clusterFolder, measuredNodes, estimateBasis, notChecked
         case provenFingerprint = "proven"
     }
 }

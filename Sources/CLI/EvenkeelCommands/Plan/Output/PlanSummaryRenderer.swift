@@ -14,12 +14,14 @@ struct PlanSummaryRenderer {
     /// If true, the planner's safety checks no longer apply to the plan.
     private let wereWavesEdited: Bool
     private let areMachinesChecked: Bool
+    private let unchecked: [UncheckedTopic]
 
     init(_ plan: Plan, _ notes: PlanNotes) {
         (self.plan, terms, wereWavesEdited) = (
             plan, notes.terms ?? PlatformSpecificTerminology(), notes.wereWavesEdited(in: plan)
         )
         areMachinesChecked = notes.machinesChecked == true
+        unchecked = (notes.notChecked ?? []).compactMap(UncheckedTopic.init)
         let nodes = Set(plan.nodes)
         planned = nodes.count
         let names = Set(plan.obstacles.filter { $0.rule != .missingNode }.compactMap(\.node)).subtracting(nodes)
@@ -45,9 +47,7 @@ struct PlanSummaryRenderer {
             rest: indent
         )
         let rest = TextWrapper.lines(style.localize(statistics), width: style.textWidth, first: indent, rest: indent)
-        let checks = machineCheckMessage.map {
-            TextWrapper.lines(style.localize($0), width: style.textWidth, first: indent, rest: indent)
-        }
+        let checks = coverage(style).map { TextWrapper.lines($0, width: style.textWidth, first: indent, rest: indent) }
         let first = textStyle.apply(to: word, color: style.usesColor) + (head.first ?? "").dropFirst(word.count)
         return [first] + head.dropFirst() + (statistics.isEmpty ? [] : rest) + (checks ?? [])
     }
@@ -68,19 +68,23 @@ struct PlanSummaryRenderer {
         }
     }
 
-    /// A sentence that says whether the nodes' machines were checked over SSH. Nil if the plan does no work on those
-    /// machines.
-    private var machineCheckMessage: LocalizableMessage? {
-        guard plan.hasWork, plan.playbook != nil || plan.request.returnsNodes else { return nil }
-        if areMachinesChecked, plan.request.machines.isEmpty, plan.playbook?.parsed?.needsSSH == false {
-            return "The playbook's checks ran on this computer. It needs no SSH."
-        }
+    /// The line that says what the verdict does not cover.
+    private func coverage(_ style: TextLayoutOptions) -> String? {
+        guard plan.hasWork else { return nil }
+        var sentences: [LocalizableMessage] = []
+        var topics = unchecked.map(\.text)
         switch (areMachinesChecked, plan.playbook != nil) {
-        case (true, true): return "The machines were checked over SSH."
-        case (true, false): return "The machines were reached, but not checked: that needs a playbook."
-        case (false, true): return "The machines were not checked: add --ssh. The run checks them first."
-        case (false, false): return "The machines were not checked: add --playbook and --ssh."
+        case (_, false) where !plan.request.returnsNodes: break
+        case (true, true) where plan.request.machines.isEmpty && plan.playbook?.parsed?.needsSSH == false:
+            sentences = ["The playbook's checks ran on this computer. It needs no SSH."]
+        case (true, true): sentences = ["The machines were checked over SSH."]
+        case (true, false): topics.insert("the machines (reached; add --playbook)", at: 0)
+        case (false, true): topics.insert("the machines (add --ssh; a run does it)", at: 0)
+        case (false, false): topics.insert("the machines (add --playbook and --ssh)", at: 0)
         }
+        let list: String = topics.map { style.localize($0) }.joined(separator: ", ")
+        if !topics.isEmpty { sentences.append("Not checked: \(list).") }
+        return sentences.isEmpty ? nil : sentences.map { style.localize($0) }.joined(separator: " ")
     }
 
     var verdict: (String, TextStyle) {

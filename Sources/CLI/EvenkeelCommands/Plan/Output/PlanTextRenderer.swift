@@ -100,7 +100,8 @@ struct PlanTextRenderer {
 
     /// Lists the labels and taints that the replacement node gets from the old node.
     private var copiedMetadata: [String] {
-        guard let inherited = notes.inherited, case .replace(let name, let replacementNode?) = plan.request.purpose
+        guard let inherited = notes.inherited, !inherited.isEmpty || style.isVerbose,
+            case .replace(let name, let replacementNode?) = plan.request.purpose
         else {
             return []
         }
