@@ -68,7 +68,8 @@ struct SnapshotCommandTests {
         let renamed = plan.replacing(#/[a-z]+[0-9]+/#) { names[String($0.output)] ?? String($0.output) }
         var json = try #require(JSONSerialization.jsonObject(with: Data(renamed.utf8)) as? [String: Any])
         for key in [
-            "createdAt", "namesReplacedAt", "nodeUIDs", "proven", "runOptions", "machinesChecked", "suggestedPlaybook",
+            "createdAt", "namesReplacedAt", "nodeUIDs", "proven", "runOptions", "machinesChecked", "notChecked",
+            "suggestedPlaybook",
             "cluster", "clusterFolder", "plannedBy",
         ] { json[key] = nil }
         let data = try JSONSerialization.data(withJSONObject: json, options: [.prettyPrinted, .sortedKeys])
