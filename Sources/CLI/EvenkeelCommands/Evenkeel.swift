@@ -1,5 +1,6 @@
 package import ArgumentParser
 import Foundation
+import SSH
 
 /// The root command of the CLI.
 package struct Evenkeel: AsyncParsableCommand {
@@ -78,6 +79,7 @@ package struct Evenkeel: AsyncParsableCommand {
 
     /// Parses the command line, runs the command, and exits with its exit code.
     package static func runToExit() async -> Never {
+        await SSHAskpass.runIfCalled()
         let typed = NormalizedArguments(arguments.others)
         do {
             var command = try await asyncParseAsRoot(typed.arguments)

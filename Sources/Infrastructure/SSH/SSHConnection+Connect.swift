@@ -9,6 +9,7 @@ extension SSHConnection {
     ///   - node: the node's name for the debug log.
     ///   - jump: the connection to a jump host. It stays open when the new connection closes.
     ///   - program: the fallback if libssh2 and the server have no algorithm in common.
+    ///   - sharing: lets the login use and extend what earlier logins have found out.
     /// - Throws: ``SSHError``, or `CancellationError`. No connection stays open after an error.
     package static func connect(
         to endpoint: SSHEndpoint,
@@ -19,6 +20,7 @@ extension SSHConnection {
         retry: SSHRetryPolicy = SSHRetryPolicy(),
         through jump: SSHConnection? = nil,
         program: OpenSSHProgram? = .installed,
+        sharing: SSHSharedLogins.Use? = nil,
         on group: any EventLoopGroup
     ) async throws -> SSHConnection {
         let login = try LoadedSSHCredentials(credentials)
@@ -34,8 +36,20 @@ extension SSHConnection {
             do {
                 try Task.checkCancellation()
                 let connection = try await log.measure("connect", ["jump": jump?.endpoint.description]) {
-                    try await dial(route, login: login, hostKeys: hostKeys, program: program)
+                    guard let sharing, let program else {
+                        return try await dial(route, login: login, hostKeys: hostKeys, program: program)
+                    }
+                    return try await sharing.logins.connect(
+                        SSHSharedLogins.Request(
+                            route: route,
+                            keys: login,
+                            hostKeys: hostKeys,
+                            program: program,
+                            use: sharing
+                        )
+                    )
                 }
+                connection.jump.withLock { $0 = jump }
                 connection.nodeName.withLock { $0 = node }
                 return connection
             } catch let error as SSHError where error.isRetryable && attempt < retry.maxAttempts {
@@ -57,14 +71,14 @@ extension SSHConnection {
             return try await dial(route, login: login, hostKeys: hostKeys, hasNoFallback: program == nil)
         } catch SSHError.noCommonAlgorithm(let endpoint, let mismatch) {
             guard let program else { throw SSHError.noCommonAlgorithm(endpoint, mismatch) }
-            return try await connect(by: program, route, login: login, hostKeys: hostKeys)
+            return try await connect(by: program, route, login: login, hostKeys: hostKeys).connection
         }
     }
 
     /// Connects with libssh2.
     ///
     /// - Parameter hasNoFallback: false if the `ssh` program can take over when libssh2 lacks a host key type.
-    private static func dial(
+    static func dial(
         _ route: SSHConnectionParameters,
         login: LoadedSSHCredentials,
         hostKeys: HostKeyPolicy,

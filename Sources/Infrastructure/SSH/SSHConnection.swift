@@ -14,6 +14,9 @@ package final class SSHConnection: Sendable {
     private let lastID = Atomic<UInt64>(0)
     /// The name of the node in the debug log. Nil if the server is not a node.
     let nodeName = Mutex<String?>(nil)
+    /// The connection to the jump host that carries this one.
+    let jump = Mutex<SSHConnection?>(nil)
+    private let isKept = Atomic<Bool>(false)
 
     /// Wraps an SSH session. Call this on the event loop of `driver`.
     ///
@@ -95,12 +98,22 @@ package final class SSHConnection: Sendable {
 
     /// Fails all running commands and disconnects from the server. Safe to call twice.
     package func close() async {
+        if isKept.load(ordering: .acquiring) { return }
         if isOpen { log.record("disconnect") }
         let driver = driver
         loop.execute { driver.value.disconnect() }
         // The future always succeeds, so `try?` loses no error.
         try? await closed.get()
     }
+
+    /// Makes ``close()`` do nothing for this connection and its jump hosts, because a shared login needs them.
+    func keepOpen() {
+        isKept.store(true, ordering: .releasing)
+        jump.withLock { $0 }?.keepOpen()
+    }
+
+    /// The jump hosts and the server. One private address can mean another server behind each jump host.
+    var path: [SSHEndpoint] { (jump.withLock { $0 }?.path ?? []) + [endpoint] }
 
     /// Fulfilled when the connection is closed, by either side.
     var closeFuture: EventLoopFuture<Void> { closed }

@@ -12,6 +12,8 @@ package struct SSHEndpoint: Sendable, Hashable, CustomStringConvertible {
     package var proxyCommand: String?
     /// The local address to connect from. Nil for any.
     package var bindAddress: String?
+    /// The socket on which a ControlMaster of the user may have a connection to this server open.
+    package var controlPath: String?
 
     package init(host: String, port: Int = 22, user: String) {
         self.host = host

@@ -9,7 +9,8 @@ extension SSHError: CustomStringConvertible {
             connectionText
         case .hostKeyUnknown, .hostKeyMismatch, .hostKeyRevoked, .hostCertificateUnsupported, .hostKeyNotRecorded:
             hostKeyText
-        case .keyUnreadable, .keyUnusable, .keyNeedsPassphrase, .wrongPassphrase, .authenticationRefused:
+        case .keyUnreadable, .keyUnusable, .keyNeedsPassphrase, .wrongPassphrase, .authenticationRefused,
+            .questionUnanswered:
             loginText
         case .channelRefused, .commandRefused, .commandTimedOut, .forwardingRefused, .portUnusable:
             commandText
@@ -81,8 +82,10 @@ extension SSHError: CustomStringConvertible {
             "\(path): the private key is encrypted; give its passphrase"
         case .wrongPassphrase(let path):
             "\(path): the passphrase does not open this private key; check it"
-        case .authenticationRefused(let endpoint, let tried, let offered, let rsaSignatureTooOld):
-            refusalText(endpoint, tried: tried, offered: offered, rsaSignatureTooOld: rsaSignatureTooOld)
+        case .authenticationRefused(let endpoint, let tried, let offered, let rsaSignatureTooOld, let words):
+            refusalText(endpoint, tried: tried, offered: offered, rsaSignatureTooOld: rsaSignatureTooOld, words: words)
+        case .questionUnanswered(let endpoint, let question):
+            "\(endpoint): login refused; \u{201C}\(question)\u{201D} got no answer; answer it, or let the server accept your key"
         default: ""
         }
     }
@@ -91,15 +94,22 @@ extension SSHError: CustomStringConvertible {
         _ endpoint: SSHEndpoint,
         tried: [String],
         offered: [String],
-        rsaSignatureTooOld: Bool
+        rsaSignatureTooOld: Bool,
+        words: String
     ) -> String {
         let list = { (items: [String]) in items.isEmpty ? "nothing" : items.joined(separator: ", ") }
+        let start = "\(endpoint): login refused" + (words.isEmpty ? "" : " (\u{201C}\(words)\u{201D})")
+        if !offered.isEmpty, !offered.contains("publickey") {
+            return
+                "\(start); a key is not enough, the server wants \(list(offered)); answer its questions on a terminal, "
+                + "or open a ControlMaster with `ssh` first"
+        }
         let fix =
             rsaSignatureTooOld
             ? "libssh2 \(LibSSH2.version) signs with an encrypted RSA file in a way that current servers refuse: give"
                 + " the key to an agent (ssh-add), or use an ed25519 key"
             : "check the user name (for root, set `ssh.user: root`) and that the server's authorized_keys has the key"
-        return "\(endpoint): login refused; tried \(list(tried)), the server accepts \(list(offered)); \(fix)"
+        return "\(start); tried \(list(tried)), the server accepts \(list(offered)); \(fix)"
     }
 
     private var commandText: String {

@@ -41,8 +41,16 @@ package enum SSHError: Error, Equatable, Sendable {
     case keyNeedsPassphrase(path: String)
     case wrongPassphrase(path: String)
     /// The server accepted no credential. `rsaSignatureTooOld` means that an old libssh2 signed with RSA and SHA-1,
-    /// which current servers refuse.
-    case authenticationRefused(SSHEndpoint, tried: [String], offered: [String], rsaSignatureTooOld: Bool)
+    /// which current servers refuse. `words` is what the server has said.
+    case authenticationRefused(
+        SSHEndpoint,
+        tried: [String],
+        offered: [String],
+        rsaSignatureTooOld: Bool,
+        words: String = ""
+    )
+    /// The server asked for a password or a second factor, and the user gave none.
+    case questionUnanswered(SSHEndpoint, question: String)
 
     /// The connection broke. A running command might or might not have finished.
     case connectionLost(SSHEndpoint, reason: String)

@@ -101,8 +101,16 @@ actor JumpHostConnectionPool {
 
     private func dial() async throws -> Entry {
         var hops: [SSHConnection] = []
+        var remaining = jumps[...]
+        // A ControlMaster of the user makes the jump hosts before it needless.
+        for index in jumps.indices.reversed() where hops.isEmpty {
+            guard let open = await SSHConnection.throughControlMaster(of: jumps[index].endpoint, on: group) else {
+                continue
+            }
+            (hops, remaining) = ([open], jumps[(index + 1)...])
+        }
         do {
-            for jump in jumps {
+            for jump in remaining {
                 hops.append(
                     try await SSHConnection.connect(
                         to: jump.endpoint,
@@ -111,6 +119,7 @@ actor JumpHostConnectionPool {
                         timeouts: options.timeouts,
                         retry: options.retry,
                         through: hops.last,
+                        sharing: jump.auth.sharing,
                         on: group
                     )
                 )

@@ -108,6 +108,7 @@ extension SSHNodeShell {
             endpoint.hostKeyAlias = route.hostKeyAlias
             endpoint.proxyCommand = route.proxyCommand
             endpoint.bindAddress = route.bindAddress
+            endpoint.controlPath = route.controlPaths[node.endpoint]
             return endpoint
         }
 

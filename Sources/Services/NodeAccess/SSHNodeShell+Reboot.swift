@@ -201,7 +201,7 @@ extension SSHError {
             .commandTimedOut, .forwardingRefused, .transferStalled:
             true
         case .noCommonAlgorithm, .hostKeyUnknown, .hostKeyMismatch, .hostKeyRevoked, .hostCertificateUnsupported,
-            .hostKeyNotRecorded,
+            .hostKeyNotRecorded, .questionUnanswered,
             .keyUnreadable, .keyUnusable, .keyNeedsPassphrase, .wrongPassphrase, .libraryUnavailable,
             .portUnusable, .fileUnreadable, .transferFailed:
             false

@@ -5,6 +5,7 @@ extension SSHNodeShell.Options {
     package struct AuthOptions: Sendable {
         package var credentials: [SSHCredential]
         package var hostKeys: HostKeyPolicy
+        var sharing: SSHSharedLogins.Use?
 
         package init(credentials: [SSHCredential], hostKeys: HostKeyPolicy) {
             self.credentials = credentials
@@ -32,6 +33,8 @@ extension SSHNodeShell.Options {
         /// The node's SSH `ProxyCommand`. Nil if jump hosts are used: the command then belongs to the first jump host.
         package var proxyCommand: String?
         package var bindAddress: String?
+        /// The `ControlPath`, by the user, host and port for which it was resolved.
+        var controlPaths: [SSHEndpoint: String] = [:]
 
         package init(
             auth: AuthOptions,

@@ -109,6 +109,9 @@ package actor SSHNodeShell: NodeShell {
 
     private func dial(_ node: NodeSSHTarget) async throws -> SSHConnection {
         if isClosed { throw SSHError.connectionClosed(node.endpoint) }
+        if let open = await SSHConnection.throughControlMaster(of: options.endpoint(of: node), on: group) {
+            return open
+        }
         let route = options.route(to: node)
         return try await pool(route.jumps).withJump { [options, group] jump in
             try await SSHConnection.connect(
@@ -119,6 +122,7 @@ package actor SSHNodeShell: NodeShell {
                 timeouts: options.timeouts,
                 retry: options.retry,
                 through: jump,
+                sharing: route.auth.sharing,
                 on: group
             )
         }

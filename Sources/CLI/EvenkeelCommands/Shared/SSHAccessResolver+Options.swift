@@ -1,6 +1,8 @@
 import Config
 import Foundation
 import NodeAccess
+import SSH
+import Support
 
 extension SSHAccessResolver {
     /// Determines how to reach the nodes over SSH. Command-line options take precedence over the settings. If a key
@@ -13,10 +15,22 @@ extension SSHAccessResolver {
         )
         let ask: @Sendable (String) throws -> String = { try SecretPrompt.ask($0) }
         try self.init(settings, flags, ask: SecretPrompt.canAsk ? ask : nil, note: Console.printNote)
+        logins = Self.sharedLogins
         let context = clusterOptions.context ?? settings.kubernetes.context
         // The scripts have another working folder, so they need absolute paths.
         let files = clusterOptions.namedKubeconfig(settings)?.split(separator: ":")
         clusterVariables["KUBECONFIG"] = files?.map { URL(fileURLWithPath: String($0)).path }.joined(separator: ":")
         (clusterVariables["KUBE_CONTEXT"], clusterVariables["HELM_KUBECONTEXT"]) = (context, context)
     }
+
+    /// One for the process, so that a gateway asks once for a command.
+    private static let sharedLogins: SSHSharedLogins = {
+        var prompt: (@Sendable (String) throws -> String)? = SSHAskpass.userProgram
+        if prompt == nil, SecretPrompt.canAsk { prompt = { try SecretPrompt.ask(TerminalSafeText.of($0)) } }
+        let cache = ProcessInfo.processInfo.environment["XDG_CACHE_HOME"].flatMap { $0.hasPrefix("/") ? $0 : nil }
+        return SSHSharedLogins(
+            folder: "\(cache ?? "\(HomeFolder.path)/.cache")/evenkeel/ssh-logins",
+            questioner: prompt.map { SSHQuestioner(prompt: $0, note: Console.printNote) }
+        )
+    }()
 }

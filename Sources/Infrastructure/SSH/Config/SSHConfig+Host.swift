@@ -39,6 +39,9 @@ package struct ResolvedSSHHost: Sendable {
     package var connectTimeout: Duration?
     /// The local address to connect from.
     package var bindAddress: String?
+    package var controlPath: String?
+    /// True if the user wants no question for a password (`BatchMode`).
+    package var isBatchMode = false
     /// Warnings, with file and line, about options that affect how `ssh` connects but that Evenkeel ignores.
     package var unsupportedOptionWarnings: [String] = []
     var tokens: SSHConfigPercentTokens
@@ -117,6 +120,8 @@ extension SSHConfigResolver {
         resolved.acceptsNewHostKeys = acceptNewValues.contains(first(.strictHostKeyChecking)?.lowercased() ?? "ask")
         resolved.hostKeyAlias = alias
         resolved.connectTimeout = first(.connectTimeout).flatMap(SSHConfigValueType.seconds).map { .seconds($0) }
+        resolved.controlPath = first(.controlPath).flatMap { text in tryOrLog { try paths([text], tokens) }?.first }
+        resolved.isBatchMode = isOn(.batchMode) ?? false
         resolved.bindAddress = first(.bindAddress)
         resolved.unsupportedOptionWarnings = unsupported.filter {
             !SSHConfigValueType.neutralValues.contains($0.values.first?.lowercased() ?? "none")

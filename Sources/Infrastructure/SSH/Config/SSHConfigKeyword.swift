@@ -18,6 +18,8 @@ enum SSHConfigKeyword: String, Sendable {
     case ignoreUnknown = "ignoreunknown"
     case sessionType = "sessiontype"
     case tag
+    case controlPath = "controlpath"
+    case batchMode = "batchmode"
     case canonicalizeHostname = "canonicalizehostname"
     case canonicalDomains = "canonicaldomains"
     case canonicalizeMaxDots = "canonicalizemaxdots"

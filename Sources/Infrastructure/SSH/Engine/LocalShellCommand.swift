@@ -13,6 +13,8 @@ enum LocalShellCommand {
         return own.isEmpty ? "/bin/sh" : own
     }
 
+    static func quoted(_ word: String) -> String { "'\(word.replacing("'", with: #"'\''"#))'" }
+
     /// Runs the command and waits for it. True if it exits with 0.
     static func succeeds(_ command: String) -> Bool {
         let devNull = open("/dev/null", O_RDWR | O_CLOEXEC)
@@ -38,6 +40,19 @@ enum LocalShellCommand {
         var bytes = [UInt8](repeating: 0, count: 1_024)
         let count = pread(errors, &bytes, bytes.count, 0)
         return String(decoding: bytes.prefix(max(count, 0)), as: UTF8.self)
+    }
+
+    /// Runs a command, and returns the first line of its output. The line passes through a pipe, and reaches no disk.
+    static func firstLine(of command: String) -> String {
+        guard let pipe = tryOrLog({ try POSIXCalls.makePipe() }) else { return "" }
+        let devNull = open("/dev/null", O_RDWR | O_CLOEXEC)
+        let id = tryOrLog { try start(command, by: "/bin/sh", input: devNull, output: pipe.writing, errors: 2) }
+        for file in [devNull, pipe.writing] { POSIXCalls.closeFile(file) }
+        var (line, byte, status) = ([UInt8](), UInt8(0), CInt(0))
+        while read(pipe.reading, &byte, 1) == 1, byte != UInt8(ascii: "\n") { line.append(byte) }
+        POSIXCalls.closeFile(pipe.reading)
+        while let id, waitpid(id, &status, 0) < 0, errno == EINTR {}
+        return String(decoding: line, as: UTF8.self)
     }
 
     /// Starts a command in a shell, with the given file descriptors as its standard input, output and error.

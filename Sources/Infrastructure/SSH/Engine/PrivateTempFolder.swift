@@ -1,4 +1,5 @@
 import Foundation
+import Synchronization
 
 /// A folder in /tmp for sockets and secret files. Only this user can access the folder.
 ///
@@ -22,4 +23,15 @@ struct PrivateTempFolder: Sendable {
     func path(_ name: String) -> String { "\(folder)/\(name)" }
 
     func remove() { POSIXCalls.removeFolder(folder) }
+
+    private static let removedAtExit = Mutex<[PrivateTempFolder]>([])
+
+    func removeAtExit() {
+        Self.removedAtExit.withLock { folders in
+            if folders.isEmpty {
+                atexit { PrivateTempFolder.removedAtExit.withLock { for folder in $0 { folder.remove() } } }
+            }
+            folders.append(self)
+        }
+    }
 }

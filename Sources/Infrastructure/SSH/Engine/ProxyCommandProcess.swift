@@ -44,12 +44,14 @@ final class ProxyCommandProcess: Sendable {
     }
 
     /// The last line of the command's standard error, with ": " in front. Empty if there is none.
-    var lastErrorLine: String {
+    var lastErrorLine: String { errorLines.last.map { ": \($0)" } ?? "" }
+
+    /// The lines in the last 4 KiB of the command's standard error.
+    var errorLines: [Substring] {
         var bytes = [UInt8](repeating: 0, count: 4_096)
         let start = max(lseek(errors, 0, SEEK_END) - off_t(bytes.count), 0)
         let count = max(pread(errors, &bytes, bytes.count, start), 0)
-        let lines = String(decoding: bytes.prefix(count), as: UTF8.self).split(whereSeparator: \.isNewline)
-        return lines.last.map { ": \($0)" } ?? ""
+        return String(decoding: bytes.prefix(count), as: UTF8.self).split(whereSeparator: \.isNewline)
     }
 
     /// Closes the pipes to the command's standard input and output. Call this method only if no SwiftNIO channel has

@@ -9,9 +9,10 @@ struct SSHAgentKey: Sendable, Hashable {
     let publicKey: SSHPublicKey
     let comment: String
 
-    /// True if libssh2 can log in with this key. libssh2 does not support hardware security keys.
+    /// True if libssh2 or the `ssh` program can log in with this key.
     var isSupported: Bool {
         LibSSH2.OfferedAlgorithms.hostKeys.contains(publicKey.type) || SSHUserCertificate(publicKey) != nil
+            || publicKey.isSecurityKey
     }
     /// For a certificate, the public key inside it. Otherwise the key itself.
     var plainKey: SSHPublicKey { SSHUserCertificate(publicKey)?.subject ?? publicKey }
@@ -107,6 +108,8 @@ final class SSHAgentConnection: ChannelInboundHandler {
             var answer = answer
             guard answer.readInteger(as: UInt8.self) == Message.signResponse else { throw SSHAgentError.refused }
             var blob = answer.readSSHString()
+            // The signature of a security key ends with flags and a counter, so `ssh` gets it whole (PROTOCOL.u2f).
+            if key.isSecurityKey, let blob { return Array(blob.readableBytesView) }
             guard blob?.readSSHString() != nil, let signature = blob?.readSSHString() else {
                 throw SSHAgentError.malformedResponse
             }
@@ -123,7 +126,7 @@ final class SSHAgentConnection: ChannelInboundHandler {
 
     func close() { context?.close(promise: nil) }
 
-    private func request(_ kind: UInt8, _ body: (inout ByteBuffer) -> Void) -> EventLoopFuture<ByteBuffer>? {
+    func request(_ kind: UInt8, _ body: (inout ByteBuffer) -> Void) -> EventLoopFuture<ByteBuffer>? {
         guard let context else { return nil }
         var message = ByteBuffer()
         message.writeInteger(UInt32(0))

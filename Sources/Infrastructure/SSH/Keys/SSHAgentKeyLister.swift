@@ -17,6 +17,9 @@ package enum SSHAgentKeyLister {
 }
 
 extension SSHPublicKey {
+    /// True for a key on a FIDO device. Only the `ssh` program can use it.
+    var isSecurityKey: Bool { type.hasPrefix("sk-") }
+
     /// For a certificate, the public key inside it. Otherwise the key itself.
     package var plainKey: SSHPublicKey { SSHUserCertificate(self)?.subject ?? self }
 }

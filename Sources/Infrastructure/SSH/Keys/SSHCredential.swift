@@ -17,6 +17,7 @@ package enum SSHCredential: Sendable, Hashable {
 struct LoadedSSHCredentials: Sendable {
     var agents: [(socket: String, only: [SSHPublicKey]?)] = []
     var keys: [SSHPrivateKey] = []
+    var securityKeyFiles: [String] = []
     var certificates: [SSHUserCertificate] = []
     /// Descriptions of credentials that cannot be used, for error messages.
     var notes: [String] = []
@@ -39,11 +40,16 @@ struct LoadedSSHCredentials: Sendable {
                 }
             case .privateKeyFile(let path, let passphrase):
                 do { keys.append(try SSHPrivateKeyCache.shared.key(at: path, passphrase: passphrase)) } catch {
-                    failures.append(error)
+                    if SSHPrivateKey.isSecurityKey(at: path) {
+                        securityKeyFiles.append(path)
+                    } else {
+                        failures.append(error)
+                    }
                 }
             }
         }
-        if agents.isEmpty, keys.isEmpty, let first = failures.first { throw first }
+        if agents.isEmpty, keys.isEmpty, securityKeyFiles.isEmpty, let first = failures.first { throw first }
+        notes += securityKeyFiles.map { "security key (\($0), which needs the program ssh)" }
         notes += failures.map { "no key (\($0))" }
     }
 }

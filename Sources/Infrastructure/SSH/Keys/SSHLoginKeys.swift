@@ -34,6 +34,12 @@ struct SSHLoginKeys: Sendable {
         }
     }
 
+    var securityKeyFiles: [String] { credentials.securityKeyFiles }
+
+    var hasSecurityKey: Bool {
+        !securityKeyFiles.isEmpty || agents.contains { $0.offeredKeys.contains(where: \.publicKey.isSecurityKey) }
+    }
+
     func close() {
         for agent in agents { loop.execute { agent.connection.value.close() } }
     }
@@ -67,7 +73,7 @@ struct SSHLoginKeys: Sendable {
     /// The keys in the order in which they are tried. Call this on the event loop.
     ///
     /// - Parameter onSigned: called when an agent has signed.
-    func candidates(onSigned: @escaping () -> Void) -> [SSHAuthenticator.CandidateKey] {
+    func candidates(withSecurityKeys: Bool = false, onSigned: @escaping () -> Void) -> [SSHAuthenticator.CandidateKey] {
         var candidates: [SSHAuthenticator.CandidateKey] = []
         var offered: Set<SSHPublicKey> = []
         for certificate in credentials.certificates where offered.insert(certificate.certificate).inserted {
@@ -89,6 +95,6 @@ struct SSHLoginKeys: Sendable {
         for key in credentials.keys where key.publicKey.map({ offered.insert($0).inserted }) ?? true {
             candidates.append(SSHAuthenticator.CandidateKey(key))
         }
-        return candidates
+        return candidates.filter { withSecurityKeys || $0.signer?.offeredKey.isSecurityKey != true }
     }
 }

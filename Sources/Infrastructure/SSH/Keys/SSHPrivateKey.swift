@@ -80,6 +80,11 @@ package struct SSHPrivateKey: Sendable, Hashable {
         self.signingKey = parsed.secret
     }
 
+    static func isSecurityKey(at path: String) -> Bool {
+        let lines = tryOrLog { try text(ofFile: path) }?.split(whereSeparator: \.isNewline) ?? []
+        return parseOpenSSH(lines, nil)?.publicKey?.isSecurityKey == true
+    }
+
     var isRSA: Bool { type == "ssh-rsa" }
 
     private struct ParsedKey {

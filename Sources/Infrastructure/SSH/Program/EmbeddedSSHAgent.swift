@@ -8,6 +8,8 @@ final class EmbeddedSSHAgent {
     private var candidates: [SSHAuthenticator.CandidateKey] = []
     private let notes: [String]
     private var connections: [ObjectIdentifier: SSHAgentRequestHandler] = [:]
+    /// Answers the requests of ``SSHAskpass``. It returns nil if the login has ended.
+    var ask: ((SSHAskpass.Question) -> EventLoopFuture<String?>?)?
 
     private enum Message {
         static let failure: UInt8 = 5
@@ -19,7 +21,7 @@ final class EmbeddedSSHAgent {
 
     init(_ keys: SSHLoginKeys) {
         notes = keys.notes
-        candidates = keys.candidates { [weak self] in self?.answerPendingRequests() }
+        candidates = keys.candidates(withSecurityKeys: true) { [weak self] in self?.answerPendingRequests() }
     }
 
     /// Descriptions of all credentials, including unusable ones, for error messages.
@@ -98,6 +100,7 @@ final class EmbeddedSSHAgent {
             guard let name = SSHUserAuthPacketParser.algorithm(in: bytes) else { return .failed(.noKey) }
             let isCertificate = name.hasSuffix(SSHUserCertificate.suffix)
             return signer.sign(bytes).map { signature in
+                if signer.offeredKey.isSecurityKey { return ByteBuffer(bytes: signature) }
                 var answer = ByteBuffer()
                 answer.writeSSHString(
                     String(isCertificate ? name.dropLast(SSHUserCertificate.suffix.count) : name[...])
@@ -142,13 +145,21 @@ private final class SSHAgentRequestHandler: ChannelInboundHandler {
     func answerAll() {
         while let context, let length = inbound.getInteger(at: inbound.readerIndex, as: UInt32.self) {
             guard length <= Self.maxMessageBytes else { return context.close(promise: nil) }
-            guard let request = inbound.getSlice(at: inbound.readerIndex + 4, length: Int(length)),
-                let answer = agent.answer(request)
-            else { return }
+            guard let request = inbound.getSlice(at: inbound.readerIndex + 4, length: Int(length)) else { return }
+            if let question = SSHAskpass.Question(request) {
+                inbound.clear()
+                guard let answer = agent.ask?(question) else { return context.close(promise: nil) }
+                return answer.assumeIsolated().whenSuccess { self.send(ByteBuffer(string: "\($0 ?? "")\n")) }
+            }
+            guard let answer = agent.answer(request) else { return }
             inbound.moveReaderIndex(forwardBy: Int(length) + 4)
-            var message = ByteBuffer()
-            message.writeSSHString(answer)
-            context.writeAndFlush(wrapOutboundOut(message), promise: nil)
+            send(answer)
         }
+    }
+
+    private func send(_ answer: ByteBuffer) {
+        var message = ByteBuffer()
+        message.writeSSHString(answer)
+        context?.writeAndFlush(wrapOutboundOut(message), promise: nil)
     }
 }

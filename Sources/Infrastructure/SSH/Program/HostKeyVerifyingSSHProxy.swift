@@ -28,6 +28,8 @@ final class HostKeyVerifyingSSHProxy: SSHTransportDelegate {
     private var deadline: Scheduled<Void>?
     /// Nil if the relay itself has seen no error. The `ssh` program might still have failed.
     private var loginError: (any Error)?
+    /// How many lines of the server the user has seen with earlier questions.
+    private var shownLineCount = 0
 
     init(_ endpoint: SSHEndpoint, on loop: any EventLoop, verifyHostKey: @escaping (SSHPublicKey) throws -> Void) {
         self.endpoint = endpoint
@@ -107,6 +109,20 @@ final class HostKeyVerifyingSSHProxy: SSHTransportDelegate {
             }
     }
 
+    /// Puts a question of `ssh` to the user. Without an answer the login ends, so that no wrong password is counted.
+    func answer(_ question: SSHAskpass.Question, by ask: @escaping SSHAskpass.Handler) -> EventLoopFuture<String?> {
+        var question = question
+        let lines = process?.errorLines ?? []
+        question.serverLines = lines.dropFirst(shownLineCount).map(String.init)
+        shownLineCount = lines.count
+        let answer = loop.makeFutureWithTask { [question] in await ask(question) }
+        answer.assumeIsolated().whenSuccess { [endpoint] text in
+            guard text == nil, self.login != nil else { return }
+            self.abort(SSHError.questionUnanswered(endpoint, question: question.text))
+        }
+        return answer
+    }
+
     private func setTimeout(_ limit: Duration, _ phase: @escaping () -> SSHConnectionPhase) {
         deadline?.cancel()
         deadline = loop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) { [endpoint] in
@@ -148,12 +164,20 @@ final class HostKeyVerifyingSSHProxy: SSHTransportDelegate {
     /// The error to report after `ssh` has exited. It is derived from the last line that `ssh` wrote to standard error.
     private var exitError: SSHError {
         let errorLine = process?.lastErrorLine ?? ""
+        // `ssh` prints the server's banner, and its reason for a disconnect, before its own last line.
+        let words = String((process?.errorLines ?? []).dropLast().suffix(5).joined(separator: " ").suffix(500))
         if let methods = errorLine.firstRange(of: "Permission denied (") {
             let offered = errorLine[methods.upperBound...].prefix { $0 != ")" }.split(separator: ",").map(String.init)
-            return .authenticationRefused(endpoint, tried: [], offered: offered, rsaSignatureTooOld: false)
+            return .authenticationRefused(
+                endpoint,
+                tried: [],
+                offered: offered,
+                rsaSignatureTooOld: false,
+                words: words
+            )
         }
         if errorLine.isEmpty, isTransportClosed { return .connectionLost(endpoint, reason: "the server closed it") }
-        let reason = "the program ssh ended\(errorLine)"
+        let reason = "the program ssh ended\(errorLine)" + (words.isEmpty ? "" : "; before that: \(words)")
         return isHostKeyVerified
             ? .connectionLost(endpoint, reason: reason) : .handshakeFailed(endpoint, reason: reason)
     }

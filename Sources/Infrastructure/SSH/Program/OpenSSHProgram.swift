@@ -4,7 +4,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The installed `ssh` program. It is the fallback for servers that have no algorithm in common with libssh2.
+/// The installed `ssh` program. It is the fallback for algorithms, keys and questions that libssh2 cannot handle.
 package struct OpenSSHProgram: Sendable, Hashable {
     /// The path of the executable.
     package let path: String
@@ -31,13 +31,14 @@ package struct OpenSSHProgram: Sendable, Hashable {
         return version.isEmpty ? nil : String(version)
     }
 
-    private var quotedPath: String {
-        "'\(path.split(separator: "'", omittingEmptySubsequences: false).joined(separator: #"'\''"#))'"
-    }
+    private var quotedPath: String { LocalShellCommand.quoted(path) }
 
     /// The shell command that starts `ssh` as a ControlMaster. Its standard input and output must be connected to the
     /// server.
-    func command(_ files: OpenSSHTempFiles) -> String { "\(quotedPath) -F \(files.configuration) -N -T server" }
+    func command(_ files: OpenSSHTempFiles, asks: Bool) -> String {
+        let start = asks ? "env \(SSHAskpass.variables(socket: files.agentSocket)) " : ""
+        return "\(start)\(quotedPath) -F \(files.configuration) -N -T server"
+    }
 }
 
 /// The temporary files and sockets of one connection through the `ssh` program.
@@ -56,7 +57,7 @@ struct OpenSSHTempFiles: Sendable {
     ///
     /// - Parameter identities: the private key files that ``EmbeddedSSHAgent`` cannot sign with.
     /// - Throws: ``SSHError/localSetupFailed(_:reason:)`` if a user or host name could inject configuration.
-    func write(_ endpoint: SSHEndpoint, identities: [String], keepalive: Duration) throws {
+    func write(_ endpoint: SSHEndpoint, identities: [String], keepalive: Duration, asks: Bool = false) throws {
         for name in [endpoint.user, endpoint.listedHost] where name.contains(where: Self.endsQuotedValue) {
             throw SSHError.localSetupFailed(
                 endpoint,
@@ -73,8 +74,8 @@ struct OpenSSHTempFiles: Sendable {
             "GlobalKnownHostsFile /dev/null",
             "StrictHostKeyChecking yes",
             "UpdateHostKeys no",
-            "BatchMode yes",
-            "PreferredAuthentications publickey",
+            "BatchMode \(asks ? "no" : "yes")",
+            "PreferredAuthentications publickey\(asks ? ",keyboard-interactive,password" : "")",
             "IdentityAgent \(agentSocket)",
             "ControlMaster yes",
             "ControlPath \(controlSocket)",

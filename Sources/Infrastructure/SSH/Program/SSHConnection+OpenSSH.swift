@@ -1,4 +1,4 @@
-import NIOCore
+package import NIOCore
 import NIOPosix
 
 extension SSHConnection {
@@ -7,14 +7,15 @@ extension SSHConnection {
         by program: OpenSSHProgram,
         _ route: SSHConnectionParameters,
         login: LoadedSSHCredentials,
-        hostKeys: HostKeyPolicy
-    ) async throws -> SSHConnection {
+        hostKeys: HostKeyPolicy,
+        ask: SSHAskpass.Handler? = nil
+    ) async throws -> (connection: SSHConnection, files: OpenSSHTempFiles) {
         let files = OpenSSHTempFiles(folder: try PrivateTempFolder())
         let keys = await SSHLoginKeys(login, on: route.loop, limit: route.timeouts.authenticate)
         defer { keys.close() }
         do {
-            let relay = try await logIn(by: program, route, files, keys, hostKeys)
-            do { return try await open(files.controlSocket, of: relay) } catch {
+            let relay = try await logIn(by: program, route, files, keys, hostKeys, ask)
+            do { return (try await open(files.controlSocket, of: relay), files) } catch {
                 route.loop.execute { relay.value.disconnect() }
                 throw error
             }
@@ -29,12 +30,20 @@ extension SSHConnection {
         _ route: SSHConnectionParameters,
         _ files: OpenSSHTempFiles,
         _ keys: SSHLoginKeys,
-        _ hostKeys: HostKeyPolicy
+        _ hostKeys: HostKeyPolicy,
+        _ ask: SSHAskpass.Handler?
     ) async throws -> NIOLoopBound<HostKeyVerifyingSSHProxy> {
-        let (endpoint, loop, timeouts) = (route.endpoint, route.loop, route.timeouts)
+        let (endpoint, loop) = (route.endpoint, route.loop)
+        var timeouts = route.timeouts
+        if ask != nil || keys.hasSecurityKey { timeouts.authenticate = max(timeouts.authenticate, SSHAskpass.timeout) }
         let agent = try await loop.submit { NIOLoopBound(EmbeddedSSHAgent(keys), eventLoop: loop) }.get()
         let (tried, identities) = try await loop.submit { (agent.value.triedCredentials, agent.value.keyFiles) }.get()
-        try files.write(endpoint, identities: identities, keepalive: timeouts.keepalive)
+        try files.write(
+            endpoint,
+            identities: identities + keys.securityKeyFiles,
+            keepalive: timeouts.keepalive,
+            asks: ask != nil
+        )
         try files.write(hostKeys.knownHosts, about: endpoint)
         let listener = try await EmbeddedSSHAgent.listen(agent, at: files.agentSocket, on: loop)
         defer { listener.close(promise: nil) }
@@ -50,8 +59,14 @@ extension SSHConnection {
             return relay
         }
         let promise = loop.makePromise(of: Void.self)
-        loop.execute {
-            relay.value.logIn(program.command(files), controlSocket: files.controlSocket, timeouts, promise)
+        loop.execute { [timeouts] in
+            if let ask { agent.value.ask = { [weak relay = relay.value] in relay?.answer($0, by: ask) } }
+            relay.value.logIn(
+                program.command(files, asks: ask != nil),
+                controlSocket: files.controlSocket,
+                timeouts,
+                promise
+            )
         }
         do {
             try await withTaskCancellationHandler {
@@ -59,8 +74,14 @@ extension SSHConnection {
             } onCancel: {
                 loop.execute { relay.value.abort(CancellationError()) }
             }
-        } catch SSHError.authenticationRefused(endpoint, _, let offered, _) {
-            throw SSHError.authenticationRefused(endpoint, tried: tried, offered: offered, rsaSignatureTooOld: false)
+        } catch SSHError.authenticationRefused(endpoint, _, let offered, _, let words) {
+            throw SSHError.authenticationRefused(
+                endpoint,
+                tried: tried,
+                offered: offered,
+                rsaSignatureTooOld: false,
+                words: words
+            )
         }
         return relay
     }
@@ -72,8 +93,42 @@ extension SSHConnection {
         of relay: NIOLoopBound<HostKeyVerifyingSSHProxy>
     ) async throws -> SSHConnection {
         let loop = relay.eventLoop
-        let engine = try await loop.flatSubmit {
-            let endpoint = relay.value.endpoint
+        let endpoint = try await loop.submit { relay.value.endpoint }.get()
+        let engine = try await session(at: master, to: endpoint, on: loop)
+        return try await loop.submit {
+            let ended = engine.value.closed.futureResult.flatMap {
+                relay.value.disconnect()
+                return relay.value.ended.futureResult
+            }
+            return SSHConnection(engine.value, closed: ended)
+        }.get()
+    }
+
+    /// Connects through the ControlMaster that the user has opened to this server. Nil if none is open.
+    package static func throughControlMaster(
+        of endpoint: SSHEndpoint,
+        on group: any EventLoopGroup
+    ) async -> SSHConnection? {
+        guard let path = endpoint.controlPath, POSIXCalls.exists(path) else { return nil }
+        return await tryOrLog { try await joining(path, to: endpoint, on: group.any()) }
+    }
+
+    /// Connects to a control socket. Its `ssh` process stays when this connection is closed.
+    static func joining(
+        _ master: String,
+        to endpoint: SSHEndpoint,
+        on loop: any EventLoop
+    ) async throws -> SSHConnection {
+        let engine = try await session(at: master, to: endpoint, on: loop)
+        return try await loop.submit { SSHConnection(engine.value) }.get()
+    }
+
+    private static func session(
+        at master: String,
+        to endpoint: SSHEndpoint,
+        on loop: any EventLoop
+    ) async throws -> NIOLoopBound<SSHSessionDriver> {
+        try await loop.flatSubmit {
             let engine = SSHSessionDriver(endpoint: endpoint, session: ControlMasterSession(), loop: loop)
             let bound = NIOLoopBound(engine, eventLoop: loop)
             return ClientBootstrap(group: loop)
@@ -84,13 +139,10 @@ extension SSHConnection {
                 }
                 .connect(unixDomainSocketPath: master)
                 .map { _ in bound }
-        }.get()
-        return try await loop.submit {
-            let ended = engine.value.closed.futureResult.flatMap {
-                relay.value.disconnect()
-                return relay.value.ended.futureResult
-            }
-            return SSHConnection(engine.value, closed: ended)
+                .flatMapErrorThrowing { error in
+                    bound.value.transportClosed(reason: nil)
+                    throw error
+                }
         }.get()
     }
 }

@@ -2,7 +2,7 @@ package import ClusterModel
 package import Config
 package import Execution
 import Foundation
-import SSH
+package import SSH
 import Support
 import Synchronization
 
@@ -11,6 +11,7 @@ import Synchronization
 package struct SSHAccessResolver: Sendable {
     /// Environment variables such as `KUBECONFIG`. They make local playbook scripts use the same cluster as Evenkeel.
     package var clusterVariables: [String: String] = [:]
+    package var logins: SSHSharedLogins?
     private let settings: Settings
     private let flags: SSHCommandLineOverrides
     private let config: SSHConfig
@@ -156,7 +157,9 @@ package struct SSHAccessResolver: Sendable {
         for node in nodes {
             _ = resolver.target(of: node)
             guard let entry = resolver.hosts[node.name] else { continue }
-            do { routes[node.name] = try await nodeRoute(entry, &keys, &policies) } catch { DebugLog.dropped(error) }
+            do { routes[node.name] = try await nodeRoute(entry, &keys, &policies, isOptional: true) } catch {
+                DebugLog.dropped(error)
+            }
         }
         if let failure = resolver.failure { DebugLog.dropped(failure) }
         return routes
@@ -172,18 +175,25 @@ package struct SSHAccessResolver: Sendable {
     private func nodeRoute(
         _ entry: ResolvedNodeSettings,
         _ keys: inout SSHCredentialLoader,
-        _ policies: inout HostKeyPolicies
+        _ policies: inout HostKeyPolicies,
+        isOptional: Bool = false
     ) async throws -> SSHNodeShell.Options.NodeSSHRoute {
         let resolved = entry.resolved
         let identity = flags.identity ?? entry.nodeSettings.identity
         let route: SSHProxyChain
         do { route = try config.route(to: resolved) } catch { throw UserError("\(error)") }
+        keys.hasOtherWay = logins?.questioner != nil || resolved.controlPath.map(FileManager.default.fileExists) == true
+        func sharing(_ host: ResolvedSSHHost, isJumpHost: Bool) -> SSHSharedLogins.Use? {
+            logins.map { .init($0, isJumpHost: isJumpHost, mayAsk: !isOptional && !host.isBatchMode) }
+        }
         var sshOptions = SSHNodeShell.Options.NodeSSHRoute(
             auth: .init(
                 credentials: try await keys.credentials(resolved, identity: identity),
                 hostKeys: try policies.policy(for: resolved)
             )
         )
+        sshOptions.auth.sharing = sharing(resolved, isJumpHost: false)
+        sshOptions.controlPaths[Self.target(resolved).endpoint] = resolved.controlPath
         sshOptions.hostKeyAlias = resolved.hostKeyAlias
         sshOptions.bindAddress = resolved.bindAddress
         if route.jumpHosts.isEmpty { sshOptions.proxyCommand = route.proxyCommand }
@@ -195,10 +205,13 @@ package struct SSHAccessResolver: Sendable {
             var endpoint = SSHEndpoint(host: jump.host, port: jump.port, user: jump.user)
             endpoint.hostKeyAlias = jump.hostKeyAlias
             if index == 0 { (endpoint.proxyCommand, endpoint.bindAddress) = (route.proxyCommand, jump.bindAddress) }
-            let jumpAuth = SSHNodeShell.Options.AuthOptions(
+            endpoint.controlPath = jump.controlPath
+            if jump.controlPath.map(FileManager.default.fileExists) == true { keys.hasOtherWay = true }
+            var jumpAuth = SSHNodeShell.Options.AuthOptions(
                 credentials: try await credentials(jump, identity, &keys),
                 hostKeys: try policies.policy(for: jump)
             )
+            jumpAuth.sharing = sharing(jump, isJumpHost: true)
             sshOptions.jumps.append(SSHNodeShell.Options.JumpHostOptions(endpoint: endpoint, auth: jumpAuth))
         }
         return sshOptions

@@ -12,6 +12,8 @@ struct SSHCredentialLoader {
     private let usesAgent: Bool
     private let agentSocket: String?
     private let ask: PassphrasePrompt?
+    /// True if the login to the current node can work without a key.
+    var hasOtherWay = false
     private var files: [String: SSHCredential?] = [:]
     private var agentKeys: [String: [SSHPublicKey]] = [:]
 
@@ -54,6 +56,7 @@ struct SSHCredentialLoader {
                 credentials.append(credential)
             }
         }
+        if credentials.isEmpty, usesDefaultKeys, hasOtherWay { return [] }
         if credentials.isEmpty { credentials = [try Self.credentialForMissingKey(paths, isNamed: !usesDefaultKeys)] }
         return credentials
     }
