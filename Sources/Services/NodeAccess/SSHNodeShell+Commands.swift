@@ -45,6 +45,11 @@ extension SSHNodeShell {
         let end = try await executeRetryingOnce("true", work, tail)
         guard let failure = end.failure(limit: step.timeout) else { return nil }
         let detail = tail.text.split(separator: "\n").last.map { " (\($0))" } ?? ""
+        // sudo has one exit code for all refusals, so only its text tells this one.
+        if tail.text.contains("must have a tty") {
+            return
+                "\(node.ssh.user) cannot become root\(detail): add `Defaults:\(node.ssh.user) !requiretty` to sudoers"
+        }
         let fix =
             options.sudoPassword == nil
             ? "allow \(node.ssh.user) sudo without a password, or give it one"
