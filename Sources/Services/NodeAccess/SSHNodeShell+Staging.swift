@@ -1,6 +1,7 @@
 package import Config
 package import Execution
 package import SSH
+import Support
 
 /// A file of a playbook that was uploaded to a node before the maintenance.
 package struct PreUploadedFile: Hashable, Sendable, Codable {
@@ -75,13 +76,40 @@ extension SSHNodeShell {
         "\(options.stagingFolder)/\(work.node.node)/\(file.sha256)"
     }
 
+    /// Where a file waits if the user's home has no room for it.
+    func spareStagingPath(_ file: LocalFileToUpload, _ work: PlaybookStepExecution) -> String {
+        "\(Self.spareStagingFolder(on: work.node))/\(work.node.node)-\(file.sha256)"
+    }
+
+    static func spareStagingFolder(on node: NodeSSHTarget) -> String { "/var/tmp/evenkeel-uploads-\(node.ssh.user)" }
+
+    /// Root runs uploaded programs, so no other user may have made their folder.
+    static let ownFolderFunction = #"own_folder() { mkdir -p -m 700 "$1" && [ -O "$1" ] && [ ! -L "$1" ]; }"#
+
     func sendToStaging(_ file: LocalFileToUpload, _ work: PlaybookStepExecution) async throws -> SSHUploadResult {
-        do { return try await send(file, to: stagingPath(file, work), permissions: 0o600, work) } catch let error
-            as SSHError
-        {
-            guard case .transferFailed = error else { throw error }
-            throw UploadError("\(error) (the setting ssh.stagingFolder moves this folder)")
+        var paths =
+            [stagingPath(file, work)] + (options.stagingFolder.hasPrefix("/") ? [] : [spareStagingPath(file, work)])
+        while true {
+            do { return try await send(file, to: paths.removeFirst(), permissions: 0o600, work) } catch let error
+                as SSHError
+            {
+                guard case .transferFailed = error else { throw error }
+                guard !paths.isEmpty, try await makeSpareFolder(for: file, work) else {
+                    throw UploadError("\(error) (the setting ssh.stagingFolder moves this folder)")
+                }
+                DebugLog.dropped(error)
+            }
         }
+    }
+
+    /// Also frees the home of the part that did not fit.
+    private func makeSpareFolder(for file: LocalFileToUpload, _ work: PlaybookStepExecution) async throws -> Bool {
+        let script = """
+            \(Self.ownFolderFunction)
+            rm -f \(RemoteScriptRenderer.quoted("\(options.stagingFolder)/\(work.node.node)/.\(file.sha256)")).*.part || :
+            own_folder \(RemoteScriptRenderer.quoted(Self.spareStagingFolder(on: work.node)))
+            """
+        return try await query(script, purpose: "make a folder", on: work.node).exitCode == 0
     }
 
     /// Returns the work with the environment variables that the scripts need to check and install this file.
@@ -94,6 +122,7 @@ extension SSHNodeShell {
         var copy = work
         copy.variables = [
             "TARGET": target, "STAGED": stagingPath(file, work), "DIGEST": file.sha256, "MODE": String(mode, radix: 8),
+            "SPARE": spareStagingPath(file, work),
         ]
         return copy
     }

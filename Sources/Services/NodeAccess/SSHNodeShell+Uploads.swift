@@ -95,6 +95,7 @@ extension SSHNodeShell {
     /// script is safe to repeat.
     private static let installStagedScript = """
         holds() { test -f "$1" && test "$(sha256sum <"$1")" = "$DIGEST  -"; }
+        test -f "$STAGED" || STAGED=$SPARE
         if holds "$TARGET"; then
             chmod "$MODE" "$TARGET"
             rm -f "$STAGED"

@@ -20,7 +20,7 @@ extension SSHNodeShell {
     /// - Returns: nil if the job has no files or no preflight scripts.
     /// - Throws: ``UploadError`` for a file that is missing locally or does not fit on the node.
     func makeUploadPreview(for job: NodePreflightChecks) async throws -> PreflightUploadStagingDirectory? {
-        var links: [String: String] = [:]
+        var links: [String: [String]] = [:]
         var sent: [String] = []
         do {
             for (variables, step) in job.variablesPerVersion.flatMap({ round in job.steps.map { (round, $0) } }) {
@@ -33,10 +33,9 @@ extension SSHNodeShell {
                 work.takesLock = false
                 for transfer in try await transfers(of: work) where !job.checks.isEmpty && links[transfer.target] == nil
                 {
-                    links[transfer.target] = stagingPath(transfer.file, work)
-                    if try await stage(transfer, work).outcome != .present {
-                        sent.append(stagingPath(transfer.file, work))
-                    }
+                    let paths = [stagingPath(transfer.file, work), spareStagingPath(transfer.file, work)]
+                    links[transfer.target] = paths
+                    if try await stage(transfer, work).outcome != .present { sent += paths }
                 }
             }
         } catch let error where error is UploadError || (error as? SSHError)?.isFileError == true {
@@ -55,16 +54,19 @@ extension SSHNodeShell {
 
     /// Creates a temporary folder of symbolic links on the node, and returns its path.
     ///
-    /// - Parameter links: maps each file's target path to where the file is now.
-    private func makeLinkFolder(_ links: [String: String], on node: NodeSSHTarget) async throws -> String {
-        // The checks run the uploaded programs as root, so no other user may own a folder outside the home.
+    /// - Parameter links: maps each file's target path to the two places where the file may be now.
+    private func makeLinkFolder(_ links: [String: [String]], on node: NodeSSHTarget) async throws -> String {
         let make = #"""
+            \#(Self.ownFolderFunction)
             staging=\#(RemoteScriptRenderer.quoted(options.stagingFolder))
-            mkdir -p "$staging"
             case $staging in
-            /*) [ -O "$staging" ] && [ ! -L "$staging" ] || { echo "$staging is no folder of the login user"; exit 1; } ;;
-            *) staging=$PWD/$staging ;;
+            /*) ;;
+            *)
+                if mkdir -p "$staging" && mktemp -d "$PWD/$staging/preflight.XXXXXX"; then exit 0; fi 2>/dev/null
+                staging=\#(RemoteScriptRenderer.quoted(Self.spareStagingFolder(on: node)))
+                ;;
             esac
+            own_folder "$staging" || { echo "$staging is no folder of the login user"; exit 1; }
             mktemp -d "$staging/preflight.XXXXXX"
             """#
         let printed = try await output(of: PlaybookStep(name: "make a folder", run: make, become: false), on: node)
@@ -73,10 +75,11 @@ extension SSHNodeShell {
             view=\#(RemoteScriptRenderer.quoted(folder))
             add() {
                 mkdir -p "$view${1%/*}"
+                if [ ! -f "$2" ] && [ -O "${3%/*}" ] && [ ! -L "${3%/*}" ]; then set -- "$1" "$3"; fi
                 if [ -f "$2" ]; then ln -sf "$(readlink -f "$2")" "$view$1"; else ln -sf "$1" "$view$1"; fi
             }
             """#
-        let lines = links.map { "add \(RemoteScriptRenderer.quoted($0.key)) \(RemoteScriptRenderer.quoted($0.value))" }
+        let lines = links.map { "add " + ([$0.key] + $0.value).map(RemoteScriptRenderer.quoted).joined(separator: " ") }
         try await run(lines.sorted(), after: function, named: "link the files", on: node)
         return folder
     }
