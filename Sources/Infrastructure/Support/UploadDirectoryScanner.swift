@@ -14,8 +14,9 @@ package enum UploadDirectoryScanner {
     /// Returns the sorted relative paths of all files below the folder, and follows symbolic links. Names that begin
     /// with a dot are skipped, because file managers leave such files on USB drives.
     ///
+    /// - Parameter warn: called for a link that leaves the folder, and for a pipe, socket or device, which is left out.
     /// - Throws: ``UserError`` for a folder that is missing, unreadable, empty or too large.
-    package static func files(in folder: String) throws(UserError) -> [String] {
+    package static func files(in folder: String, warn: (String) -> Void = { _ in }) throws(UserError) -> [String] {
         guard exists(at: folder) else { throw UserError("\(folder) is no folder on this machine: check the path") }
         var (files, waiting, count) = ([String](), [""], 0)
         while let prefix = waiting.popLast() {
@@ -29,10 +30,32 @@ package enum UploadDirectoryScanner {
                 throw UserError("\(folder) has more than \(maxEntries) files: is it the right folder?")
             }
             for path in names.filter({ !$0.hasPrefix(".") }).map({ prefix + $0 }) {
-                if exists(at: "\(folder)/\(path)") { waiting.append("\(path)/") } else { files.append(path) }
+                let whole = "\(folder)/\(path)"
+                var (own, target) = (stat(), stat())
+                // A link without a target stays in the list, so that its upload fails with its name.
+                let kind = stat(whole, &target) == 0 ? target.st_mode & S_IFMT : S_IFREG
+                guard kind == S_IFREG || kind == S_IFDIR else {
+                    warn("\(whole) is a pipe, a socket or a device: it is not sent")
+                    continue
+                }
+                if lstat(whole, &own) == 0, own.st_mode & S_IFMT == S_IFLNK, !isInside(whole, folder) {
+                    warn("\(whole) is a link that leaves its folder: \(realPath(of: whole)) is sent in its place")
+                }
+                if kind == S_IFDIR { waiting.append("\(path)/") } else { files.append(path) }
             }
         }
         guard !files.isEmpty else { throw UserError("\(folder) has no files: is it the right folder?") }
         return files.sorted()
+    }
+
+    /// True if the path is the folder or lies below it, after links are followed.
+    package static func isInside(_ path: String, _ folder: String) -> Bool {
+        realPath(of: path).split(separator: "/").starts(with: realPath(of: folder).split(separator: "/"))
+    }
+
+    package static func realPath(of path: String) -> String {
+        guard let real = realpath(path, nil) else { return URL(fileURLWithPath: path).standardized.path }
+        defer { free(real) }
+        return String(cString: real)
     }
 }

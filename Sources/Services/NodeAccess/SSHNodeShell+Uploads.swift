@@ -44,7 +44,9 @@ extension SSHNodeShell {
 
     private func transfers(ofFolder folder: String, to target: String, mode: UInt32) async throws -> [FileTransfer] {
         let names: [String]
-        do { names = try UploadDirectoryScanner.files(in: folder) } catch { throw UploadError("\(error)") }
+        do { names = try UploadDirectoryScanner.files(in: folder, warn: options.warn) } catch {
+            throw UploadError("\(error)")
+        }
         let prefix = target.hasSuffix("/") ? target : "\(target)/"
         var all: [FileTransfer] = []
         for name in names {

@@ -16,7 +16,7 @@ package struct PlaybookFilesToUpload: Sendable {
     ///
     /// - Parameter folder: the base folder for relative paths.
     /// - Throws: `UserError` if a file name depends on a value that is known only during the run, such as `RUN_ID`.
-    package init(of plan: Plan, in folder: String) throws {
+    package init(of plan: Plan, in folder: String, warn: (String) -> Void = { _ in }) throws {
         self.folder = folder
         guard let attached = plan.playbook else {
             paths = []
@@ -41,7 +41,7 @@ package struct PlaybookFilesToUpload: Sendable {
                     )
                     environment.upgradeStep = plan.request.trialPhase?.kind.rawValue ?? ""
                     let path = upload.file.expanded(with: environment.variables(inputs: inputs))
-                    found.formUnion(upload.isFolder ? try Self.files(inFolder: path, from: folder) : [path])
+                    found.formUnion(upload.isFolder ? try Self.files(inFolder: path, from: folder, warn) : [path])
                 }
             }
         }
@@ -58,10 +58,12 @@ package struct PlaybookFilesToUpload: Sendable {
     }
 
     /// Lists the files of the folder `path`. If that folder exists only at the site, the result is `path` itself.
-    private static func files(inFolder path: String, from folder: String) throws -> [String] {
+    private static func files(inFolder path: String, from folder: String, _ warn: (String) -> Void) throws -> [String] {
         let resolved = localPath(of: path, from: folder)
         guard !path.isEmpty, UploadDirectoryScanner.exists(at: resolved) else { return [path] }
-        return try UploadDirectoryScanner.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
+        return try UploadDirectoryScanner.files(in: resolved, warn: warn).map {
+            path.hasSuffix("/") ? path + $0 : "\(path)/\($0)"
+        }
     }
 }
 

@@ -215,7 +215,9 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     /// Returns the files that the playbook uploads, to send them to the remote agent. A file that is missing here must
     /// already exist on the agent's computer.
     private func attachments(of source: ParsedPlanWithRawJSON) throws -> [WorkOrderAttachment]? {
-        let carried = try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
+        let carried = try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".") {
+            Console.printNote("warning: \($0)")
+        }
         let files = try carried.paths.compactMap { path -> WorkOrderAttachment? in
             let location = carried.localPath(of: path)
             if FileManager.default.fileExists(atPath: location) { return try readAttachment(path, at: location) }

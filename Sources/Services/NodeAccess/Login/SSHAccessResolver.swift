@@ -138,6 +138,7 @@ package struct SSHAccessResolver: Sendable {
             hostKeys: .strict(KnownHosts(text: "")),
             timeouts: SSHTimeouts(connect: connectTimeout)
         )
+        options.warn = { [note] in if WarningDeduplicator.isNew($0) { note("warning: \($0)") } }
         if let folder = settings.ssh.stagingFolder { options.stagingFolder = "\(folder)/.evenkeel" }
         for (node, entry) in hosts.sorted(by: { $0.key < $1.key }) {
             options.nodeRoutes[node] = try await nodeRoute(entry, &keys, &policies)
@@ -198,7 +199,7 @@ package struct SSHAccessResolver: Sendable {
         sshOptions.bindAddress = resolved.bindAddress
         if route.jumpHosts.isEmpty { sshOptions.proxyCommand = route.proxyCommand }
         for notice in resolved.unsupportedOptionWarnings + route.jumpHosts.flatMap(\.unsupportedOptionWarnings)
-        where SSHConfigWarningDeduplicator.isNew(notice) {
+        where WarningDeduplicator.isNew(notice) {
             note("note: \(notice)")
         }
         for (index, jump) in route.jumpHosts.enumerated() {
@@ -243,9 +244,9 @@ private final class PassphraseCache: Sendable {
     }
 }
 
-/// Remembers which warnings about the SSH configuration were printed. So each warning is printed only once, not once
+/// Remembers which warnings were printed. So each warning is printed only once, not once
 /// for each node.
-private enum SSHConfigWarningDeduplicator {
+private enum WarningDeduplicator {
     private static let printed = Mutex<Set<String>>([])
 
     static func isNew(_ line: String) -> Bool { printed.withLock { $0.insert(line).inserted } }
