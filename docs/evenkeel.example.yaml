@@ -138,6 +138,9 @@ orders:                           # for `evenkeel agent`, at a closed site
   branch: orders                  # with a repository: the branch that has the orders
   reports:                        # a folder for reports, a branch of the same repository, or a URL that accepts files by PUT
   signers:                        # a file that lists who may sign, as in ssh-keygen(1)
+  allowPrograms: true             # false: no order may replace the agent's program
+  uploadFolders:                  # the folders of this site from which orders may upload; default: all
+  allowedFiles:                   # secrets or keys of this site that orders may upload; default: none
   approvals: 1                    # how many of them must have signed
   key:                            # the SSH key that signs the reports; default: none
   every: 5m

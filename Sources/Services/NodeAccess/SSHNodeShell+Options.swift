@@ -29,6 +29,8 @@ extension SSHNodeShell {
         package var operatorComputer = LocalPlaybookScriptRunner()
         /// Where the playbook's `needed` script runs. The programs listed under `requires` must be installed there too.
         package var mainLocation = PlaybookStep.ExecutionHost.node
+        /// Nil unless the playbook comes from an order.
+        var uploadRules: OrderUploadRules?
         var warn: @Sendable (String) -> Void = { _ in }
         package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.

@@ -35,7 +35,7 @@ extension SSHNodeShell {
             throw UploadError("`\(target)` is no absolute path of a \(upload.isFolder ? "folder" : "file")")
         }
         if upload.isFolder { return try await transfers(ofFolder: path, to: target, mode: upload.mode) }
-        let file = try await files.file(path)
+        let file = try await allowedFile(path)
         if let expected = upload.sha256, expected != file.sha256 {
             throw UploadError("\(path) has the SHA-256 digest \(file.sha256), the playbook wants \(expected)")
         }
@@ -50,9 +50,16 @@ extension SSHNodeShell {
         let prefix = target.hasSuffix("/") ? target : "\(target)/"
         var all: [FileTransfer] = []
         for name in names {
-            all.append(FileTransfer(file: try await files.file("\(folder)/\(name)"), target: prefix + name, mode: mode))
+            all.append(
+                FileTransfer(file: try await allowedFile("\(folder)/\(name)"), target: prefix + name, mode: mode)
+            )
         }
         return all
+    }
+
+    private func allowedFile(_ path: String) async throws -> LocalFileToUpload {
+        if let refusal = options.uploadRules?.refusal(of: path) { throw UploadError(refusal) }
+        return try await files.file(path)
     }
 
     private func path(_ file: String) -> String {

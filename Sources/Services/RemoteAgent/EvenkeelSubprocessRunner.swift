@@ -1,3 +1,4 @@
+import Execution
 import Foundation
 import Rollout
 import Subprocess
@@ -16,7 +17,7 @@ package struct EvenkeelSubprocessRunner: Sendable {
     /// The command-line options for reaching the cluster.
     let clusterOptions: [String]
     /// The settings file to pass to `evenkeel report`.
-    private let config: String?
+    let config: String?
     package let stateFolder: String
     let selfUpdate: SelfUpdate
     /// The agent's own command-line arguments.
@@ -78,6 +79,9 @@ package struct EvenkeelSubprocessRunner: Sendable {
         let result = try await Subprocess.run(
             .path(FilePath(otherExecutable ?? RunningProgram.path)),
             arguments: Arguments(logOptions + words),
+            environment: .inherit.updating(
+                followsOrders ? [.init(stringLiteral: OrderUploadRules.stateVariable): stateFolder] : [:]
+            ),
             platformOptions: platform,
             input: .none,
             output: .string(limit: 16 << 20),

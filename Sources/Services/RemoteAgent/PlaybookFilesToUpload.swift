@@ -1,5 +1,6 @@
 import ClusterModel
 import Config
+import Execution
 import Foundation
 package import Planning
 import Support
@@ -86,5 +87,19 @@ extension PlaybookStoredInPlan {
     /// the playbook.
     static func unpackedPath(of path: String, in folder: String) -> String {
         path.hasPrefix("/") ? "\(folder)/root\(path)" : "\(folder)/\(path)"
+    }
+}
+
+extension WorkOrder {
+    /// The files that the playbooks upload, and that the order does not carry. They come from the agent's computer.
+    package func siteFiles() throws -> [String] {
+        if let standing { return try standing.requiredSiteFiles() }
+        guard let plan = try plan.map({ try ParsedPlanWithRawJSON(text: $0, named: "its plan").plan }) else {
+            return []
+        }
+        let carried = (files ?? []).map { $0.path.split(separator: "/") }
+        return try PlaybookFilesToUpload(of: plan, in: plan.playbook?.uploadFolder ?? ".").paths.filter { path in
+            !carried.contains { $0.starts(with: path.split(separator: "/")) }
+        }
     }
 }

@@ -36,6 +36,11 @@ extension RemoteSiteAgent {
                 throw WorkOrderRejectedError("comes without \(file.path): carry it in a bundle", isTemporary: true)
             }
         }
+        if let uploads = tryOrLog({
+            try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
+        }) {
+            try requirePermission(toUpload: uploads.paths.map(uploads.localPath))
+        }
         let plan = planFile(order.serial)
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         try Data(source.text.utf8).write(to: URL(fileURLWithPath: plan), options: .atomic)

@@ -67,6 +67,7 @@ extension RemoteSiteAgent {
         (report.certificateExpiry, report.clusterError) = (cluster.certificateExpiry, cluster.connectionError)
         let standing = standingOrder
         (report.standingOrderSerial, report.standingOrderExpiry) = (standing?.serial, standing?.until)
+        report.limits = SiteLimits(tryOrLog { try maintenance.settings().remoteAgent } ?? settings)
         report.revocation = record.revocation
         report.availability = try await availability()
         let files = MaintenanceStateFiles(in: program.stateFolder)

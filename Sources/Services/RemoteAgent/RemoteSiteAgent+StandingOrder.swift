@@ -65,6 +65,9 @@ extension RemoteSiteAgent {
     private func schedule(_ standing: RecurringWorkOrder, order: Int) throws -> [ScheduledMaintenance] {
         let entries = try standing.writePlaybooks(to: "\(folder)/standing")
         try requirePermissionForOperatorSteps(in: entries)
+        try requirePermission(
+            toUpload: tryOrLog { try standing.requiredSiteFiles() }?.filter { !$0.contains("${") } ?? []
+        )
         let siteSettings = try maintenance.settings()
         if !siteSettings.windows.isEmpty, let entry = entries.first(where: { !$0.windows.isEmpty }) {
             throw WorkOrderRejectedError("names windows for \(entry.name), and this site has its own: leave them out")

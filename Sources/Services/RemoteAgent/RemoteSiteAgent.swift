@@ -83,7 +83,7 @@ package struct RemoteSiteAgent: Sendable {
         do {
             try order.validate(validationContext(record))
             if cluster.connectionError != nil { return try await processWithoutCluster(verified, &record) }
-            try requirePermissionForOperatorSteps(in: order)
+            try requirePermissions(for: order)
             if try await installProgram(of: verified, &record) { return true }
             try await prepareFiles(of: verified)
         } catch let rejection as WorkOrderRejectedError {

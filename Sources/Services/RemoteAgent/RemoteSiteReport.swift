@@ -111,6 +111,7 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     package var fetchError: String?
     /// The number of findings for each check of `evenkeel doctor`. The names of the affected objects are left out.
     package var findings: [String]?
+    package var limits: SiteLimits?
 
     package init(
         site: String,
@@ -137,6 +138,6 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         case failures = "refusals"
         case notes, unsigned
         case fetchError = "deafness"
-        case findings
+        case findings, limits
     }
 }

@@ -122,6 +122,9 @@ extension WorkOrder {
 
     package static let defaultTrialSeconds = 600
 
+    /// The executable that replaces the agent's own.
+    package var newProgram: WorkOrderAttachment? { action == .renew ? files?.first : program }
+
     /// All files that come with the order.
     package var allFiles: [WorkOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
 
@@ -151,6 +154,11 @@ extension WorkOrder {
         if let notBefore, context.now < notBefore {
             throw WorkOrderRejectedError("is not valid before \(notBefore)", isTemporary: true)
         }
+        try validateContent()
+    }
+
+    /// Checks what every site requires.
+    package func validateContent() throws(WorkOrderRejectedError) {
         if action == .run, plan == nil { throw WorkOrderRejectedError("has no plan in it") }
         if action == .renew, files?.count != 1 { throw WorkOrderRejectedError("has no program in it") }
         if let file = allFiles.first(where: { !$0.isValid }) {

@@ -108,8 +108,10 @@ extension Playbook {
         #expect(
             empty.sorted() == [
                 "ca", "cluster", "compose.hosts", "ecs.cluster", "ecs.endpoint", "ecs.profile", "ecs.region",
-                "kubernetes.context", "kubernetes.kubeconfig", "kubernetes.nodeConditions", "orders.from", "orders.key",
-                "orders.reports", "orders.signers", "orders.site", "policy.perZone", "policy.watchFirstNode",
+                "kubernetes.context", "kubernetes.kubeconfig", "kubernetes.nodeConditions", "orders.allowedFiles",
+                "orders.from", "orders.key",
+                "orders.reports", "orders.signers", "orders.site", "orders.uploadFolders", "policy.perZone",
+                "policy.watchFirstNode",
                 "report.contract",
                 "report.customer", "secrets", "ssh.config", "ssh.identity", "ssh.jump", "ssh.knownHosts", "ssh.port",
                 "ssh.stagingFolder", "ssh.sudoPasswordFile", "ssh.user", "swarm.socket", "swarm.via", "timeouts.pod",

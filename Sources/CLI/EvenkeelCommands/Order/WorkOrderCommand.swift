@@ -5,6 +5,7 @@ import Foundation
 import Planning
 import RemoteAgent
 import Reporting
+import Support
 
 struct WorkOrderCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -108,18 +109,17 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let order = try WorkOrderFile(file).order()
             var lines = ["Order \(order.serial): \(order.action.rawValue), for cluster \(order.cluster)"]
+            let plan = try order.plan.map { try ParsedPlanWithRawJSON(text: $0, named: file).plan }
+            lines += try risks(of: order, plan)
             if let note = order.note { lines.append(note) }
             lines.append("From \(order.notBefore.map { "\($0)" } ?? "now") on, \(order.validityText)")
-            if let text = order.plan {
-                let plan = try ParsedPlanWithRawJSON(text: text, named: file).plan
-                lines += Self.lines(plan)
-            }
+            if let plan { lines += Self.lines(plan) }
             if let standingOrder = order.standing {
                 lines += ["In each window:", ""]
                 lines += standingOrder.settings.split(separator: "\n").map { "    \($0)" } + [""]
-                lines += try standingOrder.playbooks(named: file).flatMap(Self.lines(of:))
+                lines += try standingOrder.playbooks(named: file).flatMap { PlaybookSourceRenderer($0).lines }
             }
-            for file in order.allFiles {
+            for file in order.allFiles where file != order.newProgram {
                 lines.append("File \(file.path), \(ByteCount.text(UInt64(file.bytes))), SHA-256 \(file.sha256)")
             }
             Console.printResult(lines.joined(separator: "\n"))
@@ -131,19 +131,39 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
     private static func lines(_ plan: Plan) -> [String] {
         let size = "\(plan.nodeAndMachineCount)" + (plan.waves.isEmpty ? "" : " in \(plan.waves.count.counted("wave"))")
         var lines = ["\(plan.request.title), \(size)"]
+        if !plan.waves.isEmpty { lines.append("At most \(plan.policy.maxOut) of the nodes are out at a time.") }
         for section in PlanExecutionOutline(plan).sections {
             lines += section.work.map { "  \($0.textWithVersion)" }
             lines += section.waves.map { "  wave \($0.number): \($0.nodes.joined(separator: ", "))" }
         }
         lines += plan.request.machines.map { "The machine \($0.name) has the address \($0.address)." }
-        return lines + (plan.playbook.map(Self.lines(of:)) ?? [])
+        return lines + (plan.playbook.map { PlaybookSourceRenderer($0).lines } ?? [])
     }
 
-    private static func lines(of playbook: PlaybookStoredInPlan) -> [String] {
-        let warning = playbook.operatorStepWarning.map {
-            ["\($0)", "The site runs it only with `allowOperatorSteps: true` in its settings file."]
+    /// What a signature approves beyond steps on nodes, the most dangerous first.
+    private func risks(of order: WorkOrder, _ plan: Plan?) throws -> [String] {
+        var lines: [String] = []
+        if let program = order.newProgram {
+            lines += [
+                "IT REPLACES THE AGENT'S PROGRAM. The new one runs with all keys of the site, also for later orders:",
+                "    \(program.path), \(ByteCount.text(UInt64(clamping: program.bytes))), SHA-256 \(program.sha256)",
+                "    It has \(order.trialSeconds ?? WorkOrder.defaultTrialSeconds) s for its first report.",
+            ]
         }
-        return (warning ?? []) + PlaybookSourceRenderer(playbook).lines
+        let playbooks = try order.standing?.playbooks(named: file) ?? [plan?.playbook].compactMap(\.self)
+        for warning in playbooks.compactMap(\.operatorStepWarning) {
+            lines += ["\(warning)", "The site runs it only with `allowOperatorSteps: true` in its settings file."]
+        }
+        let secrets = Set(playbooks.flatMap { $0.parsed?.secretInputs ?? [] }).sorted()
+        if !secrets.isEmpty {
+            lines.append("Its scripts get these secrets of the site: \(secrets.joined(separator: ", "))")
+        }
+        let files = tryOrLog { try order.siteFiles() } ?? ["those under `upload` below"]
+        if !files.isEmpty {
+            lines.append("It sends these files of the site to the nodes: \(files.joined(separator: ", "))")
+        }
+        if plan?.request.deletesNode == true { lines.append("It deletes the Node after its drain.") }
+        return lines + (plan?.policy.waivers ?? []).map { "It waives \($0.text)" }
     }
 }
 

@@ -105,7 +105,8 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     }
 
     private func order(at now: Instant) async throws -> WorkOrder {
-        let (cluster, serial) = try await clusterAndSerial(at: now)
+        let last = try await lastReport(at: now)
+        let (cluster, serial) = try clusterAndSerial(after: last)
         let (start, end) = try validity(at: now)
         let source = action == .maintain ? nil : try planSource()
         var order = WorkOrder(
@@ -127,6 +128,14 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         let program = try programFile()
         if action == .renew { order.files = program.map { [$0] } } else { order.program = program }
         order.trialSeconds = try trialSeconds()
+        do { try order.validateContent() } catch {
+            throw CommandError(
+                "the site would refuse this order, which \(error): keep it below the playbook's folder, or name it by its absolute path"
+            )
+        }
+        if let refusal = try last?.limits?.refusal(of: order) {
+            throw CommandError("the site would refuse this order, which \(refusal)")
+        }
         return order
     }
 
@@ -185,8 +194,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     /// Returns the target cluster and serial number of a new work order. They come from the options, or from the remote
     /// agent's last report.
-    private func clusterAndSerial(at now: Instant) async throws -> (cluster: String, serial: Int) {
-        let last = try await lastReport(at: now)
+    private func clusterAndSerial(after last: RemoteSiteReport?) throws -> (cluster: String, serial: Int) {
         guard let cluster = clusterID ?? last?.identity, let serial = serial ?? last.map({ $0.serial + 1 }) else {
             throw CommandError(
                 "name the site's reports with --reports, or give --cluster-id and --serial",

@@ -1,4 +1,5 @@
 import Config
+import Execution
 import Foundation
 import NodeAccess
 import SSH
@@ -15,6 +16,9 @@ extension SSHAccessResolver {
         )
         let ask: @Sendable (String) throws -> String = { try SecretPrompt.ask($0) }
         try self.init(settings, flags, ask: SecretPrompt.canAsk ? ask : nil, note: Console.printNote)
+        uploadRules = ProcessInfo.processInfo.environment[OrderUploadRules.stateVariable].map {
+            OrderUploadRules(settings, file: clusterOptions.settingsFileName, state: $0)
+        }
         logins = Self.sharedLogins
         let context = clusterOptions.context ?? settings.kubernetes.context
         // The scripts have another working folder, so they need absolute paths.

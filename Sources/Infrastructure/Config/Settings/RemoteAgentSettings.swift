@@ -19,6 +19,12 @@ package struct RemoteAgentSettings: Hashable, Sendable {
     package var reportSigningKey: String?
     /// How often the agent checks for new signed instructions.
     package var pollInterval: Duration
+    /// False if no order may replace the agent's executable.
+    package var allowsPrograms = true
+    /// The folders of the site from which orders may upload. Nil for all.
+    package var uploadFolders: [String]?
+    /// The files of the site that orders may upload in any case, even if they are secrets.
+    package var allowedFiles: [String] = []
 
     package init(
         site: String? = nil,

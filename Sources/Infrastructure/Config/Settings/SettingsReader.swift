@@ -95,7 +95,7 @@ private enum SettingsReader {
 
     private static func orders(_ keys: YAMLMapping) -> RemoteAgentSettings {
         let defaults = RemoteAgentSettings()
-        return RemoteAgentSettings(
+        var orders = RemoteAgentSettings(
             site: keys["site"]?.singleLine("the site's name"),
             source: keys["from"]?.singleLine("a folder or a URL"),
             branch: keys["branch"]?.singleLine("a branch") ?? defaults.branch,
@@ -105,6 +105,10 @@ private enum SettingsReader {
             reportSigningKey: keys["key"]?.filePath(),
             pollInterval: keys["every"]?.duration() ?? defaults.pollInterval
         )
+        orders.allowsPrograms = keys["allowPrograms"]?.boolean() ?? true
+        orders.uploadFolders = keys["uploadFolders"]?.oneOrMore(of: "folders") { $0.filePath() }
+        orders.allowedFiles = keys["allowedFiles"]?.oneOrMore(of: "files") { $0.filePath() } ?? []
+        return orders
     }
 
     private static func compose(_ document: YAMLMapping, kubernetes: KubernetesSettings) -> ComposeSettings {

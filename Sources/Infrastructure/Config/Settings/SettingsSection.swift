@@ -59,7 +59,11 @@ package enum SettingsSection: String, CaseIterable, Sendable {
                 "name", "playbook", "inputs", "selector", "windows", "maxOut", "onObstacle", "paused", "skip",
             ]
         case .deadMachines: ["offCheck", "after", "perDay"]
-        case .orders: ["site", "from", "branch", "reports", "signers", "approvals", "key", "every"]
+        case .orders:
+            [
+                "site", "from", "branch", "reports", "signers", "approvals", "key", "every", "allowPrograms",
+                "uploadFolders", "allowedFiles",
+            ]
         case .probe:
             [
                 "workload", "name", "http", "status", "body", "tcp", "command", "prometheus", "server", "atLeast",

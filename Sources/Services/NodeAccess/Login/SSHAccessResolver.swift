@@ -11,6 +11,7 @@ import Synchronization
 package struct SSHAccessResolver: Sendable {
     /// Environment variables such as `KUBECONFIG`. They make local playbook scripts use the same cluster as Evenkeel.
     package var clusterVariables: [String: String] = [:]
+    package var uploadRules: OrderUploadRules?
     package var logins: SSHSharedLogins?
     private let settings: Settings
     private let flags: SSHCommandLineOverrides
@@ -138,6 +139,7 @@ package struct SSHAccessResolver: Sendable {
             hostKeys: .strict(KnownHosts(text: "")),
             timeouts: SSHTimeouts(connect: connectTimeout)
         )
+        options.uploadRules = uploadRules
         options.warn = { [note] in if WarningDeduplicator.isNew($0) { note("warning: \($0)") } }
         if let folder = settings.ssh.stagingFolder { options.stagingFolder = "\(folder)/.evenkeel" }
         for (node, entry) in hosts.sorted(by: { $0.key < $1.key }) {

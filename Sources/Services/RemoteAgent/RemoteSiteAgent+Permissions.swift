@@ -3,14 +3,16 @@ import Execution
 import Planning
 import Support
 
-/// A signed instruction may run code on the agent's computer only if the agent's settings allow it. These methods
-/// enforce that.
+/// Enforces what the site's settings allow an order to run and to read on the agent's computer.
 extension RemoteSiteAgent {
     /// Checks the plan in a signed instruction, before any attached file or executable is installed.
     ///
     /// An unreadable plan passes, because it might need the attached Evenkeel version. `evenkeel run` checks the plan
     /// again.
-    func requirePermissionForOperatorSteps(in order: WorkOrder) throws {
+    func requirePermissions(for order: WorkOrder) throws {
+        if order.newProgram != nil, try !maintenance.settings().remoteAgent.allowsPrograms {
+            throw WorkOrderRejectedError(SiteLimits.programRefusal, isTemporary: true)
+        }
         guard order.action == .run, let text = order.plan else { return }
         try requirePermission { try ParsedPlanWithRawJSON(text: text, named: "its plan").plan.playbook }
     }
@@ -31,6 +33,15 @@ extension RemoteSiteAgent {
         do { try steps.requirePermission(maintenance.settings().allowOperatorSteps, from: "the order") } catch {
             // The rejection is temporary: the site can allow these steps in its settings later.
             throw WorkOrderRejectedError("\(error)", isTemporary: true)
+        }
+    }
+
+    /// Refuses an order before it begins. The run checks each file again when it reads it.
+    func requirePermission(toUpload paths: [String]) throws {
+        let file = program.config ?? "evenkeel.yaml"
+        let rules = OrderUploadRules(try maintenance.settings(), file: file, state: program.stateFolder)
+        if let refusal = paths.compactMap(rules.refusal).first {
+            throw WorkOrderRejectedError(refusal, isTemporary: true)
         }
     }
 }

@@ -1,0 +1,31 @@
+import Config
+import Foundation
+
+/// What a site forbids its orders. Its reports say so, so that `order make` can refuse such an order before the trip.
+package struct SiteLimits: Hashable, Sendable, Codable {
+    private var allowsPrograms: Bool
+    /// The folders and files from which orders may upload. Nil for all.
+    private var uploadPaths: [String]?
+
+    static let programRefusal = "brings a new program, and the site has `orders.allowPrograms: false`: install it there"
+
+    /// Nil for a site that has set no limit.
+    init?(_ settings: RemoteAgentSettings) {
+        if settings.allowsPrograms, settings.uploadFolders == nil { return nil }
+        (allowsPrograms, uploadPaths) = (
+            settings.allowsPrograms, settings.uploadFolders.map { $0 + settings.allowedFiles }
+        )
+    }
+
+    package func refusal(of order: WorkOrder) throws -> String? {
+        if order.newProgram != nil, !allowsPrograms { return Self.programRefusal }
+        guard let uploadPaths else { return nil }
+        func parts(_ path: String) -> [String] { URL(fileURLWithPath: path).standardized.pathComponents }
+        let outside = try order.siteFiles().first { file in
+            file.hasPrefix("/") && !uploadPaths.contains { parts(file).starts(with: parts($0)) }
+        }
+        return outside.map {
+            "uploads \($0), which is in no folder of the site's `orders.uploadFolders`: carry it in a bundle"
+        }
+    }
+}
