@@ -6,20 +6,13 @@ struct SecretRedactor: Sendable {
     let maxSecretBytes: Int
 
     init(_ secrets: [String]) {
-        self.secrets = Set(secrets.filter { !$0.isEmpty }.flatMap(Self.printedForms)).map { Array($0.utf8) }
+        self.secrets = Set(secrets.filter { !$0.isEmpty }.flatMap(SecretForms.all)).map { Array($0.utf8) }
         maxSecretBytes = self.secrets.map(\.count).max() ?? 0
     }
 
     /// For output that is masked line by line: each line of a secret counts as a secret of its own.
     init(linesOf secrets: [String]) {
         self.init(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
-    }
-
-    /// The secret itself, and the forms in which `set -x` prints it in bash and in BusyBox.
-    private static func printedForms(of secret: String) -> [String] {
-        let escaped = secret.replacing("\\", with: "\\\\").replacing("'", with: "\\'").replacing("\t", with: "\\t")
-            .replacing("\n", with: "\\n")
-        return [secret, secret.replacing("'", with: "'\\''"), secret.replacing("'", with: "'\"'\"'"), escaped]
     }
 
     /// Returns the bytes in `range` as text, with secrets masked. A secret is masked even if only a part of it lies in
@@ -49,7 +42,8 @@ struct SecretRedactor: Sendable {
     private func secretPositions(_ bytes: [UInt8]) -> [Bool] {
         var marks = [Bool](repeating: false, count: bytes.count)
         for secret in secrets where secret.count <= bytes.count {
-            for start in 0...(bytes.count - secret.count) where bytes[start...].starts(with: secret) {
+            for start in 0...(bytes.count - secret.count)
+            where bytes[start] == secret[0] && bytes[start...].starts(with: secret) {
                 for index in start..<(start + secret.count) { marks[index] = true }
             }
         }
