@@ -98,8 +98,11 @@ extension RemoteSiteAgent {
         guard try standingSerial != nil || MaintenanceStateFiles(in: program.stateFolder).readRecord() != nil
         else { return }
         let tool = ScheduledMaintenanceSubprocessRunner(program, maintenance) {
-            [cannotFetchOrders = record.fetchError != nil] in
+            [cannotFetchOrders = record.fetchError != nil, latestSeen = record.latestSeenTime] in
             let entries = try await recurringMaintenances()
+            if !entries.isEmpty, let problem = WorkOrder.clockProblem(now: time.now, latestSeen: latestSeen) {
+                throw UserError(problem)
+            }
             if cannotFetchOrders, entries.contains(where: { $0.schedule.closingTime(after: time.now) != nil }) {
                 throw UserError("no orders can be fetched, and one of them may revoke the standing order")
             }

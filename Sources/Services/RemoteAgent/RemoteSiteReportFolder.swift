@@ -35,13 +35,15 @@ package struct RemoteSiteReportFolder {
     /// Sorts the reports of one remote agent by time. The report numbers cannot be used: if an agent loses its state,
     /// it counts from 1 again.
     static func sortedByTime(_ reports: [RemoteSiteReport], now: Instant) -> [RemoteSiteReport] {
-        reports.sorted { sortKey(of: $0, now: now) < sortKey(of: $1, now: now) }
-    }
-
-    /// The key for sorting reports by time. A time in the future means that the agent's clock was wrong. Such a report
-    /// sorts as the oldest.
-    private static func sortKey(of report: RemoteSiteReport, now: Instant) -> (Instant, Int) {
-        (report.at > now + .seconds(300) ? Instant(milliseconds: 0) : report.at, report.number)
+        let plausible = reports.filter { !$0.isFromFuture(now: now) }
+        // A report of a clock that is ahead comes right after the report with the number before it.
+        let keyed = reports.map { report in
+            let dated =
+                report.isFromFuture(now: now)
+                ? plausible.filter { $0.number < report.number }.max { $0.number < $1.number } : report
+            return (key: (dated?.at ?? Instant(milliseconds: 0), report.number), report: report)
+        }
+        return keyed.sorted { $0.key < $1.key }.map(\.report)
     }
 
     private static func paths(in folder: String) -> [String] {
@@ -54,7 +56,8 @@ package struct RemoteSiteReportFolder {
     /// those from before the site had a signing key.
     private mutating func add(_ folder: String, signers: String?, now: Instant) async throws {
         let site = URL(fileURLWithPath: folder).standardizedFileURL.lastPathComponent
-        var last: (rank: (Instant, Int), unsigned: String?)?
+        var all: [RemoteSiteReport] = []
+        var untrustedPaths: [RemoteSiteReport: String] = [:]
         for path in Self.paths(in: folder) where path.hasSuffix(".json") {
             guard let data = FileManager.default.contents(atPath: path),
                 let text = tryOrLog({ try SignedDocument(fileContents: data) }),
@@ -67,11 +70,10 @@ package struct RemoteSiteReportFolder {
                 let names = try await WorkOrderSignatures.signers(of: text, as: .report, allowed: signers)
                 isTrusted = report.site == site && names.contains(site)
             }
-            if isTrusted { reports.append(report) }
-            let rank = Self.sortKey(of: report, now: now)
-            if last.map({ $0.rank < rank }) ?? true { last = (rank, isTrusted ? nil : path) }
+            if isTrusted { reports.append(report) } else { untrustedPaths[report] = path }
+            all.append(report)
         }
-        unsigned[site] = last?.unsigned
+        unsigned[site] = Self.sortedByTime(all, now: now).last.flatMap { untrustedPaths[$0] }
     }
 
     /// Checks that the last report of each site (a remote location with an agent) is signed by that site.
@@ -84,4 +86,8 @@ package struct RemoteSiteReportFolder {
             "\(lines.joined(separator: "; ")): set `orders.key` at the site, and list its public key under the site's name"
         )
     }
+}
+
+extension RemoteSiteReport {
+    func isFromFuture(now: Instant) -> Bool { at > now + WorkOrder.clockTolerance }
 }

@@ -51,6 +51,11 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         runs = Self.runs(reports)
         waiting = (last.unsigned ?? []).map { "\($0.order): \($0.reason)" }
         problems = isSilent ? ["it is silent"] : []
+        if last.isFromFuture(now: now) {
+            problems.append(
+                "its clock is ahead by at least \(DurationFormatter.text(last.at.since(now))): set it right"
+            )
+        }
         if let fetchError = last.fetchError { problems.append("it gets no orders: \(fetchError)") }
         if let clusterError = last.clusterError { problems.append("it cannot reach its cluster: \(clusterError)") }
         if let run = last.run { add(run) }

@@ -129,7 +129,15 @@ extension WorkOrder {
     package var allFiles: [WorkOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
 
     /// How far the agent's clock may go backwards before the agent treats the clock as wrong.
-    private static let clockTolerance = Duration.seconds(300)
+    static let clockTolerance = Duration.seconds(300)
+
+    /// Nil unless the clock was set back.
+    static func clockProblem(now: Instant, latestSeen: Instant) -> String? {
+        guard now + clockTolerance < latestSeen else { return nil }
+        return
+            "the clock here says \(now), and it was \(latestSeen) before: set it right, or start the agent once with "
+            + "--trust-clock if it is right now"
+    }
 
     /// Checks that the agent may accept this instruction. For pause, abort and revoke, `PersistedAgentState.isPending`
     /// checks the serial number instead.
@@ -143,12 +151,8 @@ extension WorkOrder {
         if cluster != context.cluster {
             throw WorkOrderRejectedError("is for another cluster (\(cluster), and this is \(context.cluster))")
         }
-        if context.now + Self.clockTolerance < context.latestSeenTime, !action.isStopOrder {
-            throw WorkOrderRejectedError(
-                "the clock here says \(context.now), and it was \(context.latestSeenTime) before: set it right, or start the agent once with "
-                    + "--trust-clock if it is right now",
-                isTemporary: true
-            )
+        if let problem = Self.clockProblem(now: context.now, latestSeen: context.latestSeenTime), !action.isStopOrder {
+            throw WorkOrderRejectedError(problem, isTemporary: true)
         }
         if context.now >= notAfter, !action.isStopOrder { throw WorkOrderRejectedError("has expired at \(notAfter)") }
         if let notBefore, context.now < notBefore {
