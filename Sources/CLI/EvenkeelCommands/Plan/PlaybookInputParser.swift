@@ -14,12 +14,13 @@ enum PlaybookInputParser {
     }
 
     /// Reads a file with lines of `NAME=VALUE`; see ``DotEnvLine``.
-    static func read(file: String) throws -> [String: String] {
+    static func read(file: String, warn: (String) -> Void = Console.printNote) throws -> [String: String] {
         let text = try OwnerOnlyFileReader.text(of: file, what: "lines of NAME=VALUE")
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         return try lines.enumerated().reduce(into: [:]) { values, line in
             do {
-                if let assignment = try DotEnvLine(line: line.element) {
+                if let assignment = try DotEnvLine.parse(line.element) {
+                    if let warning = assignment.warning { warn("warning: \(file):\(line.offset + 1): \(warning)") }
                     values[assignment.name] = assignment.value
                 }
             } catch {

@@ -63,7 +63,7 @@ extension PlaybookWithInputs {
         keptIn file: String?,
         ask: SecretProvider?
     ) throws -> [String: String] {
-        let stored = missing.isEmpty ? [:] : try file.map(PlaybookInputParser.read(file:)) ?? [:]
+        let stored = missing.isEmpty ? [:] : try file.map { try PlaybookInputParser.read(file: $0) } ?? [:]
         var values: [String: String] = [:]
         for input in missing {
             if let value = stored[input.name] {
