@@ -305,14 +305,15 @@ struct ClusterDiagnosis: Encodable {
         return ([head] + notes + lines + [verdict] + upgradeOnlyLines).joined(separator: "\n")
     }
 
-    /// A line that says that maintenance can go on, if every broken item concerns only an upgrade.
-    private var upgradeOnlyLines: [String] {
-        let broken = Set(findings.filter { $0.severity == .broken }.map(\.check))
-        guard !broken.isEmpty, broken.isSubset(of: ["next-release", "deprecated-api"]) else { return [] }
-        return ["What is broken concerns only the next release: it blocks no patches or reboots."]
-    }
-}
+    var isBroken: Bool { findings.contains { $0.severity == .broken } }
 
-extension Finding {
-    fileprivate var blocksNode: Bool { severity == .obstacle && node != nil }
+    /// True if something is broken that concerns more than a later upgrade.
+    var blocksMaintenance: Bool {
+        findings.contains { $0.severity == .broken && !["next-release", "deprecated-api"].contains($0.check) }
+    }
+
+    private var upgradeOnlyLines: [String] {
+        isBroken && !blocksMaintenance
+            ? ["What is broken concerns only the next release: it blocks no patches or reboots."] : []
+    }
 }

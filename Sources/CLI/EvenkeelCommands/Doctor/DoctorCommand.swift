@@ -21,7 +21,7 @@ struct DoctorCommand: AsyncParsableCommand {
               evenkeel doctor --ssh
               evenkeel doctor --output json
 
-            Exit codes: 0 nothing is broken, though there may be warnings; 1 something is broken.
+            Exit codes: 0 patches and reboots can go ahead, though there may be warnings; 1 something is broken.
             """
     )
 
@@ -30,6 +30,9 @@ struct DoctorCommand: AsyncParsableCommand {
 
     @Flag(help: "Log in to the nodes too: disks, clocks, certificates, etcd.")
     var ssh = false
+
+    @Flag(help: "Exit with 1 also if only the upgrade to the next minor is blocked.")
+    var upgrade = false
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
@@ -60,7 +63,7 @@ struct DoctorCommand: AsyncParsableCommand {
                 let text = TerminalParagraph.wrapped(TerminalSafeText.of(diagnosis.text), width: width, indent: 10)
                 Console.printStyled(Self.colored(text, color: Console.usesColor))
             }
-            if diagnosis.findings.contains(where: { $0.severity == .broken }) {
+            if upgrade ? diagnosis.isBroken : diagnosis.blocksMaintenance {
                 throw ExitCode(ExitStatus.failed.rawValue)
             }
             if output == .text { Console.printResult("\nNext, make a plan:  evenkeel plan maintenance") }
