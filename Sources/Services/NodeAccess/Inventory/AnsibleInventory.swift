@@ -53,12 +53,17 @@ package struct AnsibleInventory: Sendable {
             // locale, because Ansible does not start without one.
             environment: .inherit.updating(["ANSIBLE_INVENTORY_UNPARSED_FAILED": "true", "LC_ALL": "C.UTF-8"]),
             input: .none,
-            output: .string(limit: 1 << 30),
+            output: .sequence,
             error: .string(limit: UserSpecifiedFileReader.defaultMaxBytes)
-        )
+        ) { execution in
+            // An output with a limit would reserve that much memory at once.
+            var bytes: [UInt8] = []
+            for try await buffer in execution.standardOutput { buffer.withUnsafeBytes { bytes += $0 } }
+            return String(decoding: bytes, as: UTF8.self)
+        }
         // Ansible's messages are never passed on: they quote the faulty line, which might contain a password.
         let messages = result.standardError.lowercased()
-        guard result.terminationStatus.isSuccess, var inventory = AnsibleInventory(listing: result.standardOutput)
+        guard result.terminationStatus.isSuccess, var inventory = AnsibleInventory(listing: result.closureResult)
         else {
             throw UserError(
                 messages.contains("vault secret")
