@@ -79,7 +79,9 @@ package struct SettingsFileTemplate: Sendable {
                 ("jump", ssh.jump.map { "[\($0.map(Self.yamlScalar).joined(separator: ", "))]" }),
             ]
             let keys = values.compactMap { key, value in value.map { "\(key): \($0)" } }
-            return ["  - match: {name: \(Self.yamlScalar(name))}", "    ssh: {\(keys.joined(separator: ", "))}"]
+            let entry = ["  - match: {name: \(Self.yamlScalar(name))}", "    ssh: {\(keys.joined(separator: ", "))}"]
+            // An entry for an unknown name is an error, so it is a comment as long as its machine is one.
+            return unconfirmedMachines.contains { $0.name == name } ? entry.map { "# \($0)" } : entry
         }
         return ["# From the Ansible inventory.", "nodes:"] + entries
     }
