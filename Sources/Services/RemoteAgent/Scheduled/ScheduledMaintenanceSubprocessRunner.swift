@@ -166,7 +166,11 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
 
     // MARK: Planning
 
-    private func planFile(of entry: ScheduledMaintenance) -> String { "\(files.folder)/\(entry.name).json" }
+    private func planFile(of entry: ScheduledMaintenance) -> String {
+        let path = "\(files.folder)/\(entry.name).json"
+        let isTaken = [files.record, "\(files.folder)/\(DeadMachineController.recordName)"].contains(path)
+        return isTaken ? "\(files.folder)/\(entry.name).plan" : path
+    }
 
     private func playbook(of entry: ScheduledMaintenance) throws -> PlaybookStoredInPlan {
         let source = try PlaybookFile(inSettings: entry.entry.playbook)
