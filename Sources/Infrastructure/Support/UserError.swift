@@ -1,3 +1,5 @@
+import Foundation
+
 /// An error for the user, in one line: what failed, where, and how to fix it.
 package struct UserError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
@@ -8,5 +10,15 @@ package struct UserError: Error, Hashable, Sendable, CustomStringConvertible {
     package init(_ description: String, isUsageError: Bool = false) {
         self.description = description
         self.isUsageError = isUsageError
+    }
+}
+
+extension UserError {
+    /// Puts an error of Foundation into plain words.
+    package init(writing path: String, _ error: any Error) {
+        let isFull = (error as? CocoaError)?.code == .fileWriteOutOfSpace
+        self.init(
+            "\(path): cannot be written: \(isFull ? "the disk is full: make room there" : error.localizedDescription)"
+        )
     }
 }

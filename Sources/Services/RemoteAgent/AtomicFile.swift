@@ -10,9 +10,11 @@ enum AtomicFile {
         guard FileManager.default.createFile(atPath: draft, contents: nil),
             let file = FileHandle(forWritingAtPath: draft)
         else { throw UserError("\(path): cannot be written: make room there, or name another --state-dir") }
-        try file.write(contentsOf: data)
-        try file.synchronize()
-        try file.close()
+        do {
+            try file.write(contentsOf: data)
+            try file.synchronize()
+            try file.close()
+        } catch { throw UserError(writing: path, error) }
         guard rename(draft, path) == 0 else { throw UserError("\(path): \(String(cString: strerror(errno)))") }
         // Sync the folder too, to make the rename durable.
         let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)

@@ -1,5 +1,6 @@
 package import ClusterModel
 import Foundation
+import Support
 
 /// The files that unattended maintenance keeps in the state folder. The commands `maintain`, `pause` and `status` and
 /// the run's process communicate through these files.
@@ -49,11 +50,13 @@ package struct MaintenanceStateFiles: Sendable {
     package func write(_ text: String, to file: String) throws {
         let url = URL(fileURLWithPath: file)
         let attributes: [FileAttributeKey: Any] = [.posixPermissions: 0o700]
-        try FileManager.default.createDirectory(
-            at: url.deletingLastPathComponent(),
-            withIntermediateDirectories: true,
-            attributes: attributes
-        )
-        try Data(text.utf8).write(to: url, options: .atomic)
+        do {
+            try FileManager.default.createDirectory(
+                at: url.deletingLastPathComponent(),
+                withIntermediateDirectories: true,
+                attributes: attributes
+            )
+            try Data(text.utf8).write(to: url, options: .atomic)
+        } catch { throw UserError(writing: file, error) }
     }
 }
