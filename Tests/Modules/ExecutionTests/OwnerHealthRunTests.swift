@@ -97,4 +97,9 @@ struct OwnerHealthRunTests {
         volume.values.withLock { $0 = ["healthy"] }
         #expect(try simulation.runProcess() == .finished)
     }
+
+    @Test func `a volume that has recovered during the run must not be degraded again`() throws {
+        let simulation = makeSimulation(ScriptedVolume("degraded", "healthy", "degraded"))
+        #expect(try simulation.runProcess()?.whyHalted?.contains("\u{201C}degraded\u{201D}") == true)
+    }
 }
