@@ -63,6 +63,12 @@ struct SiteStatusTests {
         #expect(RemoteSiteStatus(reports, now: Self.now)?.serial == 5)
     }
 
+    @Test func `a site whose last report comes from the future needs a person`() throws {
+        let reports = [Self.report("fast", 1, ago: 60, serial: 3), Self.report("fast", 2, ago: -600, serial: 4)]
+        let status = try #require(RemoteSiteStatus(reports, now: Self.now))
+        #expect(status.serial == 4 && status.problems == ["its clock is ahead by at least 10 min: set it right"])
+    }
+
     @Test(arguments: [("aborted", 0), ("aborted", 2), ("running", 2)])
     func `nodes that an aborted run left cordoned are a problem`(state: String, cordoned: Int) {
         var report = Self.report("left", 1)
