@@ -93,6 +93,7 @@ endif
 
 program: setup ## Build the optimised program and its manual pages in dist/
 	@scripts/debian-packages.sh libssl-dev zlib1g-dev dpkg-dev debian-archive-keyring make binutils:objdump
+	@scripts/check-libssh2.sh
 	install -d dist .build/archives
 	for name in $(ARCHIVES); do ln -sf "$$(cc -print-file-name=lib$$name.a)" .build/archives/; done
 	scripts/curl-archive.sh .build/archives
