@@ -291,7 +291,8 @@ let package = Package(
         tests(
             "Integration/ScenarioTests",
             [
-                "BackendAPI", "ClusterModel", "Kubernetes", "KubernetesReleases", "Planning", "Reporting", "Rollout",
+                "Availability", "BackendAPI", "ClusterModel", "Kubernetes", "KubernetesReleases", "Planning",
+                "Reporting", "Rollout",
                 "Simulation", "TestSupport",
             ],
             data: ["Golden"]

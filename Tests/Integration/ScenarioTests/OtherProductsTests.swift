@@ -25,8 +25,8 @@ struct OtherProductsTests {
         var tracker = ClusterHealthTracker(cluster)
         let service = WorkloadID(kind: "Endpoints", namespace: "ml", name: "head")
         var counts: [[Int]] = []
-        for removed in [[], cluster.pods.prefix(1), cluster.pods.dropFirst()] {
-            for pod in removed { tracker.apply(.podGone(pod.id, uid: pod.uid)) }
+        for removed in [0..<0, 0..<1, 1..<3] {
+            for pod in cluster.pods[removed] { tracker.apply(.podGone(pod.id, uid: pod.uid)) }
             counts += tracker.changes().filter { $0.subject == .workload(service) }.map { [$0.healthy, $0.wanted] }
         }
         #expect(counts == [[1, 1], [0, 1], [0, 0]])
