@@ -317,3 +317,7 @@ struct ClusterDiagnosis: Encodable {
             ? ["What is broken concerns only the next release: it blocks no patches or reboots."] : []
     }
 }
+
+extension Finding {
+    fileprivate var blocksNode: Bool { severity == .obstacle && node != nil }
+}

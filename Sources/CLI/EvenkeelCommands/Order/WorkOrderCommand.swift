@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterModel
+import Config
 import Execution
 import Foundation
 import Planning
