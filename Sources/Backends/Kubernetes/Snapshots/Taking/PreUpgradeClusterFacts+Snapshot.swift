@@ -90,16 +90,19 @@ extension PreUpgradeClusterFacts {
         var other = self
         for index in arguments.indices { other.arguments[index].node = arguments[index].node.map(aliases.name) }
         other.objectsByRemovedFeature = objectsByRemovedFeature.mapValues { Set($0.map(rename)) }
-        other.addressSettings = addressSettings.mapValues { settings in
-            Set(
-                settings.map {
-                    AddressSetting(host: aliases.name($0.host), name: "a setting", isAlwaysNeeded: $0.isAlwaysNeeded)
-                }
-            )
-        }
+        other.addressSettings = addressSettings.mapValues { Set($0.map { $0.renamed(aliases) }) }
         other.inspectedNodes = Set(inspectedNodes.map(aliases.name))
         // Replace the error messages with a fixed text, because they contain the real names of the server and the user.
         other.failedQueries = failedQueries.mapValues { _ in "it could not be read when the snapshot was taken" }
         return other
+    }
+}
+
+extension AddressSetting {
+    /// The first word of the name is the kind of its object, and stays.
+    func renamed(_ aliases: NameAnonymizer) -> AddressSetting {
+        let kind = name.prefix { $0 != " " }
+        let rest = aliases.name(String(name.dropFirst(kind.count)))
+        return AddressSetting(host: aliases.name(host), name: kind + rest, isAlwaysNeeded: isAlwaysNeeded)
     }
 }
