@@ -31,6 +31,8 @@ extension SSHNodeShell {
         package var mainLocation = PlaybookStep.ExecutionHost.node
         /// Nil unless the playbook comes from an order.
         var uploadRules: OrderUploadRules?
+        /// True if connections may be forwarded through the nodes, as for `kubernetes.via`.
+        var forwardsPorts = false
         var warn: @Sendable (String) -> Void = { _ in }
         package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.

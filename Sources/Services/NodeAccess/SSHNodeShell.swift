@@ -17,6 +17,7 @@ package actor SSHNodeShell: NodeShell {
     /// The pools of connections to jump hosts: one pool for each chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
     let files = LocalFileDigestCache()
+    private var nodesNeedingMaster: Set<NodeSSHTarget> = []
     private var isClosed = false
 
     /// Creates the shell. Connections to nodes are opened later, when they are needed.
@@ -109,11 +110,26 @@ package actor SSHNodeShell: NodeShell {
 
     private func dial(_ node: NodeSSHTarget) async throws -> SSHConnection {
         if isClosed { throw SSHError.connectionClosed(node.endpoint) }
-        if let open = await SSHConnection.throughControlMaster(of: options.endpoint(of: node), on: group) {
+        var route = options.route(to: node)
+        guard let open = await SSHConnection.throughControlMaster(of: options.endpoint(of: node), on: group) else {
+            return try await logIn(to: node, route)
+        }
+        guard options.forwardsPorts, !nodesNeedingMaster.contains(node) else { return open }
+        // A refused forwarding would make the user's ControlMaster exit later, so a login by key is better.
+        route.auth.sharing = nil
+        do {
+            let own = try await logIn(to: node, route)
+            await open.close()
+            return own
+        } catch {
+            DebugLog.dropped(error)
+            nodesNeedingMaster.insert(node)
             return open
         }
-        let route = options.route(to: node)
-        return try await pool(route.jumps).withJump { [options, group] jump in
+    }
+
+    private func logIn(to node: NodeSSHTarget, _ route: Options.NodeSSHRoute) async throws -> SSHConnection {
+        try await pool(route.jumps).withJump { [options, group] jump in
             try await SSHConnection.connect(
                 to: options.endpoint(of: node),
                 node: node.node,

@@ -33,6 +33,14 @@ package struct OpenSSHProgram: Sendable, Hashable {
 
     private var quotedPath: String { LocalShellCommand.quoted(path) }
 
+    /// The shell command that connects its standard streams to a server behind a ControlMaster. If that master is gone,
+    /// the `ProxyCommand` keeps `ssh` from connecting by itself.
+    func command(forwardingTo endpoint: SSHEndpoint, through master: String) -> String {
+        let socket = LocalShellCommand.quoted(master.replacing("%", with: "%%"))
+        let address = LocalShellCommand.quoted("[\(endpoint.host)]:\(endpoint.port)")
+        return "\(quotedPath) -F /dev/null -o ProxyCommand=false -S \(socket) -W \(address) master"
+    }
+
     /// The shell command that starts `ssh` as a ControlMaster. Its standard input and output must be connected to the
     /// server.
     func command(_ files: OpenSSHTempFiles, asks: Bool) -> String {

@@ -120,7 +120,7 @@ extension SSHConnection {
         on loop: any EventLoop
     ) async throws -> SSHConnection {
         let engine = try await session(at: master, to: endpoint, on: loop)
-        return try await loop.submit { SSHConnection(engine.value) }.get()
+        return try await loop.submit { SSHConnection(engine.value, sharedMaster: master) }.get()
     }
 
     private static func session(
