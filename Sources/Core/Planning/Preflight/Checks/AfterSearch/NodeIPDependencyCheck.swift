@@ -4,6 +4,7 @@ import ClusterModel
 struct NodeIPDependencyCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
+    let earlierFindings: [Finding]
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
@@ -37,6 +38,7 @@ struct NodeIPDependencyCheck: PreflightCheck {
         let all = Set(settings.filter { !returns || $0.isAlwaysNeeded }.map(\.name)).sorted()
         // `ControlPlaneQuorumCheck` reports the outage of the only API server.
         if all.isEmpty || returns && isServer && servers.count == 1 { return nil }
+        if returns, earlierFindings.contains(where: { $0.rule == .fixedAPIServer && $0.node == node }) { return nil }
         let names: String = all.prefix(3).joined(separator: ", ") + (all.count > 3 ? ", …" : "")
         return Finding(
             rule: .neededAddress,
