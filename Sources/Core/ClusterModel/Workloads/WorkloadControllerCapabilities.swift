@@ -59,8 +59,6 @@ package struct WorkloadControllerCapabilities: OptionSet, Sendable {
         "KafkaCluster": .members,
         "CouchbaseCluster": .members,
         "Cluster": .members,
-        // KubeRay recreates the head and the workers.
-        "RayCluster": .recreates,
         // The Operator Lifecycle Manager recreates the pod of a CatalogSource.
         "CatalogSource": .recreates,
         // The listener pod of GitHub Actions runners only waits for CI jobs, so its eviction interrupts no work.
