@@ -60,6 +60,8 @@ struct NodePowerOffVerifier: Hashable, Sendable {
     /// nothing.
     private func requireNoSSHResponse(of node: Node, _ access: SSHAccessResolver) async throws {
         var access = access
+        // Through a shared login to a jump host, a machine that is off looks like one that hangs.
+        access.logins = nil
         let target = access.target(of: node)
         let shell = try await access.makeShell()
         let answer: String?

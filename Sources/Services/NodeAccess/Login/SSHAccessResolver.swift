@@ -12,6 +12,7 @@ package struct SSHAccessResolver: Sendable {
     /// Environment variables such as `KUBECONFIG`. They make local playbook scripts use the same cluster as Evenkeel.
     package var clusterVariables: [String: String] = [:]
     package var uploadRules: OrderUploadRules?
+    /// Nil for logins that share nothing, not even a ControlMaster of the user.
     package var logins: SSHSharedLogins?
     private let settings: Settings
     private let flags: SSHCommandLineOverrides
@@ -196,7 +197,7 @@ package struct SSHAccessResolver: Sendable {
             )
         )
         sshOptions.auth.sharing = sharing(resolved, isJumpHost: false)
-        sshOptions.controlPaths[Self.target(resolved).endpoint] = resolved.controlPath
+        if logins != nil { sshOptions.controlPaths[Self.target(resolved).endpoint] = resolved.controlPath }
         sshOptions.hostKeyAlias = resolved.hostKeyAlias
         sshOptions.bindAddress = resolved.bindAddress
         if route.jumpHosts.isEmpty { sshOptions.proxyCommand = route.proxyCommand }
@@ -208,7 +209,7 @@ package struct SSHAccessResolver: Sendable {
             var endpoint = SSHEndpoint(host: jump.host, port: jump.port, user: jump.user)
             endpoint.hostKeyAlias = jump.hostKeyAlias
             if index == 0 { (endpoint.proxyCommand, endpoint.bindAddress) = (route.proxyCommand, jump.bindAddress) }
-            endpoint.controlPath = jump.controlPath
+            if logins != nil { endpoint.controlPath = jump.controlPath }
             if jump.controlPath.map(FileManager.default.fileExists) == true { keys.hasOtherWay = true }
             var jumpAuth = SSHNodeShell.Options.AuthOptions(
                 credentials: try await credentials(jump, identity, &keys),
