@@ -32,7 +32,7 @@ extension SSHNodeShell {
         /// Nil unless the playbook comes from an order.
         var uploadRules: OrderUploadRules?
         /// True if connections may be forwarded through the nodes, as for `kubernetes.via`.
-        var forwardsPorts = false
+        package var forwardsPorts = false
         var warn: @Sendable (String) -> Void = { _ in }
         package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.

@@ -22,6 +22,10 @@ extension SSHHealthGateChecker {
         if named.contains(HealthGateSettings.currentNodePlaceholder) {
             for node in cluster.nodes where nodes[node.name] == nil { nodes[node.name] = access.target(of: node) }
         }
-        return SSHHealthGateChecker(try await access.makeShell(), nodes: nodes, authorities: settings.caFile)
+        return SSHHealthGateChecker(
+            try await access.makeShell(forwardsPorts: true),
+            nodes: nodes,
+            authorities: settings.caFile
+        )
     }
 }

@@ -74,7 +74,11 @@ package struct AvailabilityProbeMonitor: Sendable {
     ) async throws -> AvailabilityProbeSSHTunnels {
         var access = access
         let targets = try access.targets(of: names, in: cluster, for: "probes")
-        return AvailabilityProbeSSHTunnels(try await access.makeShell(), nodes: targets, authorities: settings.caFile)
+        return AvailabilityProbeSSHTunnels(
+            try await access.makeShell(forwardsPorts: true),
+            nodes: targets,
+            authorities: settings.caFile
+        )
     }
 
     /// Runs the probes until the task is cancelled.

@@ -31,9 +31,9 @@ extension SSHAccessResolver {
 
     /// Creates the SSH client that runs commands on nodes. The client can reach only the nodes that this resolver has
     /// resolved before this call.
-    package func makeShell() async throws -> SSHNodeShell {
+    package func makeShell(forwardsPorts: Bool = false) async throws -> SSHNodeShell {
         var options = try await options()
-        options.forwardsPorts = true
+        options.forwardsPorts = forwardsPorts
         return SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
