@@ -101,7 +101,7 @@ extension SSHError: CustomStringConvertible {
         let start = "\(endpoint): login refused" + (words.isEmpty ? "" : " (\u{201C}\(words)\u{201D})")
         if !offered.isEmpty, !offered.contains("publickey") {
             return
-                "\(start); a key is not enough, the server wants \(list(offered)); answer its questions on a terminal, "
+                "\(start); tried \(list(tried)), but a key is not enough: the server wants \(list(offered)); answer its questions on a terminal, "
                 + "or open a ControlMaster with `ssh` first"
         }
         let fix =

@@ -119,7 +119,11 @@ import Testing
         (.keyUnreadable(path: "/k", reason: "Permission denied"), ["/k", "Permission denied"]),
         (.keyUnusable(path: "/k", reason: "empty"), ["/k", "empty"]),
         (.keyNeedsPassphrase(path: "/k"), ["/k", "passphrase"]), (.wrongPassphrase(path: "/k"), ["/k", "passphrase"]),
-        (refused(["publickey (/k)"], ["password"], isOld: false), [who, "/k", "password", "authorized_keys"]),
+        (
+            refused(["publickey (/k)"], ["publickey", "password"], isOld: false),
+            [who, "/k", "password", "authorized_keys"]
+        ),
+        (refused(["publickey (/k)"], ["password"], isOld: false), [who, "/k", "password", "ControlMaster"]),
         (refused([], [], isOld: true), ["nothing", "ed25519", "ssh-add"]),
         (.connectionLost(endpoint, reason: "reset"), [who, "reset"]), (.connectionClosed(endpoint), [who, "closed"]),
         (.channelRefused(endpoint, reason: "prohibited"), [who, "prohibited", "MaxSessions"]),

@@ -51,7 +51,7 @@ package actor SSHSharedLogins {
 
     /// - Parameters:
     ///   - folder: where the methods of servers are remembered.
-    ///   - questioner: nil if nobody can be asked.
+    ///   - questioner: nil if no user can be asked.
     package init(folder: String, questioner: SSHQuestioner?) {
         (files, self.questioner) = (SSHLoginMethodFiles(folder: folder), questioner)
     }

@@ -8,7 +8,7 @@ struct NextPodAnswers {
     fileprivate var askedAt: [WorkloadID: Instant] = [:]
     fileprivate var isForbidden = false
 
-    /// A refused workload is asked about again after this time, because somebody may have repaired it.
+    /// A refused workload is asked about again after this time, because a user may have repaired it.
     fileprivate static let retryInterval: Duration = .seconds(10)
 
     func added(to cluster: Cluster) -> Cluster {

@@ -622,10 +622,10 @@ enum KoreanFindingTranslations {
             "$1 노드의 API가 멈춘 동안 다음 Lease를 가진 프로그램이 멈춥니다: $2",
         "has data that is not healthy": "정상이 아닌 데이터가 있습니다",
         "have data that is not healthy": "정상이 아닌 데이터가 있습니다",
-        "the data of … is not healthy now (…): … may have its last copy":
-            "$1의 데이터가 지금 정상이 아닙니다($2). $3 노드에 마지막 복제본이 있을 수 있습니다",
-        "no operator shows the recovery of …, so a Ready pod counts as recovered":
-            "$1의 복구 상태를 알려 주는 오퍼레이터가 없어, 파드가 Ready이면 복구된 것으로 봅니다",
+        "the data of …… is not healthy now (…): … may have its last copy":
+            "$1$2의 데이터가 지금 정상이 아닙니다($3). $4 노드에 마지막 복제본이 있을 수 있습니다",
+        "no operator shows the recovery of ……, so a Ready pod counts as recovered":
+            "$1$2의 복구 상태를 알려 주는 오퍼레이터가 없어, 파드가 Ready이면 복구된 것으로 봅니다",
         "if its pods are Ready before their data is in sync, add a gate to the settings":
             "데이터가 동기화되기 전에 파드가 Ready가 된다면 설정에 게이트를 추가하세요",
         "an eviction of … fails its Job, and whether … restarts then could not be read":

@@ -207,7 +207,7 @@ package struct SimulatedCluster: Sendable {
     private mutating func markUnavailable(_ pod: Int) {
         guard missing.insert(pod).inserted else { return }
         let workload = input.workload[pod]
-        // Nobody notices a pod that serves only its own node.
+        // No user notices a pod that serves only its own node.
         if input.pods[pod].drainBehavior != .leavesWithNode {
             downtime.markUnavailable(workload, of: input.replicas[workload], at: now)
         }
