@@ -150,7 +150,8 @@ extension KubernetesClient: PodAdmissionAPI {
             } else if status.isDenial || status.isWebhookFailure || status.code == 403
                 || status.code == 422 && !pod.isCopy
             {
-                result.rejectionReasons[pod.workload] = status.message
+                // The generated name is that of no real pod, and would make each answer look new.
+                result.rejectionReasons[pod.workload] = String(status.message.trimmingPrefix(/pods "[^"]*" is forbidden: /))
             }
             return result
         }
