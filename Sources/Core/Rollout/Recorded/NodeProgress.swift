@@ -202,7 +202,8 @@ package struct NodeProgress: Hashable, Sendable {
         case .recovered: if phase == .returned { hasRecovered = true }
         case .metadataCopied: isMetadataCopied = true
         case .declaredPoweredOff: isPoweredOff = true
-        case .retired, .deleted: hasReturned = true
+        case .retired: hasReturned = true
+        case .deleted: (hasReturned, isCordoned) = (true, false)
         default: break
         }
     }
