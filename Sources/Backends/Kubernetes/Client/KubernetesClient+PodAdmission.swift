@@ -151,7 +151,9 @@ extension KubernetesClient: PodAdmissionAPI {
                 || status.code == 422 && !pod.isCopy
             {
                 // The generated name is that of no real pod, and would make each answer look new.
-                result.rejectionReasons[pod.workload] = String(status.message.trimmingPrefix(/pods "[^"]*" is forbidden: /))
+                result.rejectionReasons[pod.workload] = String(
+                    status.message.trimmingPrefix(#/pods "[^"]*" is forbidden: /#)
+                )
             }
             return result
         }
