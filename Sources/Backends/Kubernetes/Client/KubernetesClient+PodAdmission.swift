@@ -25,42 +25,32 @@ extension KubernetesClient: PodAdmissionAPI {
 
     package func dryRunNextPods(of workloads: [WorkloadID: PodID]?) async throws -> PodAdmission {
         var all = PodAdmission()
-        guard let workloads else {
+        guard let workloads = workloads?.sorted(by: { $0.key < $1.key }) else {
             for (kind, plural) in Self.templateKinds.sorted(by: <) {
-                try await dryRun(nextPods(of: kind, plural, in: nil), into: &all)
+                for pod in try await nextPods(of: kind, plural, at: plural) { all.merge(try await answer(to: pod)) }
             }
             return all
         }
-        let groups = Dictionary(grouping: workloads.keys) {
-            WorkloadID(kind: $0.kind, namespace: $0.namespace, name: "")
-        }
-        for (group, members) in groups.sorted(by: { $0.key < $1.key }) {
-            if let plural = Self.templateKinds[group.kind] {
-                let pods = try await nextPods(of: group.kind, plural, in: group.namespace)
-                try await dryRun(pods.filter { workloads[$0.workload] != nil }, into: &all)
-                continue
+        // The first request goes alone, so that a missing right costs only one refusal in the audit log.
+        for batch in [workloads.prefix(1), workloads.dropFirst()] {
+            let answers = try await Array(batch).concurrentMap(limit: Self.concurrentDryRuns) { workload, running in
+                guard let pod = try await self.nextPod(of: workload, after: running) else { return PodAdmission() }
+                return try await self.answer(to: pod)
             }
-            for member in members.sorted() {
-                guard let id = workloads[member], let pod = try await copy(of: id, in: member) else { continue }
-                try await dryRun([pod], into: &all)
-            }
+            for answer in answers { all.merge(answer) }
         }
         return all
     }
 
-    /// The very first request goes alone, so that a missing right costs only one refusal in the audit log.
-    private func dryRun(_ pods: [NextPod], into all: inout PodAdmission) async throws {
-        let alone = all.answeredCount == 0 ? 1 : 0
-        for pod in pods.prefix(alone) { all.merge(try await answer(to: pod)) }
-        let answers = try await Array(pods.dropFirst(alone)).concurrentMap(limit: Self.concurrentDryRuns) {
-            try await self.answer(to: $0)
-        }
-        for answer in answers { all.merge(answer) }
+    private func nextPod(of workload: WorkloadID, after running: PodID) async throws -> NextPod? {
+        guard let plural = Self.templateKinds[workload.kind] else { return try await copy(of: running, in: workload) }
+        // `docs/rbac.yaml` allows to list workloads, but not to get one.
+        let path = "namespaces/\(workload.namespace)/\(plural)?fieldSelector=metadata.name%3D\(workload.name)"
+        return try await nextPods(of: workload.kind, plural, at: path).first { $0.workload == workload }
     }
 
-    private func nextPods(of kind: String, _ plural: String, in namespace: String?) async throws -> [NextPod] {
-        let scope = namespace.map { "/namespaces/\($0)" } ?? ""
-        let list = try await jsonObject(at: "/apis/apps/v1\(scope)/\(plural)", purpose: "list \(plural)")
+    private func nextPods(of kind: String, _ plural: String, at path: String) async throws -> [NextPod] {
+        let list = try await jsonObject(at: "/apis/apps/v1/\(path)", purpose: "list \(plural)")
         return (list["items"] as? [[String: Any]] ?? []).compactMap { Self.pod(of: $0, kind) }
     }
 

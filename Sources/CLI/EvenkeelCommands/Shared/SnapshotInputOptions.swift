@@ -76,7 +76,22 @@ extension Cluster {
             }
         }
         guard let api = backend.podAdmission else { return }
-        let moving = movingWorkloads(on: selected)
+        let moving = mostAtRisk(of: movingWorkloads(on: selected))
         podAdmission = await tryOrLog { try await api.dryRunNextPods(of: moving) } ?? PodAdmission()
+    }
+
+    /// At the usual rate limit, this many take six seconds. A run asks about each workload before its node starts.
+    private static let maxDryRuns = 200
+
+    /// Rules often hold for a whole namespace, so each namespace gets its turn, with its smallest workload first.
+    private func mostAtRisk(of moving: [WorkloadID: PodID]) -> [WorkloadID: PodID] {
+        if moving.count <= Self.maxDryRuns { return moving }
+        let ranked = Dictionary(grouping: moving.keys, by: \.namespace).values.flatMap { members in
+            members.map { (workloads[$0]?.replicas ?? 1, $0) }.sorted(by: <).enumerated().map {
+                ($0.offset, $0.element.1)
+            }
+        }
+        let chosen = Set(ranked.sorted(by: <).prefix(Self.maxDryRuns).map(\.1))
+        return moving.filter { chosen.contains($0.key) }
     }
 }
