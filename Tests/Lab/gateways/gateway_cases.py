@@ -89,7 +89,22 @@ def fido_key(site: Site) -> None:
     assert "ED25519-SK" in site.log("nodes")
 
 
-CASES = [hardened_jump_host, refusal, node_passwords, fido_key, second_factor, control_master]
+def small_home(site: Site) -> None:
+    site.serve("nodes", NODE_PORT)
+    plan_reboot(site, "HostName 127.0.0.2", f"Port {NODE_PORT}")
+    (site.folder / "send.yaml").write_text(f"{{name: send, steps: [{{name: send, upload: {{file: big, to: {site.folder}/sent}}}}]}}")
+    site.shell("""
+        head -c 5000000 /dev/urandom >big; mkdir home; mount -t tmpfs -o size=1m home home
+        sed "s,:/root:,:$PWD/home:," /etc/passwd >passwd; mount --bind passwd /etc/passwd""")
+    try:
+        site.run("plan maintenance --playbook send.yaml --node worker-9 --save send.json")
+        site.run("run send.json")
+    finally:
+        site.shell("umount --lazy /etc/passwd home")
+    site.shell("cmp big sent; rmdir /var/tmp/evenkeel-uploads-root")
+
+
+CASES = [hardened_jump_host, refusal, node_passwords, fido_key, second_factor, control_master, small_home]
 
 
 def main() -> None:
