@@ -23,7 +23,7 @@ def hardened_jump_host(site: Site) -> None:
 
 
 def plan_reboot(site: Site, *lines: str) -> None:
-    """Plans the reboot of two nodes of a practice cluster, whose `ssh` lines follow."""
+    """Plans the reboot of two nodes of a practice cluster. The lines are the SSH options of its nodes."""
     site.start("demo", site.program, "demo", "--stay")
     wait_until(lambda: "Ctrl-C ends" in site.log("demo"), "the practice cluster")
     demo = next(site.folder.glob("evenkeel-demo-*"))
@@ -90,18 +90,22 @@ def fido_key(site: Site) -> None:
 
 
 def small_home(site: Site) -> None:
+    """The server `nodes` plays worker-9, so it shows that node's boot ID."""
     site.serve("nodes", NODE_PORT)
     plan_reboot(site, "HostName 127.0.0.2", f"Port {NODE_PORT}")
     (site.folder / "send.yaml").write_text(f"{{name: send, steps: [{{name: send, upload: {{file: big, to: {site.folder}/sent}}}}]}}")
     site.shell("""
         head -c 5000000 /dev/urandom >big; mkdir home; mount -t tmpfs -o size=1m home home
-        sed "s,:/root:,:$PWD/home:," /etc/passwd >passwd; mount --bind passwd /etc/passwd""")
+        sed "s,:/root:,:$PWD/home:," /etc/passwd >passwd; mount --bind passwd /etc/passwd
+        api=$(grep -o 'http://127[0-9.:]*' "$KUBECONFIG")
+        curl -s --noproxy '*' "$api/api/v1/nodes/worker-9" | grep -o '"bootID":"[^"]*' | cut -d'"' -f4 >boot
+        mount --bind boot /proc/sys/kernel/random/boot_id; mount -t tmpfs lib /var/lib""")
     try:
         site.run("plan maintenance --playbook send.yaml --node worker-9 --save send.json")
         site.run("run send.json")
     finally:
-        site.shell("umount --lazy /etc/passwd home")
-    site.shell("cmp big sent; rmdir /var/tmp/evenkeel-uploads-root")
+        site.shell("umount --lazy /etc/passwd /proc/sys/kernel/random/boot_id /var/lib home")
+    site.shell("cmp big sent")
 
 
 CASES = [hardened_jump_host, refusal, node_passwords, fido_key, second_factor, control_master, small_home]
