@@ -23,6 +23,22 @@ struct AgentFaultTests {
         }
     }
 
+    @Test func `a standing order starts nothing while the clock is set back, and its plan replaces no record`()
+        async throws
+    {
+        try await SSHClusterFixture.takingOrders { site in
+            let entry = "{name: machines, playbook: count.yaml, selector: role!=bystander}"
+            try site.scratch.write("maintenance: [\(entry)]", to: "m.yaml")
+            try site.configure(#"windows: ["daily 00:00-24:00"]"#)
+            try await site.order("state/agent/standing.order", "m.yaml --action maintain")
+            try site.scratch.replace(/"latest":[0-9]+/, with: #""latest":4070908800000"#, in: "state/agent/agent.json")
+            try await site.run(SSHClusterFixture.pollOnce, exits: nil).says("--trust-clock")
+            #expect(site.maintainedNodes.isEmpty)
+            try await site.finish("\(SSHClusterFixture.pollOnce) --trust-clock")
+            #expect(!site.scratch.has("state/maintenance/machines.json"))
+        }
+    }
+
     @Test func `a run continues while the network is down, and is reported when it is back`() async throws {
         try await SSHClusterFixture.takingOrders(from: "box.git", script: Self.slow) { site in
             try await site.plan()

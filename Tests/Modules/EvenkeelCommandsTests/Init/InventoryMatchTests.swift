@@ -118,5 +118,7 @@ struct InventoryMatchTests {
         #expect(try Settings.load(file: "f", text: file.text).machines.isEmpty)
         let confirmed = file.text.replacing("# machines:", with: "machines:").replacing("#   - ", with: "  - ")
         #expect(try Settings.load(file: "f", text: confirmed).machines.map(\.address) == ["fd00::9"])
+        file.nodes = [file.unconfirmedMachines[0].name: NodeSSHSettings(user: "etcd")]
+        #expect(try Settings.load(file: "f", text: file.text).nodes.isEmpty)
     }
 }
