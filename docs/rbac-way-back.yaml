@@ -1,4 +1,4 @@
-# For `evenkeel plan` and `evenkeel run --rollback`, which check in a dry run whether workloads can still create pods.
+# For `evenkeel plan`, `verify` and `run`, which check in a dry run whether workloads can still create pods.
 # Without this right, a plan knows only Pod Security, quotas and webhooks that are down, and the rollback says that it
 # could not check. Apply it in addition to `rbac.yaml`.
 #
