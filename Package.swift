@@ -140,6 +140,14 @@ let package = Package(
         ),
         module("Services/Reporting", ["Availability", "ClusterModel", "Planning", "Rollout", "Support"]),
         module(
+            "Services/Operations",
+            [
+                "Availability", "BackendAPI", "CBuildCommit", "ClusterModel", "Config", "Execution",
+                "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Planning", "Reporting", "Rollout",
+                "SSH", "Storage", "Support", nioPosix,
+            ]
+        ),
+        module(
             "Services/RemoteAgent",
             [
                 "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "LibCrypto", "Monitoring", "Planning",
@@ -158,10 +166,10 @@ let package = Package(
         module(
             "CLI/EvenkeelCommands",
             [
-                "Availability", "BackendAPI", "CBuildCommit", "ClusterModel", "Config", "Docker", "ECS", "Execution",
-                "HTTP",
-                "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Planning", "RemoteAgent",
-                "Reporting", "Rollout", "SSH", "Simulation", "Storage", "Support", argumentParser, nioCore, nioPosix,
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Docker", "ECS", "Execution", "HTTP",
+                "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Operations", "Planning",
+                "RemoteAgent", "Reporting", "Rollout", "SSH", "Simulation", "Storage", "Support", argumentParser,
+                nioCore, nioPosix,
                 systemPackage, unixSignals,
             ]
         ),
@@ -207,8 +215,9 @@ let package = Package(
             "Modules/EvenkeelCommandsTests",
             [
                 "Availability", "BackendAPI", "ClusterModel", "Config", "ECS", "EvenkeelCommands", "Execution",
-                "FakeECS", "Monitoring", "NodeAccess", "Planning", "Reporting", "Rollout", "SSH", "Simulation",
-                "Storage", "Support", "TestClocks", "TestServers", "TestSupport", "evenkeel", argumentParser, grdb,
+                "FakeECS", "Monitoring", "NodeAccess", "Operations", "Planning", "Reporting", "Rollout", "SSH",
+                "Simulation", "Storage", "Support", "TestClocks", "TestServers", "TestSupport", "evenkeel",
+                argumentParser, grdb,
                 nioCore, nioHTTP1, nioPosix, subprocess, systemPackage, yams,
             ],
             data: ["Golden", "Output/Golden", "RealWorldCases", "Snapshots"]

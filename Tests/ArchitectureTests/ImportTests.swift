@@ -8,7 +8,7 @@ struct ImportTests {
     private static let infrastructure = ["Support", "BuiltInPlaybooks", "Config", "LibCrypto", "HTTP", "SSH"]
     private static let backends = ["BackendAPI", "Kubernetes", "Docker", "ECS"]
     private static let services = [
-        "Execution", "NodeAccess", "Storage", "Monitoring", "Reporting", "RemoteAgent", "Simulation",
+        "Execution", "NodeAccess", "Storage", "Monitoring", "Reporting", "Operations", "RemoteAgent", "Simulation",
     ]
     /// The modules that every backend and every service may import.
     private static let common = ["ClusterModel", "Support"]
@@ -38,6 +38,7 @@ struct ImportTests {
         ("Services/Storage", common + ["Rollout", "Availability"]),
         ("Services/Monitoring", common + infrastructure + ["Availability", "BackendAPI"] + services.prefix(3)),
         ("Services/Reporting", common + core),
+        ("Services/Operations", core + infrastructure + ["BackendAPI"] + services.prefix(5)),
         ("Services/RemoteAgent", core + infrastructure + ["BackendAPI", "Execution", "Monitoring", "Reporting"]),
         ("Services/Simulation", common + core + ["Config", "BackendAPI", "Execution", "Reporting"]),
         ("CLI/EvenkeelCommands", core + infrastructure + backends + services),
@@ -97,6 +98,25 @@ struct ImportTests {
     @Test func `of the commands, only the folder Backends imports Kubernetes`() throws {
         for file in try SourceFile.all(in: "Sources/CLI/EvenkeelCommands") where !file.path.contains("/Backends/") {
             #expect(!file.imports.contains("Kubernetes"), "\(file.path)")
+        }
+    }
+
+    @Test func `the operations have no argument parser, no console and no real clock`() throws {
+        let files = try SourceFile.all(in: "Sources/Services/Operations")
+        let forbidden = [
+            "CommandLine.", "Console.", " print(", "readLine(", "isatty(", ".standardOutput.", ".standardError.",
+            "WallClock()", "ContinuousClock", "SuspendingClock", " Date()", "Date.now", "Task.sleep",
+        ]
+        #expect(files.count > 20)
+        for file in files {
+            #expect(file.imports.isDisjoint(with: ["ArgumentParser", "UnixSignals"]), "\(file.path)")
+            #expect(forbidden.filter { file.text.contains($0) } == [], "\(file.path)")
+        }
+    }
+
+    @Test func `only the tests of the commands import the commands`() throws {
+        for file in try SourceFile.all(in: "Tests") where file.imports.contains("EvenkeelCommands") {
+            #expect(file.path.hasPrefix("Tests/Modules/EvenkeelCommandsTests/"))
         }
     }
 

@@ -1,5 +1,6 @@
 package import ArgumentParser
 import Foundation
+import Operations
 import SSH
 
 /// The root command of the CLI.

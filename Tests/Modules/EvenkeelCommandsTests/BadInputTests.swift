@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Checks that bad input gives the documented exit code and changes nothing. The only output is one line on standard
 /// error with the problem, its location and the fix.

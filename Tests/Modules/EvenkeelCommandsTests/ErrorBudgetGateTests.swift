@@ -8,6 +8,7 @@ import Testing
 
 @testable import EvenkeelCommands
 @testable import Monitoring
+@testable import Operations
 
 /// Tests the error budget gate, which uses the recorded availability.
 struct ErrorBudgetGateTests {

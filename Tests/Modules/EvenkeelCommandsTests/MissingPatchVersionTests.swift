@@ -4,6 +4,7 @@ import Support
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Checks that a playbook that installs packages requires a patch number for every version on the upgrade path.
 struct MissingPatchVersionTests {

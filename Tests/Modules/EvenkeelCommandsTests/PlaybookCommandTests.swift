@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 extension EndToEndTests {
     /// Runs `evenkeel playbook` as a process.

@@ -6,9 +6,11 @@ import Foundation
 import Planning
 import Rollout
 import Support
+import Synchronization
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests where the values of playbook inputs come from, and that secrets are never shown.
 struct PlaybookInputSourceTests {
@@ -45,7 +47,7 @@ struct PlaybookInputSourceTests {
             return try PlaybookWithInputs(
                 plan(),
                 PlaybookInputCLIOptions.parse(words).providedInputs(settings: .default),
-                ask: nil
+                in: .silent
             )
         }
     }
@@ -69,12 +71,12 @@ struct PlaybookInputSourceTests {
             let work = try PlaybookWithInputs(
                 plan(),
                 PlaybookInputCLIOptions.parse([]).providedInputs(settings: site),
-                ask: nil
+                in: .silent
             )
             #expect(work.inputs == ["TOKEN": "kept", "MIRROR": "http://own"])
             let own = try scratch.write("TOKEN=given\n", to: "given", mode: 0o600)
             let given = try PlaybookInputCLIOptions.parse(["--input-file", own]).providedInputs(settings: site)
-            #expect(try PlaybookWithInputs(plan(), given, ask: nil).inputs["TOKEN"] == "given")
+            #expect(try PlaybookWithInputs(plan(), given, in: .silent).inputs["TOKEN"] == "given")
         }
     }
 
@@ -92,7 +94,7 @@ struct PlaybookInputSourceTests {
 
     @Test func `a secret on the command line is refused, whatever it is`() throws {
         let error = #expect(throws: UserError.self) {
-            try PlaybookWithInputs(plan(), options("--input", "TOKEN=hunter2"), ask: nil)
+            try PlaybookWithInputs(plan(), options("--input", "TOKEN=hunter2"), in: .silent)
         }
         #expect(error?.isUsageError == true)
         #expect(error?.description.contains("--input-file") == true)
@@ -100,26 +102,33 @@ struct PlaybookInputSourceTests {
     }
 
     @Test func `only a missing secret is prompted for, and only once`() throws {
-        var asked: [String] = []
-        let work = try PlaybookWithInputs(plan(), options()) { input in
-            asked.append(input.name)
-            return "typed"
-        }
-        #expect(asked == ["TOKEN"])
+        let asked = Mutex<[String]>([])
+        var context = OperationContext.silent
+        context.prompts = OperationContext.Prompts(
+            secret: { name in
+                asked.withLock { $0.append(name) }
+                return "typed"
+            },
+            confirm: { _ in false }
+        )
+        let work = try PlaybookWithInputs(plan(), options(), in: context)
+        #expect(asked.withLock { $0.map { $0.prefix { $0 != " " } } } == ["TOKEN"])
         #expect(work.inputs == ["TOKEN": "typed", "MIRROR": "http://own"])
     }
 
     @Test func `without a prompt, the error names the missing secret and the option for it`() throws {
-        let error = #expect(throws: UserError.self) { try PlaybookWithInputs(plan(), options(), ask: nil) }
+        let error = #expect(throws: UserError.self) { try PlaybookWithInputs(plan(), options(), in: .silent) }
         #expect(error?.description.contains("TOKEN") == true)
         #expect(error?.description.contains("--input-file") == true)
     }
 
     @Test func `an abort needs a secret only where a step has an undo`() throws {
-        let work = try PlaybookWithInputs(plan(), options(), abortsRun: true, ask: nil)
+        let work = try PlaybookWithInputs(plan(), options(), abortsRun: true, in: .silent)
         #expect(work.inputs == ["TOKEN": "", "MIRROR": "http://own"])
         let undoable = Self.text.replacing(#"run: "true""#, with: #"run: "true", undo: "true""#)
-        #expect(throws: UserError.self) { try PlaybookWithInputs(plan(undoable), options(), abortsRun: true, ask: nil) }
+        #expect(throws: UserError.self) {
+            try PlaybookWithInputs(plan(undoable), options(), abortsRun: true, in: .silent)
+        }
     }
 
     @Test func `an edited playbook is reported, with instructions to use the new version`() async throws {

@@ -4,6 +4,7 @@ import Planning
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests the warnings about a playbook that would run, and do something else than its author meant.
 struct PlaybookMistakeTests {

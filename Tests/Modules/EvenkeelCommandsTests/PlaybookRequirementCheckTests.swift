@@ -4,6 +4,7 @@ import Planning
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 @Suite struct PlaybookRequirementCheckTests {
     private static let upgrade = PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 36, patch: 2)))

@@ -7,6 +7,7 @@ import Storage
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// A report reads only the runs that can change it. The report is on the days 100 to 130.
 struct RecordedRunSelectionTests {

@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Checks outages that cross the boundary of a report period. A report reads only part of the records, but every report
 /// must classify an outage the same way.

@@ -4,6 +4,7 @@ import Support
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests parsing of the secrets file, which a shell may also read.
 struct ShellAssignmentTests {

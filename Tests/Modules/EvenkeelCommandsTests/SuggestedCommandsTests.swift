@@ -2,6 +2,7 @@ import ArgumentParser
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests the follow-up commands that are suggested to the user.
 struct SuggestedCommandsTests {

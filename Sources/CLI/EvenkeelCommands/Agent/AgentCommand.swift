@@ -2,6 +2,7 @@ import ArgumentParser
 import BackendAPI
 import ClusterModel
 import Config
+import Operations
 import RemoteAgent
 import Storage
 import Support

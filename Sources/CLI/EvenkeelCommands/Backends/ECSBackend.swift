@@ -3,6 +3,7 @@ import ECS
 import Foundation
 import HTTP
 import Monitoring
+import Operations
 import Support
 
 extension ClusterOptions {

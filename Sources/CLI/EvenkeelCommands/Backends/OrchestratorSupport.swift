@@ -1,5 +1,6 @@
 import Availability
 import Config
+import Operations
 import Planning
 
 extension NonKubernetesOrchestrator {

@@ -3,6 +3,7 @@ import Config
 import Execution
 import Monitoring
 import NodeAccess
+import Operations
 import SSH
 import Support
 

@@ -1,6 +1,7 @@
 import Config
 import Docker
 import NodeAccess
+import Operations
 import Support
 
 extension ClusterOptions {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 import Support
 
 struct BoardCommand: AsyncParsableCommand {

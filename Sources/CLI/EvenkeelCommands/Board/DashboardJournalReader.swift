@@ -2,6 +2,7 @@ import Availability
 import ClusterModel
 import Execution
 import Foundation
+import Operations
 import Planning
 import Reporting
 import Rollout
@@ -96,7 +97,7 @@ actor DashboardJournalReader {
     }
 
     /// Returns the JSON that `evenkeel status --output json` prints.
-    func status() async throws -> String { try Console.json(status(try await current())) + "\n" }
+    func status() async throws -> String { try PrintableJSON.text(of: status(try await current())) + "\n" }
 
     func hasRunEnded() async throws -> Bool { [.finished, .aborted].contains(try await current().history.state) }
 

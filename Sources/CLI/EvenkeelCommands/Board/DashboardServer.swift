@@ -1,5 +1,6 @@
 import Foundation
 import NIOCore
+import Operations
 import Support
 
 /// The HTTP server of the dashboard, bound to its address.

@@ -1,10 +1,5 @@
 import ArgumentParser
-import BackendAPI
-import ClusterModel
-import Config
-import Execution
-import NodeAccess
-import Planning
+import Operations
 import Reporting
 import Support
 
@@ -39,25 +34,10 @@ struct DoctorCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let settings = try clusterOptions.settings()
-            let waivers = try MaintenancePolicy(settings.policy, file: clusterOptions.settingsFileName).waivers
-            var (cluster, system, report) = try await clusterOptions.withBackend(settings) { backend in
-                var cluster = try await backend.snapshot()
-                let report = try await backend.health?.healthReport() ?? HealthReport(of: cluster)
-                if let found = try await backend.health?.configuration() { cluster.upgradeCheckData.merge(found) }
-                return (cluster, backend.orchestratorName, report)
-            }
-            let machines = ssh ? try await machines(of: cluster, settings) : nil
-            if let machines { cluster.upgradeCheckData.merge(machines.preUpgradeConfigs.evidence) }
-            var diagnosis = ClusterDiagnosis(
-                of: cluster,
-                in: system,
-                report,
-                waivers: waivers,
-                at: MonotonicWallClock().now
-            )
-            if let machines { diagnosis.addMachineFindings(from: machines, MonotonicWallClock().now) }
+            let diagnosis = try await DiagnoseOperation(settings, checksMachines: ssh)
+                .run(on: clusterOptions.clusterAccess, in: .terminal)
             switch output {
-            case .json: Console.printResult(try Console.json(diagnosis))
+            case .json: Console.printResult(try PrintableJSON.text(of: diagnosis))
             case .text:
                 let width = Console.screenHeight == nil ? Int.max : Console.screenWidth
                 let text = TerminalParagraph.wrapped(TerminalSafeText.of(diagnosis.text), width: width, indent: 10)
@@ -77,13 +57,5 @@ struct DoctorCommand: AsyncParsableCommand {
             guard let (word, style) = styles.first(where: { line.hasPrefix($0.0) }) else { return String(line) }
             return style.apply(to: word, color: color) + line.dropFirst(word.count)
         }.joined(separator: "\n")
-    }
-
-    private func machines(of cluster: Cluster, _ settings: Settings) async throws -> MachineHealthReport {
-        try await MachineHealthReport.read(
-            try SSHAccessResolver(settings, clusterOptions).parallelRunner(cluster.nodes, machines: settings.machines),
-            of: cluster,
-            machines: settings.machines
-        )
     }
 }

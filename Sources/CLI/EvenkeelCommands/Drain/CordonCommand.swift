@@ -1,6 +1,7 @@
 import ArgumentParser
 import Config
 import NodeAccess
+import Operations
 import Support
 
 struct CordonCommand: AsyncParsableCommand {

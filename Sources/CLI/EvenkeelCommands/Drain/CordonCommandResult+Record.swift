@@ -2,6 +2,7 @@ import BackendAPI
 import Config
 import Execution
 import Foundation
+import Operations
 import Planning
 import Rollout
 import Storage

@@ -2,6 +2,7 @@ import ArgumentParser
 import Config
 import Execution
 import NodeAccess
+import Operations
 import Reporting
 import Support
 
@@ -92,7 +93,10 @@ struct DrainCommand: AsyncParsableCommand {
             )
             let drain = ManualDrain(of: node, policy, settings.timeouts, timeout: options.timeout)
             if dryRun {
-                let cluster = try await snapshot.read(settings.following(policy), at: clusterOptions).cluster
+                let cluster = try await snapshot.source().read(
+                    settings.following(policy),
+                    through: clusterOptions.clusterAccess
+                ).cluster
                 let forecast = try drain.forecast(on: cluster)
                 try Console.printResult(forecast, as: output, text: forecast.text)
                 if forecast.isBlocked { throw ExitCode(ExitStatus.nothingPlanned.rawValue) }

@@ -1,6 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Execution
+import Operations
 import Support
 
 /// Cordons and uncordons nodes outside a run. An annotation on each cordoned node names the user who cordoned it.

@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Monitoring
+import Operations
 import Planning
 import Reporting
 import Rollout
@@ -59,7 +60,7 @@ struct ManualDrain: Sendable {
         state: String?,
         _ verbosity: Verbosity
     ) async throws -> Outcome {
-        let progressNotice = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
+        let progressNotice = OperationContext.terminal.progress
         let cluster = try await progressNotice.during("reading the cluster") { try await backend.snapshot() }
         let plan = try plan(on: cluster)
         if plan.obstacles.contains(where: { !$0.rule.isTemporary }) {

@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import NodeAccess
+import Operations
 import Storage
 import Support
 import Synchronization

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 
 /// Command-line options that prove that a node's machine is powered off, and control the removal of its etcd member.
 struct PoweredOffNodeOptions: ParsableArguments {

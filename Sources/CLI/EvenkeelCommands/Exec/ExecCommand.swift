@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import NodeAccess
+import Operations
 import Support
 
 struct ExecCommand: AsyncParsableCommand {
@@ -48,13 +49,13 @@ struct ExecCommand: AsyncParsableCommand {
             // As with `ssh`, the arguments are joined and passed to the user's shell on the node.
             let text = command.joined(separator: " ")
             let isText = output == .text
-            let outcomes = try await runner.eachWithProgress { machine in
+            let outcomes = try await runner.eachWithProgress(in: .terminal) { machine in
                 if isText { Self.show(NodeCommandResult(machine)) }
             } _: { shell, target in
                 try await shell.run(text, standardInput: input, on: target, timeout: runner.timeout)
             }
             let lines = outcomes.map(NodeCommandResult.init)
-            if !isText { Console.printResult(try Console.json(lines)) }
+            if !isText { Console.printResult(try PrintableJSON.text(of: lines)) }
             try outcomes.requireUninterrupted("a command that has begun may continue there")
             let failed = lines.filter { !$0.succeeded }.count
             if failed > 0 { throw CommandError("\(failed) of \(lines.count) failed") }

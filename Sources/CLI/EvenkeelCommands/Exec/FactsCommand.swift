@@ -1,5 +1,6 @@
 import ArgumentParser
 import NodeAccess
+import Operations
 import Support
 
 struct FactsCommand: AsyncParsableCommand {
@@ -22,12 +23,12 @@ struct FactsCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let runner = try await hosts.parallelRunner(clusterOptions)
-            let outcomes = try await runner.eachWithProgress { shell, target in
+            let outcomes = try await runner.eachWithProgress(in: .terminal) { shell, target in
                 try await shell.facts(of: target, timeout: runner.timeout)
             }
             let lines = outcomes.map(NodeFactsOrError.init)
             switch output {
-            case .json: Console.printResult(try Console.json(lines))
+            case .json: Console.printResult(try PrintableJSON.text(of: lines))
             case .text where lines.contains { $0.facts != nil }:
                 Console.printResult(MachineFactsTable(lines, now: MonotonicWallClock().now).text)
             case .text: break

@@ -5,6 +5,7 @@ import Config
 import Execution
 import NIOPosix
 import NodeAccess
+import Operations
 import Support
 
 /// Command-line options that select the nodes for `evenkeel exec` and `evenkeel facts`, and set concurrency and

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 import Rollout
 import Support
 
@@ -40,7 +41,7 @@ struct HistoryListCommand: AsyncParsableCommand {
             for journal in try records.location.journals() { histories += try await RunHistory.all(in: journal) }
             let list = RecordedRunList(histories)
             switch output {
-            case .json: Console.printResult(try Console.json(list.entries))
+            case .json: Console.printResult(try PrintableJSON.text(of: list.entries))
             case .text:
                 var style = TextLayoutOptions.forTerminal(
                     since: histories.map(\.record.startedAt).min() ?? MonotonicWallClock().now

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Operations
 import Storage
 import Support
 
@@ -57,7 +58,7 @@ struct HistoryImportCommand: AsyncParsableCommand {
             )
             try StateFolder.claim(path, for: cluster)
             Console.printResult(
-                output == .json ? try Console.json(counts) : "\(state) has, each once: \(counts.summaryText)"
+                output == .json ? try PrintableJSON.text(of: counts) : "\(state) has, each once: \(counts.summaryText)"
             )
         }
     }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Availability
 import ClusterModel
 import Foundation
+import Operations
 import Reporting
 import Storage
 import Support
@@ -119,7 +120,7 @@ struct HistoryNoteCommand: AsyncParsableCommand {
     private func find(_ id: IncidentID, now: Instant) async throws -> NamedIncident {
         let series = try prometheus.historyReader(try await source.location.settings())
         let loader = AvailabilityHistoryLoader(source.location, now: now, prometheus: series)
-        let scope = workload.map { ReportScope.workloads(WorkloadNamePattern.matching($0)) } ?? .everything
+        let scope = ReportScope(workload: workload)
         var margin = Duration.seconds(86_400)
         while id.time.start < now {
             let time = TimeRange(from: id.time.start + (.zero - margin), to: id.time.end + margin)

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 import Planning
 import Rollout
 import Storage
@@ -44,7 +45,7 @@ struct HistoryShowCommand: AsyncParsableCommand {
                 throw CommandError("\(journals[0].file): knows no run and no node \(subject): see `evenkeel history`")
             }
             switch output {
-            case .json: Console.printResult(try Console.json(logs))
+            case .json: Console.printResult(try PrintableJSON.text(of: logs))
             case .text:
                 let clock = ZonedTimeFormatter.system(
                     from: histories.map(\.record.startedAt).min() ?? MonotonicWallClock().now

@@ -4,6 +4,7 @@ import ClusterModel
 import Config
 import Foundation
 import NodeAccess
+import Operations
 import Support
 
 struct InitCommand: AsyncParsableCommand {
@@ -55,7 +56,7 @@ struct InitCommand: AsyncParsableCommand {
 
     private func createSettings() async throws {
         let settings = try clusterOptions.settings()
-        let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
+        let progress = OperationContext.terminal.progress
         let hosts = try await progress.during("reading the inventory") { [self] in try await readInventory() }
         let (cluster, name, system) = try await progress.during("reading the cluster") { [self] in
             try await clusterOptions.withBackend(settings) { backend in

@@ -2,6 +2,7 @@ import ClusterModel
 import Config
 import Execution
 import NodeAccess
+import Operations
 import SSH
 
 /// The result of testing the SSH login and root access on all nodes.
@@ -30,7 +31,9 @@ struct SSHLoginTestResult: Sendable {
         runner.options.usesSudo = become == .sudo
         // Do not retry: a node that does not answer is only reported.
         runner.options.retry.maxAttempts = 1
-        let outcomes = try await runner.eachWithProgress { shell, target -> (String?, KubeletInstallMethod?) in
+        let outcomes = try await runner.eachWithProgress(in: .terminal) {
+            shell,
+            target -> (String?, KubeletInstallMethod?) in
             try await shell.checkConnection(target)
             let problem = try await shell.checkRootAccess(target)
             return (problem, findsKubeletOrigins ? try await shell.kubeletOrigin(on: target) : nil)

@@ -2,6 +2,7 @@ import ClusterModel
 import Config
 import Foundation
 import NodeAccess
+import Operations
 
 /// The upgrade advice that `evenkeel init` prints. It names the cluster's installer or distribution, the command to
 /// plan the next upgrade, and a guide.

@@ -1,4 +1,5 @@
 import BackendAPI
+import Operations
 import Support
 
 extension ClusterBackend {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import BackendAPI
+import Operations
 
 struct LockCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

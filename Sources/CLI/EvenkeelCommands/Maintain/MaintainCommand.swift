@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Config
 import Execution
+import Operations
 import RemoteAgent
 import Storage
 import Support

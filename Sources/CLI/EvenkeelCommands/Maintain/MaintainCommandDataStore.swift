@@ -1,6 +1,7 @@
 import BackendAPI
 import Config
 import Execution
+import Operations
 import Planning
 import RemoteAgent
 import Rollout

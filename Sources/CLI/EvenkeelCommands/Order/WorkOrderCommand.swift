@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import Operations
 import Planning
 import RemoteAgent
 import Reporting

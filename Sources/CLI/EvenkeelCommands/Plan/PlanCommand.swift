@@ -1,7 +1,6 @@
 import ArgumentParser
 import ClusterModel
-import Config
-import Planning
+import Operations
 
 struct PlanCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -101,37 +100,19 @@ struct PlanUpgradeCommand: PlanningSubcommand {
             }
             let stops = try IntermediateUpgradeVersions(upgrade.stops, before: version)
             if upgrade.trial { return try await planTrial(of: version) }
-            try await plan(named: selection.named, selection: selection) {
-                var request = try selection.planRequest(.upgrade(to: version), $0)
-                request.intermediateVersions = stops.versions
-                request.skipsMinors = upgrade.skipMinors
-                return request
-            } refine: {
-                let notes = [
-                    stops.unusedVersionsNote(for: $0, in: $1),
-                    IntermediateUpgradeVersions.skipMinorsHint(for: $0, in: $1),
-                ]
-                for note in notes.compactMap(\.self) { Console.printNote("evenkeel: \(note)") }
-            }
+            try await plan(.upgrade(selection.nodes, to: version, through: stops, skipsMinors: upgrade.skipMinors))
         }
     }
 
     private func planTrial(of version: Version) async throws {
-        if selection.selector != nil || !selection.named.isEmpty || !upgrade.stops.isEmpty {
+        if selection.selector != nil || !selection.nodes.named.isEmpty || !upgrade.stops.isEmpty {
             throw CommandError(
                 "--trial: takes the whole control plane, and one minor: "
                     + "remove --selector, --node, --skip and --through",
                 code: .usage
             )
         }
-        try await plan(
-            named: [],
-            { PlanRequest(purpose: .maintenance, skippedNodes: $0.policy.skippedNodes) },
-            refine: { request, cluster in
-                request.leaveOutMachines(named: Set(request.machines.map(\.name)))
-                try EmulatedVersionUpgradeValidator(to: version, on: cluster).apply(to: &request)
-            }
-        )
+        try await plan(.trial(of: version))
     }
 }
 
@@ -175,12 +156,7 @@ struct PlanMaintenance: PlanningSubcommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            try await plan(named: selection.named, selection: selection) {
-                try selection.planRequest(.maintenance, $0)
-            } refine: { request, cluster in
-                let known = served.filter { cluster.node($0) != nil || request.hasMachine(named: $0) }
-                request.skippedNodes = Set(request.skippedNodes + known).sorted()
-            }
+            try await plan(.maintenance(selection.nodes, finishedNodes: served))
         }
     }
 }
@@ -233,10 +209,7 @@ struct PlanNodeReplacementCommand: PlanningSubcommand {
             if node == replacement {
                 throw CommandError("--with \(node): a node cannot take its own place: name another", code: .usage)
             }
-            let named = [("replace", node)] + (replacement.map { [("--with", $0)] } ?? [])
-            try await plan(named: named) { _ in
-                PlanRequest(purpose: .replace(node: node, with: replacement), deletesNode: replacing.deleteNode)
-            }
+            try await plan(.replacement(of: node, with: replacement, deletesNode: replacing.deleteNode))
         }
     }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Execution
 import Foundation
+import Operations
 import Planning
 import Support
 

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Config
 import Execution
+import Operations
 import Planning
 
 /// Command-line options for the policy. Each option overrides a key under `policy` in evenkeel.yaml.

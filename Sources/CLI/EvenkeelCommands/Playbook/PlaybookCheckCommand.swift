@@ -1,5 +1,6 @@
 import ArgumentParser
 import NodeAccess
+import Operations
 
 struct PlaybookCheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -28,7 +29,7 @@ struct PlaybookCheckCommand: AsyncParsableCommand {
             var lines: [PlaybookLintResult] = []
             for file in files { lines.append(try await PlaybookLintResult.lint(file)) }
             switch output {
-            case .json: Console.printResult(try Console.json(lines))
+            case .json: Console.printResult(try PrintableJSON.text(of: lines))
             case .text: for line in lines { Console.printResult(line.text) }
             }
             let bad = lines.filter { !$0.problems.isEmpty }.count

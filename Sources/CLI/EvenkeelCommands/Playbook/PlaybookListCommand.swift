@@ -1,5 +1,6 @@
 import ArgumentParser
 import Config
+import Operations
 
 struct PlaybookListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -20,7 +21,7 @@ struct PlaybookListCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let catalog = try PlaybookCatalog()
             switch output {
-            case .json: Console.printResult(try Console.json(catalog))
+            case .json: Console.printResult(try PrintableJSON.text(of: catalog))
             case .text: Console.printResult(catalog.text)
             }
         }

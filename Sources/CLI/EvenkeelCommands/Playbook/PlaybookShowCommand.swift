@@ -1,6 +1,7 @@
 import ArgumentParser
 import Config
 import Execution
+import Operations
 
 struct PlaybookShowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -30,7 +31,7 @@ struct PlaybookShowCommand: AsyncParsableCommand {
             let playbook = try PlaybookFile(file).playbook
             let overview = PlaybookSummary(playbook, roles: role.map { [$0] } ?? playbook.roles)
             switch output {
-            case .json: Console.printResult(try Console.json(overview))
+            case .json: Console.printResult(try PrintableJSON.text(of: overview))
             case .text: Console.printResult(overview.text(withScripts: scripts))
             }
         }

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Config
 import Execution
+import Operations
 import Planning
 import Reporting
 import Rollout
@@ -106,12 +107,14 @@ struct RehearseCommand: AsyncParsableCommand {
             }
             let settings = try clusterOptions.settings().following(plan.policy)
             let length = try windowLength(settings)
-            let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
+            let progress = OperationContext.terminal.progress
             let (cluster, name) = try await progress.during("reading the cluster") { [self] in
-                try await snapshot.read(settings, at: clusterOptions)
+                try await snapshot.source().read(settings, through: clusterOptions.clusterAccess)
             }
             try PlanSimulator.check(plan, on: cluster)
-            let measured = await DurationHistoryLoader(state: state, cluster: name, playbook: plan.playbook).load()
+            let measured = await DurationHistoryLoader(state: state, cluster: name, playbook: plan.playbook).load(
+                in: .terminal
+            )
             let rehearsal = PlanSimulator(
                 plan,
                 on: cluster,
@@ -152,7 +155,7 @@ struct RehearseCommand: AsyncParsableCommand {
             usesColor: output == .text && Console.usesColor
         )
         switch output {
-        case .json: Console.printResult(try Console.json(report))
+        case .json: Console.printResult(try PrintableJSON.text(of: report))
         case .html:
             Console.printStyled(SimulationHTMLRenderer(text, simulatedRuns, of: rehearsal, language: language).text)
         case .text: Console.printStyled(text.text)

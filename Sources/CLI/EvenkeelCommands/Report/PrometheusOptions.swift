@@ -1,6 +1,7 @@
 import ArgumentParser
 import Config
 import Monitoring
+import Operations
 
 /// Command-line options for reading the availability of workloads from Prometheus.
 struct PrometheusOptions: ParsableArguments {

@@ -1,11 +1,7 @@
 import ArgumentParser
-import Availability
-import ClusterModel
-import Config
 import Foundation
+import Operations
 import Reporting
-import Rollout
-import Storage
 import Support
 
 struct ReportCommand: AsyncParsableCommand {
@@ -72,77 +68,25 @@ struct ReportCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let now = MonotonicWallClock().now
-            let zone = try period.zone()
+            let (context, zone) = (OperationContext.terminal, try period.zone())
             if period.isSet || workload != nil || node != nil || output.needsPeriodReport || prometheus.isSet {
-                Console.writeOutput(try await periodReportText(at: now, in: zone))
+                let report = try await periodReport(in: zone, context)
+                Console.writeOutput(
+                    try output.render(report, language: language, table: table, hasAppendix: !noAppendix)
+                )
             } else {
-                try await showRun(at: now)
+                let report = try await RunReportLoader.report(on: runID, at: source.location, in: context)
+                try report.show(as: output == .json ? .json : .text)
             }
         }
     }
 
-    private func showRun(at now: Instant) async throws {
-        let file = try source.location.file()
-        let observationsPath = HealthObservationDatabase.path(beside: file)
-        if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: observationsPath) {
-            throw CommandError(
-                "\(observationsPath) holds what `evenkeel watch` saw, and no run: name a time, as in `evenkeel report --last 30d`"
-            )
-        }
-        let journal = try SQLiteJournal.openForReading(path: file)
-        let runs = try await journal.runs()
-        let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
-        let plan = try RunReportLoader.plan(of: record)
-        let report = try await RunReportLoader.report(
-            on: record,
-            plan,
-            from: journal,
-            observationsBeside: file,
-            at: now,
-            isAtWork: record.id == runs.first?.id && RunLock.holderProcessID(journal: file) != nil
-        )
-        try report.show(as: output == .json ? .json : .text)
-    }
-
-    private func periodReportText(at now: Instant, in zone: TimeZone) async throws -> String {
-        let requested = try period.period(zone, now: now)
+    private func periodReport(in zone: TimeZone, _ context: OperationContext) async throws -> AvailabilityReport {
+        let requested = try period.period(zone, now: context.time.now)
         let settings = try await source.location.settings()
-        let objectives = try await source.location.objectives(of: settings)
-        let series = try prometheus.historyReader(settings)
-        var (history, chosen) = try await AvailabilityHistoryLoader(source.location, now: now, prometheus: series)
-            .loadHistory(
-                run: requested == nil ? .some(runID) : nil,
-                in: requested,
-                zone: zone,
-                lookingBack: max(
-                    objectives.map(\.objective.window).max() ?? .zero,
-                    (requested?.interval.duration ?? .zero) * 2.1
-                )
-            )
-        history.recipient = AvailabilityReportRecipient(
-            customer: settings.report.customer,
-            contract: settings.report.contract
-        )
-        let report = history.report(
-            on: chosen,
-            after: requested.map(\.previous),
-            about: scope,
-            objectives: objectives
-        )
-        if node ?? workload != nil, report.nodes.isEmpty, report.workloads.isEmpty, report.probes.isEmpty {
-            let (all, _) = try await AvailabilityHistoryLoader(source.location, now: now, prometheus: series)
-                .loadHistory(run: nil, in: chosen, zone: zone, lookingBack: chosen.interval.duration, withAllRuns: true)
-            let names = ReportFilterValidator(in: [history, all], upTo: now)
-            if let node { try names.check(node: node) }
-            if let workload { try names.check(workload: workload) }
-        }
-        return try output.render(report, language: language, table: table, hasAppendix: !noAppendix)
-    }
-
-    private var scope: ReportScope {
-        if let node { return .node(node) }
-        guard let workload else { return .everything }
-        return .workloads(WorkloadNamePattern.matching(workload))
+        var operation = PeriodReportOperation(source.location, settings, period: requested, zone: zone)
+        (operation.runID, operation.workload, operation.node) = (runID, workload, node)
+        operation.prometheus = try prometheus.historyReader(settings)
+        return try await operation.run(in: context)
     }
 }

@@ -1,6 +1,5 @@
 import ArgumentParser
-import ClusterModel
-import Config
+import Operations
 import Reporting
 
 /// The output formats of `evenkeel report`.
@@ -27,7 +26,7 @@ enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
                 height: Console.screenHeight,
                 color: Console.usesColor
             )
-        case .json: try Console.json(report) + "\n"
+        case .json: try PrintableJSON.text(of: report) + "\n"
         case .csv: table?.render(report) ?? CSVReportRenderer.render(report)
         case .html: HTMLReportPage.render(report, language: language, hasAppendix: hasAppendix)
         case .markdown: MarkdownReportRenderer.render(report, language: language, hasAppendix: hasAppendix)
@@ -38,11 +37,3 @@ enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
 
 extension ReportLanguage: ExpressibleByArgument {}
 extension CSVReportTable: ExpressibleByArgument {}
-
-/// Matches workloads by a `NAMESPACE/NAME` pattern, in which `*` stands for any characters.
-enum WorkloadNamePattern {
-    static func matching(_ pattern: String) -> @Sendable (WorkloadID) -> Bool {
-        let pattern = GlobPattern(pattern)
-        return { pattern.matches("\($0.namespace)/\($0.name)") }
-    }
-}

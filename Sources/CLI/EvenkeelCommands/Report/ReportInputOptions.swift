@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 
 /// Command-line options that locate the recorded runs, and the settings file with the availability objectives.
 struct ReportInputOptions: ParsableArguments {

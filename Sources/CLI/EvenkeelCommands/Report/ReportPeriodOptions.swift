@@ -3,6 +3,7 @@ import Availability
 import ClusterModel
 import Config
 import Foundation
+import Operations
 import Reporting
 
 /// Command-line options that select the period of a report.

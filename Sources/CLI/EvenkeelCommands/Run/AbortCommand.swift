@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 
 struct AbortCommand: StartResumeOrAbortCommand {
     static let configuration = CommandConfiguration(

@@ -1,3 +1,5 @@
+import Operations
+
 /// The result of aborting a run.
 struct AbortResult: Encodable {
     private enum CodingKeys: String, CodingKey {
@@ -25,7 +27,7 @@ struct AbortResult: Encodable {
 
     func show(as format: OutputFormat) throws {
         switch format {
-        case .json: Console.printResult(try Console.json(self))
+        case .json: Console.printResult(try PrintableJSON.text(of: self))
         case .text where cordonedNodes.isEmpty:
             Console.printResult("\(run) is aborted: it leaves no node cordoned")
         case .text:

@@ -1,5 +1,6 @@
 import Execution
 import Foundation
+import Operations
 import Storage
 import Support
 

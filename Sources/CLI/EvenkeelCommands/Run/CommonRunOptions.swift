@@ -2,6 +2,7 @@ import ArgumentParser
 import Config
 import Execution
 import NodeAccess
+import Operations
 import Support
 
 /// A command that starts, resumes or aborts a run.
@@ -57,34 +58,28 @@ extension StartResumeOrAbortCommand {
         let systemOptions = clusterOptions.systemOptions + rules.flags.systemOptions + (off?.systemOptions ?? [])
         try clusterOptions.requireEffect(of: systemOptions, settings)
         let providedInputs = inputs.providedInputs(settings: settings)
+        let context = OperationContext.terminal
         // Report invalid options and inputs before prompting for any secret.
-        let runRules = try rules.executionSettings(over: settings, from: MonotonicWallClock().now)
-        if case .execute(let source) = aim { _ = try PlaybookWithInputs(source.plan, providedInputs, ask: { _ in "" }) }
+        let runRules = try rules.executionSettings(over: settings, from: context.time.now)
+        if case .execute(let source) = aim { try providedInputs.validate(for: source.plan, in: context) }
         let access = try SSHAccessResolver(settings, clusterOptions)
         let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
-        var launch = RunLauncher(
-            aim,
-            settings,
-            access,
-            sudoPassword: password,
-            rules: runRules,
-            origin: SavedRunOptions(self, rules),
-            evenkeelVersion: ProgramVersion.version
-        )
-        (launch.stateFolder, launch.settingsPath, launch.inputs) = (
-            options.state, clusterOptions.config, providedInputs
-        )
-        (launch.powerOffProof, launch.metricsAddress, launch.showsWebPage) = (
-            off?.proof, serving?.metrics, serving?.board == true
-        )
-        (launch.failsOnSkippedNodes, launch.verbosity, launch.output) = (
-            rules.requireAll, verbosity.level, options.output
-        )
-        launch.followsOrder = options.fromOrder
         let wait = await aim.apiServerWaiter(state: options.state, cluster: clusterOptions.localClusterName(settings))
-        launch.apiServerWaiter = wait
+        var request = RunRequest(aim, settings, access, rules: runRules, in: context)
+        (request.stateFolder, request.settingsPath) = (options.state, clusterOptions.config)
+        (request.sudoPassword, request.inputs, request.powerOffProof) = (password, providedInputs, off?.proof)
+        (request.followsOrder, request.apiServerWaiter) = (options.fromOrder, wait)
+        request.isQuiet = verbosity.level == .quiet
+        let launch = RunLauncher(
+            request: request,
+            origin: SavedRunOptions(self, rules),
+            metricsAddress: serving?.metrics,
+            showsWebPage: serving?.board == true,
+            failsOnSkippedNodes: rules.requireAll,
+            verbosity: verbosity.level,
+            output: options.output
+        )
         try await clusterOptions.withBackend(settings, access: access, sudoPassword: password, serverWait: wait) {
-            [launch] in
             try await launch.run(on: $0)
         }
     }

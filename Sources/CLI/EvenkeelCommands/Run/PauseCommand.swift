@@ -1,5 +1,6 @@
 import ArgumentParser
 import Execution
+import Operations
 import Storage
 import Support
 

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Config
+import Operations
 
 struct PlaybookInputCLIOptions: ParsableArguments {
     @Option(

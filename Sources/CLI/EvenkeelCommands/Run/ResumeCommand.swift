@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 
 struct ResumeCommand: StartResumeOrAbortCommand {
     static let configuration = CommandConfiguration(

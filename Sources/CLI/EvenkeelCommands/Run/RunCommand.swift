@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Config
 import Execution
+import Operations
 import Planning
 
 struct RunCommand: StartResumeOrAbortCommand {
@@ -63,7 +64,7 @@ struct RunCommand: StartResumeOrAbortCommand {
         let settings = try clusterOptions.settings()
         try clusterOptions.requireEffect(of: systemOptions, settings)
         return try await clusterOptions.withBackend(settings) { backend in
-            try await UpgradeFinalizationOrRollbackPlanner(kind: finishUpgrade ? .confirm : .back).plan(
+            try await UpgradeFinalizationOrRollbackPlanner(kind: finishUpgrade ? .confirm : .back, in: .terminal).plan(
                 on: backend,
                 settings,
                 waivers: try MaintenancePolicy(settings.policy, file: clusterOptions.settingsFileName).waivers,

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Config
 import Execution
+import Operations
 import Rollout
 
 /// Command-line options that control how a run executes its plan. An option overrides the matching setting.

@@ -1,5 +1,6 @@
 import BackendAPI
 import Execution
+import Operations
 import Rollout
 import Storage
 import Support

@@ -4,6 +4,7 @@ import Config
 import Execution
 import Monitoring
 import NodeAccess
+import Operations
 import Planning
 import Reporting
 import Rollout
@@ -12,66 +13,32 @@ import Support
 
 /// Starts or resumes a run, and executes it until it ends or halts. Shared by `run`, `resume` and `abort`.
 struct RunLauncher: Sendable {
-    let action: RunLaunchMode
-    let settings: Settings
-    let access: SSHAccessResolver
-    let sudoPassword: String?
-    let rules: RunExecutionSettings
+    let request: RunRequest
+    /// The command-line options, saved for a later `resume` or `abort`.
     let origin: SavedRunOptions
-    let evenkeelVersion: String
-    /// The folder in which runs are recorded. Nil for the cluster's default folder.
-    var stateFolder: String?
-    /// The path of the settings file, as the user gave it.
-    var settingsPath: String?
-    var inputs = UserProvidedPlaybookInputs()
-    /// The user's evidence that the node to replace is powered off. Nil for an abort.
-    var powerOffProof: NodePowerOffVerifier?
     /// The address on which the run's metrics are served as OpenMetrics.
     var metricsAddress: String?
     /// True to show the run in a browser.
     var showsWebPage = false
     var failsOnSkippedNodes = false
-    /// True if `evenkeel agent` started this command. The playbook was then not chosen by a local user.
-    var followsOrder = false
-    /// Waits while the API server is unreachable. Set only when continuing a run from this computer's journal.
-    var apiServerWaiter: APIServerWaiter?
     var verbosity = Verbosity.normal
     var output = OutputFormat.text
 
-    /// - Parameters:
-    ///   - sudoPassword: nil if sudo needs no password.
-    ///   - origin: the command-line options, saved for a later `resume` or `abort`.
-    ///   - evenkeelVersion: the version of Evenkeel.
-    init(
-        _ action: RunLaunchMode,
-        _ settings: Settings,
-        _ access: SSHAccessResolver,
-        sudoPassword: String?,
-        rules: RunExecutionSettings,
-        origin: SavedRunOptions,
-        evenkeelVersion: String
-    ) {
-        (self.action, self.settings, self.access, self.sudoPassword) = (action, settings, access, sudoPassword)
-        (self.rules, self.origin, self.evenkeelVersion) = (rules, origin, evenkeelVersion)
-    }
+    private var action: RunLaunchMode { request.action }
+    private var settings: Settings { request.settings }
+    private var access: SSHAccessResolver { request.access }
 
     /// Executes the run, and prints how it ended.
     ///
     /// - Throws: ``CommandError`` with the exit code of a run that did not finish.
     func run(on backend: any ClusterBackend) async throws {
-        var context = try await RunBackendAndJournal(self, backend)
+        var context = try await RunBackendAndJournal(request, backend)
         try await stopActiveRunBeforeAbort(journal: context.journal.file)
         let lock = try lock(context.journal.file)
-        try handlePauseRequest(at: context)
+        try request.handlePauseRequest(at: context)
         let choice = try await context.selectRun(action)
         if choice.isOver { return try await RunResultPrinter(choice, context, self).printReport() }
-        try await context.followStartFirst(of: choice, over: settings)
-        try announceOperatorSteps(of: choice)
-        let abortCommand = choice.isNew || action.abortsRuns ? nil : commands.abort
-        if let note = choice.plan.playbook?.changeWarning(abortCommand: abortCommand) {
-            Console.printNote("evenkeel: \(note)")
-        }
-        let run = try await PreparedRun(choice, at: context, self)
+        let run = try await request.prepare(choice, at: &context, abortCommand: commands.abort)
         let (executor, conclusion) = try await execute(run, at: context)
         _ = consume lock
         try await RunResultPrinter(choice, context, self).printResult(conclusion, of: executor)
@@ -79,7 +46,7 @@ struct RunLauncher: Sendable {
 
     /// A user's abort first stops a run that is still active. An unattended abort never interrupts a run.
     private func stopActiveRunBeforeAbort(journal: String) async throws {
-        guard case .abort = action, !followsOrder, rules.startSettings.maintenance == nil,
+        guard case .abort = action, !request.followsOrder, request.rules.startSettings.maintenance == nil,
             let activeRun = ActiveRunStopper(journal: journal)
         else { return }
         try activeRun.requestStop(by: CurrentUser.name)
@@ -88,36 +55,6 @@ struct RunLauncher: Sendable {
         )
         for line in activeRun.unfinishedSteps(commands) { Console.printNote("evenkeel: \(line)") }
         try await activeRun.waitUntilStopped()
-    }
-
-    /// Tells the user which playbook steps run on this computer. If `evenkeel agent` started the run, throws unless the
-    /// settings allow such steps.
-    private func announceOperatorSteps(of run: NewOrResumedRun) throws {
-        guard let steps = try LocallyExecutedPlaybookSteps(of: run.plan.playbook) else { return }
-        if followsOrder { try steps.requirePermission(settings.allowOperatorSteps, from: "the run") }
-        try checkFolderOfOperatorSteps(of: run)
-        if verbosity == .quiet { return }
-        Console.printNote("evenkeel: the playbook runs code on this computer, with your keys: \(steps.text)")
-    }
-
-    /// In another folder, the relative paths of a step would lead to other files. A plan from another computer never
-    /// had its folder here, and an abort must stay possible, so these get only a warning.
-    private func checkFolderOfOperatorSteps(of run: NewOrResumedRun) throws {
-        guard let (path, wasHere) = run.plan.playbook?.missingFolder else { return }
-        let problem = "the playbook's folder \(path) does not exist"
-        if wasHere, run.record.startedBy == CurrentUser.name, !followsOrder, !action.takesOver, !action.abortsRuns {
-            throw UserError(
-                "\(problem), and its steps on this computer run there: bring it back, or run this command in the playbook's new folder"
-            )
-        }
-        Console.printNote("evenkeel: \(problem), so its steps on this computer start from the working folder")
-    }
-
-    /// Only a user may end an earlier `evenkeel pause`. So a manual start clears the pause, and an unattended start
-    /// throws.
-    private func handlePauseRequest(at context: RunBackendAndJournal) throws {
-        guard rules.startSettings.maintenance != nil else { return try context.maintenanceFiles.clearPauseRequest() }
-        if let who = context.maintenanceFiles.pauseRequest { throw UserError("the maintenance was paused by \(who)") }
     }
 
     /// Locks the journal, so that only one process executes a run. If another process holds the lock, prints what it
@@ -150,7 +87,7 @@ struct RunLauncher: Sendable {
             settings.hooks,
             run: run.run,
             waves: WaveStartAndEndDetector(run.choice.plan.waves, after: past),
-            time: MonotonicWallClock(),
+            time: request.context.time,
             authorities: settings.caFile,
             ending: { isOver in await resultForHooks(of: run, at: context, isOver: isOver) },
             note: { progress.note($0) },
@@ -160,7 +97,7 @@ struct RunLauncher: Sendable {
             of: run.run.id,
             by: context.backend.eventRecorder,
             setsConditions: settings.kubernetes.nodeConditions,
-            time: MonotonicWallClock()
+            time: request.context.time
         )
         // Pulls and test connections have their own SSH connections, so that they delay no playbook step.
         let allNodes = await run.machines.reachingAllNodes(of: context.cluster, access)
@@ -206,14 +143,14 @@ struct RunLauncher: Sendable {
     ) async throws -> Value {
         let journal = context.journal.file
         return try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { await RunStatusFile.publish(statuses, beside: journal, time: MonotonicWallClock()) }
+            group.addTask { await RunStatusFile.publish(statuses, beside: journal, time: request.context.time) }
             group.addTask {
-                await RunningStepOutputFile.publish(of: run, beside: journal, time: MonotonicWallClock()) {
+                await RunningStepOutputFile.publish(of: run, beside: journal, time: request.context.time) {
                     executor.runningStepOutputs
                 }
             }
             group.addTask {
-                await SkipNodeRequest.poll(beside: journal, time: MonotonicWallClock()) {
+                await SkipNodeRequest.poll(beside: journal, time: request.context.time) {
                     await executor.skip($0.node, by: $0.user)
                 }
             }
@@ -234,7 +171,7 @@ struct RunLauncher: Sendable {
                 run.choice.plan,
                 from: context.journal,
                 observationsBeside: context.journal.file,
-                at: MonotonicWallClock().now
+                at: request.context.time.now
             )
         }
         return (report?.jsonReport).map { report in
@@ -254,7 +191,7 @@ struct RunLauncher: Sendable {
             budgets: ErrorBudgetChecker(
                 objectives: settings.objectives,
                 file: context.journal.file,
-                time: MonotonicWallClock()
+                time: request.context.time
             ),
             authorities: settings.caFile
         )
@@ -286,7 +223,7 @@ struct RunLauncher: Sendable {
         note: @escaping @Sendable (String) -> Void
     ) -> ImagePullQueue? {
         guard let pods = context.backend.pullPods else { return nil }
-        let (time, pulls) = (MonotonicWallClock(), settings.policy.pullImages)
+        let (time, pulls) = (request.context.time, settings.policy.pullImages)
         let hasSSH = !run.machines.jobs.jobsWithWork.isEmpty && run.playbook.mainLocation == .node
         let puller = NodeImagePuller(
             pods: pulls ? pods : nil,
@@ -333,17 +270,17 @@ struct RunLauncher: Sendable {
         report: @escaping @Sendable (RunProgressUpdate) -> Void
     ) -> RunExecutor {
         RunExecutor(
-            run.setup(self, with: files, without: unreached, at: context),
+            run.setup(request, with: files, without: unreached, at: context),
             control: context.backend,
             livenessCheck: { [backend = context.backend] in try await backend.confirmLiveState() },
             shell: shell,
             journal: context.journal,
-            time: MonotonicWallClock(),
+            time: request.context.time,
             validator: LiveWaveValidator(
                 policy: run.choice.plan.policy,
                 planRequest: run.choice.plan.request,
                 run: run.run.id,
-                time: MonotonicWallClock(),
+                time: request.context.time,
                 drainLimit: run.spec.timeouts.drain,
                 drainAhead: run.spec.drainAhead
             ),
@@ -379,9 +316,9 @@ struct RunLauncher: Sendable {
             machines: Set(machines.map(\.name)),
             over: try await access.makeShell(),
             isWaived: { [policy = run.choice.plan.policy] node in
-                policy.waives(.controlPlaneQuorum, subjects: [node], at: MonotonicWallClock().now)
+                policy.waives(.controlPlaneQuorum, subjects: [node], at: request.context.time.now)
             },
-            time: MonotonicWallClock()
+            time: request.context.time
         ) { progress.note("evenkeel: \($0)") }
     }
 
@@ -399,7 +336,7 @@ struct RunLauncher: Sendable {
                     try await RunSignalHandler.run(
                         executor,
                         commands,
-                        serverWait: apiServerWaiter,
+                        serverWait: request.apiServerWaiter,
                         files: context.maintenanceFiles
                     ) { progress.note($0) }
                 }
@@ -407,7 +344,7 @@ struct RunLauncher: Sendable {
         } catch is CancellationError {
             throw CancellationError()
         } catch {
-            if apiServerWaiter?.wasInterrupted == true { throw CommandError("\(error)", code: .interrupted) }
+            if request.apiServerWaiter?.wasInterrupted == true { throw CommandError("\(error)", code: .interrupted) }
             let left = await executor.cordonedNodes
             if left.isEmpty { throw error }
             if let holderName = await userWhoTookOver(in: run, at: context, after: error) {
@@ -441,7 +378,7 @@ struct RunLauncher: Sendable {
 
     /// The commands to suggest to the user.
     var commands: SuggestedCommands {
-        let location = JournalLocation(stateFolder: stateFolder)
+        let location = JournalLocation(stateFolder: request.stateFolder)
         return SuggestedCommands(locationOptions: location.arguments, origin: origin, folder: origin.folder)
     }
 

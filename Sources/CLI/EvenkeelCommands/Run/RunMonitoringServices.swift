@@ -2,6 +2,7 @@ import Availability
 import BackendAPI
 import Config
 import Monitoring
+import Operations
 import Storage
 import Support
 
@@ -19,12 +20,12 @@ struct RunMonitoringServices {
     /// - Parameter run: the ID of the run.
     /// - Throws: if the settings or the listen address are wrong. No service has started in that case.
     init(_ launch: RunLauncher, run: String, at context: RunBackendAndJournal) async throws {
-        let (settings, cluster, journal) = (launch.settings, context.cluster, context.journal.file)
+        let (settings, cluster, journal) = (launch.request.settings, context.cluster, context.journal.file)
         let path = HealthObservationDatabase.path(beside: journal)
         let server = try launch.metricsAddress.map(PrometheusMetricsEndpoint.init)
         probes = try await AvailabilityProbeMonitor.open(
             settings,
-            launch.access,
+            launch.request.access,
             in: cluster,
             on: context.backend,
             path: path
@@ -35,7 +36,7 @@ struct RunMonitoringServices {
         page = CachedAvailabilityMetrics(
             journal: journal,
             cluster: context.clusterName,
-            config: launch.settingsPath,
+            config: launch.request.settingsPath,
             time: MonotonicWallClock()
         )
         if let objectives = settings.reportSettingsYAML {
@@ -46,7 +47,7 @@ struct RunMonitoringServices {
         }
         // Open the metrics socket last, so that invalid settings do not leave an open socket behind.
         listener = try await server?.listen()
-        board = launch.showsWebPage ? try await Self.board(run, journal, launch.stateFolder) : nil
+        board = launch.showsWebPage ? try await Self.board(run, journal, launch.request.stateFolder) : nil
     }
 
     /// Prints the link of the run's page. Returns nil if a background process has served the page since a halt.

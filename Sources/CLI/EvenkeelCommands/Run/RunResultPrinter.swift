@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import Operations
 import Planning
 import Reporting
 import Rollout
@@ -103,11 +104,12 @@ struct RunResultPrinter {
     /// aborted because the playbook does harm.
     private func warnOfNextWindow() {
         func name(_ file: String) -> String { URL(filePath: file).deletingPathExtension().lastPathComponent }
-        guard launch.rules.startSettings.maintenance == nil, let playbook = choice.plan.playbook.map({ name($0.file) })
+        guard launch.request.rules.startSettings.maintenance == nil,
+            let playbook = choice.plan.playbook.map({ name($0.file) })
         else {
             return
         }
-        for entry in launch.settings.maintenance
+        for entry in launch.request.settings.maintenance
         where !entry.isPaused && name(entry.playbook) == playbook {
             Console.printNote(
                 "evenkeel: `maintain` will try \(entry.name) again in its next window, with the same playbook; "

@@ -2,6 +2,7 @@ import BackendAPI
 import ClusterModel
 import Execution
 import Foundation
+import Operations
 import Rollout
 import Support
 import UnixSignals

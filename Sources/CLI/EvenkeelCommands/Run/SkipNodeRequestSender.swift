@@ -1,6 +1,7 @@
 import ClusterModel
 import Execution
 import Foundation
+import Operations
 import Planning
 import Rollout
 import Storage

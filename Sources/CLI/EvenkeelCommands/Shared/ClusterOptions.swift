@@ -1,6 +1,7 @@
 import ArgumentParser
 import Config
 import Foundation
+import Operations
 import Support
 
 extension OutputFormat: ExpressibleByArgument {}

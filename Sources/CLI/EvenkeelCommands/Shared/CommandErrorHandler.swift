@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Operations
 import Support
 
 /// Converts the errors of a command to a message and an exit code.

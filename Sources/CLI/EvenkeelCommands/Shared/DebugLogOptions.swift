@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 import Support
 
 /// The options of the debug log. Every command accepts them, and only `evenkeel --help` lists them.

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 
 /// Command-line options that locate the journal of runs on the computer that runs Evenkeel. Used by commands that only
 /// read the journal.

@@ -1,3 +1,5 @@
+import Operations
+
 // Converts parsed options back to command-line arguments, to pass them on to another command.
 
 extension ClusterOptions {

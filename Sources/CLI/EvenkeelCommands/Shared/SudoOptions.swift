@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 import Support
 
 /// Command-line options that supply the sudo password for the nodes.

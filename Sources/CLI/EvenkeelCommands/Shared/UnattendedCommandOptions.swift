@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 import RemoteAgent
 import Storage
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Operations
 import RemoteAgent
 import Reporting
 import Support
@@ -45,7 +46,7 @@ struct SitesCommand: AsyncParsableCommand {
             }
             let entries = RemoteSiteStatus.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
             switch output {
-            case .json: Console.printResult(try Console.json(entries))
+            case .json: Console.printResult(try PrintableJSON.text(of: entries))
             case .html: Console.writeOutput(RemoteSitesHTMLRenderer(entries, now: now, language: language).text)
             case .text:
                 let table = RemoteSitesTableRenderer(entries, now: now)

@@ -3,6 +3,7 @@ import BackendAPI
 import ClusterModel
 import Config
 import Foundation
+import Operations
 import Support
 
 struct SnapshotCommand: AsyncParsableCommand {
@@ -54,7 +55,7 @@ struct SnapshotCommand: AsyncParsableCommand {
             }
             for file in [file, key].compactMap(\.self) { try file.checkWritable() }
             let settings = try clusterOptions.settings()
-            let progress = ProgressMessagePrinter.forTerminal(MonotonicWallClock())
+            let progress = OperationContext.terminal.progress
             var taken = try await progress.during("reading the cluster") { [self] in
                 try await snapshot.take(settings, at: clusterOptions)
             }

@@ -3,6 +3,7 @@ import BackendAPI
 import Config
 import Execution
 import NodeAccess
+import Operations
 
 struct StageCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -56,7 +57,11 @@ struct StageCommand: AsyncParsableCommand {
             }
             let settings = try clusterOptions.settings()
             let source = try ParsedPlanWithRawJSON.readForRun(plan)
-            let files = try PlaybookFileUploader(of: source.plan, inputs.providedInputs(settings: settings))
+            let files = try PlaybookFileUploader(
+                of: source.plan,
+                inputs.providedInputs(settings: settings),
+                in: .terminal
+            )
             let access = try SSHAccessResolver(settings, clusterOptions)
             let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
             let cluster = try await clusterOptions.withBackend(settings, access: access, sudoPassword: password) {
@@ -79,7 +84,7 @@ struct StageCommand: AsyncParsableCommand {
 
     private func show(_ lines: [NodeUploadResult]) throws {
         switch output {
-        case .json: Console.printResult(try Console.json(lines))
+        case .json: Console.printResult(try PrintableJSON.text(of: lines))
         case .text: for line in lines { Console.printResult(line.text) }
         }
         for line in lines { if let error = line.error { Console.printNote("\(line.node): \(error)") } }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Operations
 import Reporting
 
 /// Renders the status of the work between waves: one-time playbook steps, and machines without a Node object.

@@ -1,8 +1,8 @@
 import ArgumentParser
 import ClusterModel
 import Execution
+import Operations
 import Rollout
-import Storage
 import Support
 
 struct StatusCommand: AsyncParsableCommand {
@@ -46,86 +46,48 @@ struct StatusCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let maintenance = try maintenanceStatus()
-            if let maintenance, try await hasNoRun() { return try show(only: maintenance) }
-            let journal = try records.location.journal()
-            let runs = try await journal.runs()
-            let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
-            let commands = SuggestedCommands(location: records.location, journal: journal.file)
-            var history: RunHistory
+            let context = OperationContext.terminal
+            let operation = StatusOperation(records.location, run: runID, waitsForEnd: watch || wait)
             var display = LiveStatusDisplay()
-            while true {
-                history = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
-                guard watch || wait, history.processID != nil else { break }
-                if watch { display.draw(screen(history, commands)) }
-                try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + .seconds(1))
+            let result = try await operation.run(in: context) { status in
+                if watch { display.draw(screen(status, at: context.time.now)) }
             }
             display.erase()
-            let drained = await ManualDrainHistory.cordonedNodes(beside: journal.file)
-            switch output {
-            case .json:
-                var report = RunStatusReport(history, commands, drained)
-                report.maintenance = maintenance
-                Console.printResult(try Console.json(report))
-            case .text:
-                let more = maintenance.map { [""] + $0.lines(.forTerminal(), now: MonotonicWallClock().now) } ?? []
-                Console.printStyled((screen(history, commands, drained).lines + more).joined(separator: "\n"))
+            switch result {
+            case .noRun(let maintenance): try show(only: maintenance, at: context.time.now)
+            case .run(let status): try show(status, at: context.time.now)
             }
-            if history.isStopped { throw ExitCode(ExitStatus.halted.rawValue) }
-            if watch || wait, history.state == .aborted { throw ExitCode(ExitStatus.failed.rawValue) }
         }
     }
 
-    /// Returns the journal of the given state folder or cluster. The file need not exist.
-    ///
-    /// If neither is given, returns this computer's only journal. Nil if it has none or several.
-    private func journalFile() throws -> String? {
-        if records.state != nil || records.clusterName != nil {
-            return try StateFolder.journalPath(
-                state: records.state,
-                cluster: ClusterIdentity(records.clusterName ?? "")
-            )
-        }
-        let all = StateFolder.journalPaths(state: nil)
-        return all.count == 1 ? all[0] : nil
-    }
-
-    private func maintenanceStatus() throws -> UnattendedMaintenanceStatus? {
-        guard let file = try journalFile() else { return nil }
-        return try UnattendedMaintenanceStatus(
-            MaintenanceStateFiles(in: StateFolder.folder(of: file)),
-            now: MonotonicWallClock().now
-        )
-    }
-
-    private func hasNoRun() async throws -> Bool {
-        guard runID == nil, let file = try journalFile() else { return false }
-        return try await RunHistory.last(in: file) == nil
-    }
-
-    /// Shows the status of unattended maintenance when no run is recorded. It might explain why no run has started.
-    private func show(only maintenance: UnattendedMaintenanceStatus) throws {
+    private func show(_ status: StatusOperation.Run, at now: Instant) throws {
         switch output {
-        case .json: Console.printResult(try Console.json(["maintenance": maintenance]))
+        case .json: Console.printResult(try PrintableJSON.text(of: status.report))
         case .text:
-            let lines =
-                ["No run is recorded here.", ""] + maintenance.lines(.forTerminal(), now: MonotonicWallClock().now)
+            let more = status.report.maintenance.map { [""] + $0.lines(.forTerminal(), now: now) } ?? []
+            Console.printStyled((screen(status, at: now).lines + more).joined(separator: "\n"))
+        }
+        if status.history.isStopped { throw ExitCode(ExitStatus.halted.rawValue) }
+        if watch || wait, status.history.state == .aborted { throw ExitCode(ExitStatus.failed.rawValue) }
+    }
+
+    private func show(only maintenance: UnattendedMaintenanceStatus, at now: Instant) throws {
+        switch output {
+        case .json: Console.printResult(try PrintableJSON.text(of: ["maintenance": maintenance]))
+        case .text:
+            let lines = ["No run is recorded here.", ""] + maintenance.lines(.forTerminal(), now: now)
             Console.printStyled(lines.joined(separator: "\n"))
         }
     }
 
-    private func screen(
-        _ history: RunHistory,
-        _ commands: SuggestedCommands,
-        _ drained: [ManualDrainHistory.CordonedNode] = []
-    ) -> RunStatusRenderer {
+    private func screen(_ status: StatusOperation.Run, at now: Instant) -> RunStatusRenderer {
         RunStatusRenderer(
-            report: RunStatusReport(history, commands, drained),
-            plan: history.plan,
-            commands: commands,
-            now: MonotonicWallClock().now,
-            style: .forTerminal(isVerbose: verbose, since: history.record.startedAt),
-            start: history.status?.start
+            report: status.report,
+            plan: status.history.plan,
+            commands: status.commands,
+            now: now,
+            style: .forTerminal(isVerbose: verbose, since: status.history.record.startedAt),
+            start: status.history.status?.start
         )
     }
 }

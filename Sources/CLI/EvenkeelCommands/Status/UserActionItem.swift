@@ -1,3 +1,4 @@
+import Operations
 import Reporting
 import Rollout
 

@@ -1,4 +1,5 @@
 import Foundation
+import Operations
 
 /// Lets a command ask its questions at the terminal, and then continue in the background.
 ///

@@ -1,4 +1,5 @@
 import Foundation
+import Operations
 import Support
 import SystemPackage
 
@@ -17,7 +18,7 @@ enum Console {
         text: @autoclosure () -> String
     ) throws {
         switch format {
-        case .json: printResult(try json(value))
+        case .json: printResult(try PrintableJSON.text(of: value))
         case .text: printResult(text())
         }
     }
@@ -72,27 +73,6 @@ enum Console {
     private static var isPlainOutputRequested: Bool {
         let environment = ProcessInfo.processInfo.environment
         return environment["NO_COLOR"] != nil || environment["TERM"] == "dumb"
-    }
-
-    /// Encodes JSON in the form that all commands print: indented, with sorted keys.
-    static func json(_ value: some Encodable) throws -> String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        let text = String(decoding: try encoder.encode(value), as: UTF8.self)
-        // Look for control characters, which a terminal would interpret. They occur only inside JSON strings, so `\u`
-        // escapes can safely replace them.
-        let isPlain =
-            TerminalSafeText.isPlainASCII(text)
-            || text.unicodeScalars.allSatisfy { $0 == "\n" || !TerminalSafeText.isControl($0) }
-        return isPlain ? text : text.unicodeScalars.map(escaped).joined()
-    }
-}
-
-extension Console {
-    private static func escaped(_ scalar: Unicode.Scalar) -> String {
-        if scalar == "\n" || !TerminalSafeText.isControl(scalar) { return String(scalar) }
-        let digits = String(scalar.value, radix: 16)
-        return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
     }
 }
 

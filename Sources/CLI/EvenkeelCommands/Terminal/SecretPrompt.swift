@@ -1,22 +1,15 @@
-import Config
 import Foundation
+import Operations
 
 /// Prompts for a secret on the terminal, without echoing it.
 enum SecretPrompt {
     /// True if standard input and standard error are terminals.
     static var canAsk: Bool { isatty(0) == 1 && isatty(2) == 1 }
 
-    /// Asks the user on the terminal for the value of a secret playbook input.
-    ///
-    /// - Throws: `CommandError` with the code `interrupted` if the user presses Ctrl-C.
-    static func ask(for input: PlaybookInput) throws -> String {
-        let about = input.description.isEmpty ? "" : " (\(input.description))"
-        return try ask("\(input.name)\(about)")
-    }
-
     /// Asks the user for a secret on the terminal, without showing what the user types.
     ///
     /// - Parameter what: the name of the secret in the prompt.
+    /// - Throws: `CommandError` with the code `interrupted` if the user presses Ctrl-C.
     static func ask(_ what: String) throws -> String {
         try withEchoDisabled {
             // Print the prompt only after echo is off and old input is discarded. Otherwise a fast typist could reveal

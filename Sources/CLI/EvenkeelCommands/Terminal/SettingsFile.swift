@@ -1,4 +1,5 @@
 import Foundation
+import Operations
 import Support
 
 /// Reads a settings file, unless another user can write to it. The file can name commands to run, so that user could

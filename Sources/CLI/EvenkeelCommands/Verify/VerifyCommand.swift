@@ -1,6 +1,7 @@
 import ArgumentParser
 import Execution
 import Foundation
+import Operations
 import Planning
 import Support
 
@@ -67,7 +68,11 @@ struct VerifyCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let plan = try readPlan().plan
             let settings = try clusterOptions.settings().following(plan.policy)
-            let cluster = try await snapshot.read(settings, at: clusterOptions, for: plan.request).cluster
+            let cluster = try await snapshot.source().read(
+                settings,
+                through: clusterOptions.clusterAccess,
+                for: plan.request
+            ).cluster
             let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, request: plan.request)
             // A run lets users leave before their servers, whatever the order of the moves in the file.
             let violations = verifier.violations(of: plan, at: MonotonicWallClock().now).filter { violation in

@@ -2,6 +2,7 @@ import Availability
 import ClusterModel
 import Foundation
 import Monitoring
+import Operations
 import Reporting
 import Support
 

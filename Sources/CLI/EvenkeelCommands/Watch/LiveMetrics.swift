@@ -1,6 +1,7 @@
 import ClusterModel
 import Execution
 import Monitoring
+import Operations
 import Reporting
 import Rollout
 import Support

@@ -1,3 +1,5 @@
+import Operations
+
 /// Serves `GET /metrics` for Prometheus.
 struct PrometheusMetricsEndpoint: Sendable {
     let server: ReadOnlyHTTPServer

@@ -5,6 +5,7 @@ import ClusterModel
 import Config
 import Monitoring
 import NodeAccess
+import Operations
 import Storage
 import Support
 

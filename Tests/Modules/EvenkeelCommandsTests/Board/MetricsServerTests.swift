@@ -1,6 +1,7 @@
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 struct MetricsServerTests {
     @Test func `a scrape gets the page as OpenMetrics`() async {

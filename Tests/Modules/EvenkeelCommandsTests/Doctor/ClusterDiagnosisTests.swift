@@ -4,6 +4,7 @@ import Testing
 
 @testable import EvenkeelCommands
 @testable import NodeAccess
+@testable import Operations
 
 /// Tests the findings that `evenkeel doctor --ssh` derives from the reports of machines.
 struct ClusterDiagnosisTests {
@@ -50,7 +51,11 @@ struct ClusterDiagnosisTests {
         #expect(diagnosis().notes.last == "ready for 1.37; ready for 1.38")
         var machines = PreUpgradeNodeConfigs()
         let words = "words\t\t/usr/bin/kubelet --boot-id-file=/x --v=2 --machine-id-file /y\n"
-        machines.add(ComponentConfigFiles(words), of: "w-1")
+        machines.add(
+            ComponentConfigFiles(words),
+            of: "w-1",
+            parse: CommandLineClusterAccess(options: ClusterOptions()).parseComponentConfig
+        )
         cluster.upgradeCheckData.merge(machines.evidence)
         let found = diagnosis()
         #expect(found.notes.last == "2 things have to change before 1.37; ready for 1.38")

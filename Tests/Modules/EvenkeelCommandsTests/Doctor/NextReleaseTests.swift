@@ -4,6 +4,7 @@ import Planning
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Checks that `doctor` and `plan upgrade` agree about the next minor version.
 struct NextReleaseTests {

@@ -4,6 +4,7 @@ import Planning
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Checks that `plan upgrade` and `doctor` report what they could not check, instead of treating it as fine.
 struct NotCheckedTests {

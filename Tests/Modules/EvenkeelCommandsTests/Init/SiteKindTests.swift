@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests how the kind of site is recognized, and what `init` advises for it.
 struct SiteKindTests {

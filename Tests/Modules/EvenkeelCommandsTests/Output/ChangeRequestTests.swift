@@ -5,6 +5,7 @@ import Reporting
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 struct ChangeRequestTests {
     /// Three nodes with the only pod of a Deployment. Each node in `blocked` has a pod without a controller.

@@ -6,6 +6,7 @@ import Rollout
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests that `run` and `status` name each node that needs the user, on a terminal of 80 columns and 24 rows.
 struct NodesThatNeedTheUserTests {

@@ -7,6 +7,7 @@ import Reporting
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests how a plan shows the work between its waves.
 struct PlanSequenceTests {

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests the output of `evenkeel plan` for several terminal widths.
 struct PlanTextRendererTests {
@@ -163,14 +164,14 @@ struct PlanTextRendererTests {
         odd.waves[0].moves.append(PlannedPodMove(pod: PodID(namespace: "a", name: "sa\"y\\ ü"), from: "w", to: "w"))
         for plan in Array(Self.plans.values) + [odd] {
             let document = PlanFileContent(plan: plan, notes: PlanNotes())
-            #expect(try document.text == Console.json(document))
+            #expect(try document.text == PrintableJSON.text(of: document))
         }
     }
 
     @Test(arguments: plans.keys.sorted())
     func `the Korean page of a plan is fully translated, also for a plan loaded from a file`(name: String) throws {
         let plan = try #require(Self.plans[name])
-        let file = try Console.json(PlanFileContent(plan: plan, notes: PlanNotes()))
+        let file = try PrintableJSON.text(of: PlanFileContent(plan: plan, notes: PlanNotes()))
         let stored = try JSONDecoder().decode(PlanFile.self, from: Data(file.utf8)).plan()
         for plan in [plan, stored] {
             let page = ChangeRequestDocument(PlanFileContent(plan: plan, notes: PlanNotes()), file: nil, language: .ko)

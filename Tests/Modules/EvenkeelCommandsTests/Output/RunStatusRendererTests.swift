@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests the output of `evenkeel status` for several terminal widths.
 struct RunStatusRendererTests {

@@ -6,6 +6,7 @@ import Rollout
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests how a run and `evenkeel status` show steps that run once, and machines that are no Nodes.
 struct TaskStatusTests {

@@ -3,6 +3,7 @@ import TestClocks
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Long work prints a progress notice, and short work prints nothing.
 struct ProgressNoticeTests {

@@ -3,6 +3,7 @@ import Support
 import Testing
 
 @testable import EvenkeelCommands
+@testable import Operations
 
 /// Tests files that the user names: pipes, endless devices, and settings files that other users can change.
 struct UserInputFileTests {
@@ -68,7 +69,7 @@ struct TerminalSafeTextTests {
     }
 
     @Test func `JSON output escapes control characters without losing them`() throws {
-        let json = try Console.json(["a\u{202E}": "\u{9B}8m\u{1B}"])
+        let json = try PrintableJSON.text(of: ["a\u{202E}": "\u{9B}8m\u{1B}"])
         #expect(TerminalSafeText.of(json) == json)
         #expect(
             try JSONDecoder().decode([String: String].self, from: Data(json.utf8)) == ["a\u{202E}": "\u{9B}8m\u{1B}"]

@@ -1,4 +1,5 @@
 import ClusterModel
+import Operations
 import Planning
 
 /// The command that the user should run after planning, ready to copy.

@@ -1,5 +1,6 @@
 import ClusterModel
 import Config
+import Operations
 import Planning
 import Reporting
 
@@ -200,13 +201,5 @@ struct PlanSummaryRenderer {
             waiting == 1 ? "1 \(terms.pod) waits for its node" : "\(waiting) \(terms.pod)s wait for their nodes"
         let pods: LocalizableMessage = waiting == 0 ? moves : moving == 0 ? waits : "\(moves), \(waits)"
         return "\(totals.waves, "wave")\(size), \(pods)\(time). Nothing has been changed yet."
-    }
-}
-
-extension EstimatedDurationRange {
-    /// The range of the estimated duration as text, such as `2 min to 10 min`.
-    var text: String {
-        let (least, largestWaveSize) = (DurationFormatter.text(.seconds(low)), DurationFormatter.text(.seconds(high)))
-        return least == largestWaveSize ? least : "\(least) to \(largestWaveSize)"
     }
 }

@@ -1,5 +1,6 @@
 import ClusterModel
 import Config
+import Operations
 import Planning
 import Reporting
 

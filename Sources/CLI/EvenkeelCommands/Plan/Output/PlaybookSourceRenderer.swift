@@ -1,4 +1,5 @@
 import Config
+import Operations
 import Planning
 
 /// Lists exactly what a plan runs on its nodes, for review: the full playbook and its inputs.

@@ -1,4 +1,5 @@
 import ClusterModel
+import Operations
 import Planning
 
 /// The result of `evenkeel verify`: whether a plan is valid on a cluster, and its violations.

@@ -1,4 +1,5 @@
 import ClusterModel
+import Operations
 import Planning
 import Reporting
 

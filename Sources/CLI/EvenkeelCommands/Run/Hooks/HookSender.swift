@@ -3,6 +3,7 @@ import Config
 import Foundation
 import HTTP
 import Monitoring
+import Operations
 import Support
 
 /// Delivers one notification to one hook (a webhook or a command from the settings), with retries.
@@ -16,7 +17,7 @@ struct HookSender: Sendable {
     @discardableResult
     func deliver(_ message: HookRunner.NotificationPayload, to hook: HookSettings) async -> Bool {
         let body: any Encodable = hook.body?.filled(with: message.templateValues) ?? message
-        guard let json = tryOrLog({ try Console.json(body) }) else { return false }
+        guard let json = tryOrLog({ try PrintableJSON.text(of: body) }) else { return false }
         var problem = ""
         for attempt in 0...hook.retries {
             if attempt > 0 {

@@ -1,5 +1,6 @@
 import Config
 import Execution
+import Operations
 import Support
 
 /// Delivers the notifications of unattended maintenance to the hooks (webhooks or commands) from the settings.

@@ -1,5 +1,6 @@
 import ClusterModel
 import Execution
+import Operations
 import Planning
 import Reporting
 import Rollout

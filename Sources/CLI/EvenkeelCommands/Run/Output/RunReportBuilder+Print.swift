@@ -1,4 +1,5 @@
 import Foundation
+import Operations
 import Reporting
 
 extension RunReportBuilder {
@@ -10,7 +11,7 @@ extension RunReportBuilder {
         case .json:
             var report = jsonReport
             report.madeBy = ProgramVersion.version
-            Console.printResult(try Console.json(report))
+            Console.printResult(try PrintableJSON.text(of: report))
         case .text: availabilityReport(in: .current).show(reservedRows: reservedRows)
         }
     }

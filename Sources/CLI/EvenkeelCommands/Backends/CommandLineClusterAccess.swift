@@ -1,0 +1,41 @@
+import ArgumentParser
+import BackendAPI
+import ClusterModel
+import Config
+import Kubernetes
+import NodeAccess
+import Operations
+
+/// Reaches the cluster that the options of the command line name.
+struct CommandLineClusterAccess: ClusterAccess {
+    let options: ClusterOptions
+    /// Nil for a command without these options.
+    var sudo: SudoOptions?
+
+    var settingsPath: String? { options.config }
+    var parseComponentConfig: ComponentConfigParsing { { ComponentConfigParser.arguments(in: $0, on: $1, source: $2) } }
+
+    func withBackend<Value>(
+        _ settings: Settings,
+        _ body: (any ClusterBackend) async throws -> Value
+    ) async throws -> Value {
+        try await options.withBackend(settings, body)
+    }
+
+    func readSnapshots(_ paths: [String], _ settings: Settings) throws -> Cluster {
+        var cluster = try Cluster(snapshots: paths, startsFirst: settings.policy.startFirst)
+        cluster.sharedServices.hasLoadBalancer = settings.balancesKubernetesNodes
+        return cluster
+    }
+
+    func ssh(_ settings: Settings) throws -> SSHAccessResolver { try SSHAccessResolver(settings, options) }
+
+    func sudoPassword(_ settings: Settings) throws -> String? {
+        try (sudo ?? SudoOptions.parse([])).password(orFrom: settings.ssh.sudoPasswordFile)
+    }
+}
+
+extension ClusterOptions {
+    var clusterAccess: CommandLineClusterAccess { CommandLineClusterAccess(options: self) }
+    var settingsFileName: String { clusterAccess.settingsFileName }
+}

@@ -1,0 +1,302 @@
+package import BackendAPI
+package import ClusterModel
+import Planning
+
+/// The result of `evenkeel doctor`: the problems of a cluster, the most severe first.
+package struct ClusterDiagnosis: Encodable {
+    package typealias Severity = HealthProblem.Severity
+
+    package struct Problem: Encodable, Hashable {
+        package var check: String
+        package var severity: Severity
+        package var subject: String
+        package var message: String
+        package var fix: String
+    }
+
+    var apiVersion = "evenkeel/v1"
+    package var kind = "Diagnosis"
+    /// The orchestrator's name.
+    package var system: String
+    package var version: String?
+    package var nodes: Int
+    package var pods: Int
+    package var checksPassed: Int
+    /// Summary lines about additional checks, such as those over SSH.
+    package var notes: [String] = []
+    /// How ready the cluster is for an upgrade to each of the next Kubernetes releases. Empty for Swarm and other
+    /// orchestrators.
+    var nextReleases: [UpgradeReadiness] = []
+    package private(set) var findings: [Problem] = []
+    /// The orchestrator's wording, such as "pod" or "task".
+    package let terms: PlatformSpecificTerminology
+
+    private enum CodingKeys: CodingKey {
+        case apiVersion, kind, system, version, nodes, pods, checksPassed, notes, nextReleases, findings
+    }
+
+    /// Diagnoses a cluster for `evenkeel doctor`.
+    ///
+    /// - Parameters:
+    ///   - system: the orchestrator's name.
+    ///   - waivers: the findings that the user has accepted. They are reported only as warnings.
+    init(
+        of cluster: Cluster,
+        in system: String = "Kubernetes",
+        _ report: HealthReport,
+        waivers: [Waiver] = [],
+        at now: Instant
+    ) {
+        (self.system, terms) = (system, cluster.wording)
+        version = cluster.serverVersion.map { "\($0)" }
+        nodes = cluster.nodes.count
+        pods = cluster.pods.count
+        checksPassed = report.checks.count(where: \.isPassed)
+        checkAPIServer(report)
+        checkCertificates(report, isKubeadm: cluster.upgradeCheckData.isKubeadm, now)
+        checkDeprecatedAPIs(report, cluster.serverVersion)
+        checkVersionSkew(cluster)
+        checkEmulatedVersion(cluster)
+        checkNextReleases(cluster, report, waivers: waivers.filter { now < $0.expires })
+        checkNodes(report)
+        checkOutOfServiceTaints(cluster)
+        checkCordons(cluster)
+        checkPods(report)
+        for problem in report.problems {
+            add(problem.check, problem.severity, problem.subject, problem.message, problem.fix)
+        }
+        checkDisruptionBudgets(cluster, now)
+        for text in report.skippedChecks {
+            add("not-looked-at", .warning, "", text, "try again when the user has the right, and the server answers")
+        }
+        for missed in cluster.missedChecks + cluster.upgradeCheckData.missedChecks { add(missed) }
+        sort()
+    }
+
+    /// Sorts the findings by severity, the most severe first. Findings of equal severity keep their order.
+    mutating func sort() {
+        findings = findings.enumerated().sorted { ($0.element.severity, $0.offset) < ($1.element.severity, $1.offset) }
+            .map(\.element)
+    }
+
+    package mutating func add(
+        _ check: String,
+        _ severity: Severity,
+        _ subject: String,
+        _ message: String,
+        _ fix: String
+    ) {
+        findings.append(Problem(check: check, severity: severity, subject: subject, message: message, fix: fix))
+    }
+
+    package mutating func add(_ missed: UpgradeCheckSkippedWarning) {
+        add("not-looked-at", .warning, "", "\(missed.message)", "\(missed.fix)")
+    }
+
+    private mutating func checkAPIServer(_ report: HealthReport) {
+        if let bytes = report.databaseBytes, bytes > 3 << 29 {
+            add(
+                "etcd-size",
+                bytes > 2_040_109_465 ? .broken : .warning,
+                "etcd",
+                "the API server's etcd database has \(Self.sizeText(UInt64(bytes))); at its quota, 2 GiB unless set "
+                    + "otherwise, etcd stops writing",
+                "compact it, and defragment one member after the other, the leader last: etcdctl defrag"
+            )
+        }
+        for check in report.checks where !check.isPassed {
+            let fix =
+                check.name.hasPrefix("etcd")
+                ? "look at etcd's members, disk and database size before anything else"
+                : "look into the API server's log for \(check.name)"
+            add("health-check", .broken, check.name, "the API server's own check \(check.name) fails", fix)
+        }
+        guard let skew = report.clockSkew, abs(skew.components.seconds) > 5 else { return }
+        let seconds = abs(skew.components.seconds)
+        let direction = skew > .zero ? "ahead of" : "behind"
+        add(
+            "clock",
+            seconds > 30 ? .broken : .warning,
+            "API server",
+            "its clock is \(seconds) s \(direction) this machine's: leases and certificates are judged by clocks",
+            "synchronise both with NTP"
+        )
+    }
+
+    private mutating func checkCertificates(_ report: HealthReport, isKubeadm: Bool, _ now: Instant) {
+        let certificates = [
+            (
+                "the API server's certificate", report.serverCertificateExpiry,
+                isKubeadm ? CertificateRenewalInstructions.kubeadm : "renew it, as `kubeadm certs renew apiserver` does"
+            ),
+            ("your client certificate", report.clientCertificateExpiry, "renew it, and copy the new kubeconfig"),
+        ]
+        for (name, end, fix) in certificates {
+            guard let end else { continue }
+            let days = end.since(now).components.seconds / 86_400
+            if days >= 30 { continue }
+            add(
+                "certificate",
+                days < 3 ? .broken : .warning,
+                name,
+                "ends at \(end), in \(Self.count(days, "day"))",
+                fix
+            )
+        }
+    }
+
+    private mutating func checkDeprecatedAPIs(_ report: HealthReport, _ version: Version?) {
+        // Skip deprecated APIs whose removal is not planned, such as v1 Endpoints. Kubernetes' own controllers use them
+        // in every cluster.
+        for api in report.deprecated {
+            guard let removal = Version(api.removedIn) else { continue }
+            let next = version.map { Version(major: $0.major, minor: $0.minor + 1) }
+            let isNext = next.map { removal <= $0 } ?? false
+            add(
+                "deprecated-api",
+                isNext ? .broken : .warning,
+                api.name,
+                "somebody uses \(api.name), gone in \(api.removedIn)",
+                "find the client in the audit log (annotation k8s.io/deprecated), and move it to the newer version"
+            )
+        }
+    }
+
+    private mutating func checkVersionSkew(_ cluster: Cluster) {
+        guard let server = cluster.serverVersion else { return }
+        let allowed = cluster.skewPolicy.allowedLag(ofServer: server.minor)
+        for node in cluster.nodes where !node.isVirtual {
+            guard let kubelet = node.kubeletVersion, let behind = server.minorsAhead(of: kubelet) else { continue }
+            if behind < 0 {
+                let message = "its kubelet \(kubelet) is newer than the API server \(server)"
+                add("version-skew", .broken, node.name, message, "upgrade the control plane first, or the kubelet back")
+            } else if behind > allowed {
+                let message =
+                    "its kubelet \(kubelet) is \(behind) minors behind the API server \(server) (\(allowed) may be)"
+                add(
+                    "version-skew",
+                    .broken,
+                    node.name,
+                    message,
+                    "upgrade the node before the control plane is upgraded further"
+                )
+            }
+        }
+    }
+
+    /// The name of the node agent in messages: "kubelet" or "engine".
+    private var nodeAgentName: String { system == "Kubernetes" ? "kubelet" : "engine" }
+
+    private mutating func checkNodes(_ report: HealthReport) {
+        for condition in report.conditions {
+            let isReady = condition.type == "Ready"
+            let text = condition.message.isEmpty ? "" : ": \(condition.message)"
+            add(
+                isReady ? "node-not-ready" : "node-pressure",
+                isReady ? .broken : .warning,
+                condition.node,
+                "\(condition.type) is \(condition.status)\(text)",
+                isReady
+                    ? "look at the machine and at its \(nodeAgentName), or replace the machine"
+                    : "free what it runs short of before pods move there"
+            )
+        }
+    }
+
+    /// Finds Ready nodes that still have the out-of-service taint. An interrupted drain of a powered-off node can leave
+    /// the taint behind.
+    private mutating func checkOutOfServiceTaints(_ cluster: Cluster) {
+        for node in cluster.nodes where node.ready && node.isOutOfService {
+            add(
+                "out-of-service-taint",
+                .broken,
+                node.name,
+                "it is Ready, but its taint \(Taint.outOfServiceKey) keeps ordinary pods away",
+                "`evenkeel uncordon \(node.name)` removes a taint that your own drain left; for any other: "
+                    + "`kubectl taint node \(node.name) \(Taint.outOfServiceKey)-`"
+            )
+        }
+    }
+
+    /// Reports cordoned nodes. A forgotten cordon keeps new pods away forever.
+    private mutating func checkCordons(_ cluster: Cluster) {
+        for node in cluster.nodes where node.unschedulable {
+            let owner = node.cordonOwner
+            add(
+                "cordoned-node",
+                .warning,
+                node.name,
+                "it is cordoned by \(owner ?? "somebody who left no name"): no new pod starts there",
+                "if that is over: `evenkeel uncordon \(node.name) --owner \(ShellQuoting.quoted(owner ?? "nobody"))`"
+            )
+        }
+    }
+
+    private mutating func checkPods(_ report: HealthReport) {
+        for problem in report.pods {
+            let text = problem.message.isEmpty ? "" : ": \(problem.message)"
+            switch problem.kind {
+            case .pending:
+                let fix = "give it room, or remove it: what waits now competes with the pods that a drain moves"
+                add("pending-pod", .warning, "\(problem.pod)", "it waits for a place\(text)", fix)
+            case .crashLooping(let container, let restarts):
+                let message = "container \(container) has crashed \(restarts) times\(text)"
+                add("crash-loop", .warning, "\(problem.pod)", message, "mend it first: a budget counts it as lost")
+            case .waiting(let container, let reason):
+                let message = "container \(container) waits: \(reason)\(text)"
+                add(
+                    "waiting-container",
+                    .warning,
+                    "\(problem.pod)",
+                    message,
+                    "see that its image and its settings are there"
+                )
+            case .unready:
+                let fix = "mend it first: a budget counts it as lost"
+                add("unhealthy-pod", .warning, "\(problem.pod)", "it runs and is not healthy\(text)", fix)
+            }
+        }
+    }
+
+    /// Finds PDBs that would block a drain, by planning a drain of all nodes. If no node can be drained, also reports
+    /// the other causes.
+    private mutating func checkDisruptionBudgets(_ cluster: Cluster, _ now: Instant) {
+        let rules: [Finding.Rule] = [.impossibleBudget, .twoBudgets, .uncountedBudget, .unhealthyPods, .emptyBudget]
+        let planner = Planner(
+            cluster: cluster,
+            policy: MaintenancePolicy(maxOut: .count(1)),
+            request: PlanRequest(purpose: .maintenance),
+            createdAt: now
+        )
+        let plan = planner.plan()
+        var seen: Set<String> = []
+        for finding in plan.findings
+        where rules.contains(finding.rule) || plan.waves.isEmpty && finding.blocksNode {
+            let subject = finding.budget.map { "\($0)" } ?? finding.pod.map { "\($0)" } ?? finding.node ?? ""
+            // Report a problem only once for each workload, not once for each pod. The pods of one workload are usually
+            // blocked for the same reason.
+            let cause = rules.contains(finding.rule) ? subject : finding.workload.map { "\($0)" } ?? finding.fix
+            guard seen.insert("\(finding.rule.rawValue) \(cause)").inserted else { continue }
+            // Give the severity `broken` only to a PDB that blocks a drain. Other findings are warnings, because a
+            // cluster can work well even if its nodes cannot be drained.
+            let isBroken = rules.contains(finding.rule) && finding.severity == .obstacle
+            add(finding.rule.rawValue, isBroken ? .broken : .warning, subject, finding.message, finding.fix)
+        }
+    }
+
+    package static func count(_ number: some BinaryInteger, _ word: String) -> String {
+        "\(number) \(word)\(number == 1 ? "" : "s")"
+    }
+
+    package var isBroken: Bool { findings.contains { $0.severity == .broken } }
+
+    /// True if something is broken that concerns more than a later upgrade.
+    package var blocksMaintenance: Bool {
+        findings.contains { $0.severity == .broken && !["next-release", "deprecated-api"].contains($0.check) }
+    }
+
+}
+
+extension Finding {
+    fileprivate var blocksNode: Bool { severity == .obstacle && node != nil }
+}

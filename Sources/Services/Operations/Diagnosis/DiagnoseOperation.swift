@@ -1,0 +1,41 @@
+import BackendAPI
+import ClusterModel
+package import Config
+import Execution
+import NodeAccess
+import Planning
+import Support
+
+/// Finds what would go wrong in a maintenance. It changes nothing.
+package struct DiagnoseOperation: Sendable {
+    private let settings: Settings
+    private let checksMachines: Bool
+
+    package init(_ settings: Settings, checksMachines: Bool) {
+        (self.settings, self.checksMachines) = (settings, checksMachines)
+    }
+
+    package func run(on access: any ClusterAccess, in context: OperationContext) async throws -> ClusterDiagnosis {
+        let waivers = try MaintenancePolicy(settings.policy, file: access.settingsFileName).waivers
+        var (cluster, system, report) = try await access.withBackend(settings) { backend in
+            var cluster = try await backend.snapshot()
+            let report = try await backend.health?.healthReport() ?? HealthReport(of: cluster)
+            if let found = try await backend.health?.configuration() { cluster.upgradeCheckData.merge(found) }
+            return (cluster, backend.orchestratorName, report)
+        }
+        let machines = checksMachines ? try await machines(of: cluster, access) : nil
+        if let machines { cluster.upgradeCheckData.merge(machines.preUpgradeConfigs.evidence) }
+        var diagnosis = ClusterDiagnosis(of: cluster, in: system, report, waivers: waivers, at: context.time.now)
+        if let machines { diagnosis.addMachineFindings(from: machines, context.time.now) }
+        return diagnosis
+    }
+
+    private func machines(of cluster: Cluster, _ access: any ClusterAccess) async throws -> MachineHealthReport {
+        try await MachineHealthReport.read(
+            try access.ssh(settings).parallelRunner(cluster.nodes, machines: settings.machines),
+            of: cluster,
+            machines: settings.machines,
+            parse: access.parseComponentConfig
+        )
+    }
+}

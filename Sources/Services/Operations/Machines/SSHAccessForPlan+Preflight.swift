@@ -1,0 +1,99 @@
+import ClusterModel
+import Config
+import Execution
+import Foundation
+import NodeAccess
+import Planning
+import Support
+
+extension SSHAccessForPlan {
+    /// The maximum number of nodes that are checked at the same time. Each node needs one SSH connection.
+    private static let maxConcurrentChecks = 128
+
+    /// Runs the playbook's preflight checks on the nodes in parallel. Returns the results by node name.
+    ///
+    /// - Parameter asksNeeded: true to skip nodes on which the playbook's `needed` script finds nothing to do.
+    func preflight(
+        of nodes: Set<String>,
+        in plan: Plan,
+        through shell: SSHNodeShell,
+        asksNeeded: Bool,
+        keepsUploads: Bool
+    ) async throws -> [String: PlaybookPreflightResult] {
+        var versions: [String: [Version]] = [:]
+        for machine in plan.request.machines { versions[machine.name] = plan.versions }
+        for wave in plan.waves {
+            for node in wave.nodes { versions[node, default: []] += wave.version.map { [$0] } ?? [] }
+        }
+        let shared = try makeSharedFolder()
+        defer { if let shared { _ = tryOrLog { try FileManager.default.removeItem(atPath: shared) } } }
+        let work = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }.map { job in
+            var checks = NodePreflightChecks(
+                target: job.target,
+                requires: requires,
+                needed: asksNeeded ? job.needed : nil,
+                checks: job.preflight,
+                steps: job.preparations + job.steps,
+                variablesPerVersion: Self.variablesPerVersion(of: job, through: versions[job.target.node, default: []]),
+                keepsUploads: keepsUploads
+            )
+            // A plan, which keeps no uploads, needs the time for its estimate. A run starts slow machines early.
+            checks.readsBootTime = !keepsUploads || job.steps.contains(where: \.reboot)
+            checks.sharedFolder = shared
+            return checks
+        }
+        return try await context.progress.during(
+            "checking \(work.count.counted("machine"))"
+        ) {
+            try await Self.check(work, through: shell, closesConnections: !keepsUploads)
+        }
+    }
+
+    /// Returns nil if no check runs on this computer.
+    private func makeSharedFolder() throws -> String? {
+        guard jobs.jobsWithWork.contains(where: { $0.preflight.contains { $0.location == .operator } }) else {
+            return nil
+        }
+        let path = FileManager.default.temporaryDirectory.appendingPathComponent("evenkeel-checks-XXXXXX").path
+        var template = Array(path.utf8CString)
+        guard mkdtemp(&template) != nil else {
+            throw UserError("cannot make the folder \(path) for the checks: make room there, or set TMPDIR")
+        }
+        return String(decoding: template.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)
+    }
+
+    /// Returns the environment variables of the preflight scripts, one set for each version. An upgrade from 1.33 to
+    /// 1.35 has two sets: for 1.34 and for 1.35.
+    private static func variablesPerVersion(
+        of job: NodePlaybookSteps,
+        through versions: [Version]
+    ) -> [[String: String]] {
+        if versions.isEmpty { return [job.variables] }
+        return zip(versions, [nil] + versions.map(Optional.some)).map { job.variables(towards: $0, from: $1) }
+    }
+
+    private static func check(
+        _ jobs: [NodePreflightChecks],
+        through shell: SSHNodeShell,
+        closesConnections: Bool
+    ) async throws -> [String: PlaybookPreflightResult] {
+        try await withThrowingTaskGroup(of: (String, PlaybookPreflightResult).self) { group in
+            var waiting = jobs[...]
+            func add() {
+                guard let job = waiting.popFirst() else { return }
+                group.addTask {
+                    let result = try await shell.preflight(job)
+                    if closesConnections { await shell.closeConnection(job.target) }
+                    return (job.target.node, result)
+                }
+            }
+            for _ in 0..<maxConcurrentChecks { add() }
+            var results: [String: PlaybookPreflightResult] = [:]
+            while let (node, result) = try await group.next() {
+                results[node] = result
+                add()
+            }
+            return results
+        }
+    }
+}

@@ -1,0 +1,68 @@
+import ClusterModel
+import Foundation
+package import Planning
+package import Reporting
+import Rollout
+package import Storage
+import Support
+
+/// Loads the durations of earlier runs on this cluster from the local journal, to estimate how long a plan takes.
+package struct DurationHistoryLoader: Sendable {
+    private let state: String?
+    private let cluster: ClusterIdentity?
+    private let playbook: PlaybookStoredInPlan?
+
+    /// The maximum number of earlier runs whose durations are read, starting with the newest run.
+    private static let maxRuns = 10
+
+    /// - Parameters:
+    ///   - state: the folder from `--state-dir`.
+    ///   - cluster: the cluster's name; nil if unknown.
+    package init(
+        state: String? = nil,
+        cluster: ClusterIdentity? = nil,
+        playbook: PlaybookStoredInPlan?
+    ) {
+        (self.state, self.cluster, self.playbook) = (state, cluster, playbook)
+    }
+
+    /// Loads the durations of earlier runs. An unreadable journal is only reported, because a plan is valid without
+    /// them.
+    package func load(in context: OperationContext) async -> PastRunDurations {
+        guard state != nil || cluster != nil else { return PastRunDurations([]) }
+        return await load(in: context) {
+            let file = try StateFolder.journalPath(state: state, cluster: cluster ?? ClusterIdentity(""))
+            // Without `--state-dir`, a missing journal is normal: there might have been no run yet.
+            guard state != nil || FileManager.default.fileExists(atPath: file) else { return nil }
+            return try SQLiteJournal.openForReading(path: file)
+        }
+    }
+
+    /// Loads the durations of earlier runs from an open journal.
+    package func load(in context: OperationContext, from journal: () throws -> SQLiteJournal?) async -> PastRunDurations
+    {
+        do {
+            guard let journal = try journal() else { return PastRunDurations([]) }
+            return PastRunDurations(try await nodeReports(from: journal, at: context.time.now))
+        } catch {
+            context.note("the time estimate ignores earlier runs: \(error)")
+            return PastRunDurations([])
+        }
+    }
+
+    /// Returns the node reports of recent runs that used a playbook of the same name.
+    private func nodeReports(from journal: SQLiteJournal, at now: Instant) async throws -> [SingleRunReport.Node] {
+        var nodes: [SingleRunReport.Node] = []
+        for record in try await journal.runs().prefix(Self.maxRuns) {
+            let plan = try RunReportLoader.plan(of: record)
+            guard name(of: plan.playbook) == name(of: playbook) else { continue }
+            let report = try await RunReportLoader.report(on: record, plan, from: journal, at: now)
+            nodes += report.jsonReport.nodes.withOwnDrainTimes(by: try await journal.fullHistory(of: record.id))
+        }
+        return nodes
+    }
+
+    private func name(of playbook: PlaybookStoredInPlan?) -> String? {
+        playbook.map { URL(fileURLWithPath: $0.file).deletingPathExtension().lastPathComponent }
+    }
+}

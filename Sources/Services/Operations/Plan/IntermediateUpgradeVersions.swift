@@ -1,0 +1,57 @@
+package import ClusterModel
+import Planning
+import Support
+
+/// The intermediate versions of an upgrade over several minor versions, from the option `--through`. For example, an
+/// upgrade from 1.33 to 1.35 might install 1.34.2 first.
+package struct IntermediateUpgradeVersions {
+    /// The versions as the user typed them.
+    private let texts: [String]
+    /// The parsed versions, the oldest first.
+    let versions: [Version]
+
+    /// Parses the `--through` versions. Each must be a full version such as `1.34.2`, of an older minor version than
+    /// `target`.
+    package init(_ texts: [String], before target: Version) throws {
+        var found: [Version] = []
+        for text in texts {
+            func refuse(_ reason: String) -> UserError { UserError("--through \(text): \(reason)", isUsageError: true) }
+            guard let stop = Version(text), stop.patch != nil else {
+                throw refuse("is not a version with a patch: write it as 1.35.6")
+            }
+            guard stop.major == target.major, stop.minor < target.minor else {
+                throw refuse("is not a minor version before \(target): remove this option")
+            }
+            if let other = found.first(where: { $0.minor == stop.minor }) {
+                throw refuse(
+                    "the upgrade passes through v\(stop.major).\(stop.minor) once, and \(other) is named already"
+                )
+            }
+            found.append(stop)
+        }
+        (self.texts, versions) = (texts, found.sorted())
+    }
+
+    /// Suggests `--skip-minors` if workers would need fewer drains by skipping intermediate versions.
+    static func skipMinorsHint(for request: PlanRequest, in cluster: Cluster) -> String? {
+        var shorter = request
+        shorter.skipsMinors = true
+        let drains = [request, shorter].map {
+            UpgradePath(of: $0, in: cluster)?.versionSteps.map(\.workers.count).reduce(0, +) ?? 0
+        }
+        guard drains[0] > drains[1] else { return nil }
+        return "workers go through every minor, as \(cluster.skewPolicy.name) supports nothing else: "
+            + "\(drains[0]) drains; with --skip-minors \(drains[1])"
+    }
+
+    /// Lists the `--through` versions that no node will install; nil if there are none. For example, a node on 1.34.1
+    /// skips 1.34.2 on its way to 1.35.
+    func unusedVersionsNote(for request: PlanRequest, in cluster: Cluster) -> String? {
+        guard let path = UpgradePath(of: request, in: cluster), !path.versionSteps.isEmpty else { return nil }
+        let unused = texts.filter { text in Version(text).map(path.unusedIntermediateVersions.contains) ?? false }
+        if unused.isEmpty { return nil }
+        let hopVersions = path.versionSteps.map { "\($0.version)" }.joined(separator: ", ")
+        let options = unused.map { "--through \($0)" }.joined(separator: " ")
+        return "\(options): no node stops there (the upgrade passes through \(hopVersions))"
+    }
+}

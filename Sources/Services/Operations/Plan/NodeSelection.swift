@@ -1,0 +1,64 @@
+package import ClusterModel
+import Config
+package import Planning
+
+/// The nodes that the user has chosen for a plan.
+package struct NodeSelection: Sendable {
+    private let nodes: [String]
+    private let selector: String?
+    private let skip: [String]
+
+    package init(nodes: [String] = [], selector: String? = nil, skip: [String] = []) {
+        (self.nodes, self.selector, self.skip) = (NodeNameValidator.names(in: nodes), selector, skip)
+    }
+
+    /// The node names that the user has typed, each with its option.
+    package var named: [(option: String, node: String)] { nodes.map { ("--node", $0) } + skip.map { ("--skip", $0) } }
+
+    /// Limits the request to the nodes of `--node`. Refuses a node that the request leaves out for another reason.
+    package func limit(_ request: inout PlanRequest, in cluster: Cluster) throws {
+        if nodes.isEmpty { return }
+        for name in nodes {
+            let conflict: String? =
+                if request.skippedNodes.contains(name) {
+                    "is skipped by --skip or in the settings"
+                } else if request.nodeNames?.contains(name) == false {
+                    "is not among the `nodes` of the playbook"
+                } else if let node = cluster.node(name), !request.selector.matches(node.labels) {
+                    "does not have the labels of --selector"
+                } else {
+                    nil
+                }
+            if let conflict { throw CommandError("--node \(name): \(conflict): remove one of the two", code: .usage) }
+        }
+        request.nodeNames = nodes
+    }
+
+    private func labelSelector() throws -> LabelSelector {
+        guard let selector else { return LabelSelector() }
+        guard let parsed = LabelSelector(text: selector) else {
+            throw CommandError(
+                "--selector \(selector): is not a label selector: "
+                    + "write it as pool=gpu,!spot or 'pool in (a, b)', without patterns or inner quotes",
+                code: .usage
+            )
+        }
+        return parsed
+    }
+
+    /// Tells the user if no node matches the selector.
+    package func check(against cluster: Cluster, in context: OperationContext) throws {
+        guard let selector else { return }
+        let check = UnmatchedNodeSelectorExplainer(text: selector, selector: try labelSelector(), cluster: cluster)
+        if let note = check.note { context.note(note) }
+    }
+
+    /// Creates the plan request for the selected nodes.
+    func planRequest(_ purpose: PlanRequest.PlanKind, _ settings: Settings) throws -> PlanRequest {
+        PlanRequest(
+            purpose: purpose,
+            selector: try labelSelector(),
+            skippedNodes: Array(Set(settings.policy.skippedNodes + skip)).sorted()
+        )
+    }
+}

@@ -1,0 +1,28 @@
+import ClusterModel
+import Planning
+import Reporting
+
+extension PastRunDurations {
+    /// A sentence for the user. It lists the durations that Evenkeel has assumed for the plan's time estimate.
+    package var assumptions: String {
+        let steps = estimates()
+        let source =
+            switch maintenanceCount {
+            case 0: ""
+            case 1..<Self.minSamples:
+                "; earlier runs measured \(maintenanceCount.counted("node")), and \(Self.minSamples) are needed"
+            default: "; measured on \(maintenanceCount) nodes in earlier runs"
+            }
+        return
+            "Time: \(steps.round.text) for each round of evictions, \(steps.maintenance.text) for the playbook on a node, "
+            + "\(steps.recovery.text) until the workloads have recovered after a wave\(source)."
+    }
+}
+
+extension EstimatedDurationRange {
+    /// The range of the estimated duration as text, such as `2 min to 10 min`.
+    package var text: String {
+        let (shortest, longest) = (DurationFormatter.text(.seconds(low)), DurationFormatter.text(.seconds(high)))
+        return shortest == longest ? shortest : "\(shortest) to \(longest)"
+    }
+}

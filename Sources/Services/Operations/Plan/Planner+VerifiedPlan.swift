@@ -1,0 +1,20 @@
+import ClusterModel
+import Planning
+import Support
+
+extension Planner {
+    /// Returns the plan if `PlanVerifier` finds it safe. Otherwise falls back to the latest safe plan from the
+    /// planner's search, or throws.
+    func verified(_ plan: Plan, on cluster: Cluster, in context: OperationContext) throws -> Plan {
+        switch verify(plan, by: PlanVerifier(cluster: cluster, policy: plan.policy, request: plan.request)) {
+        case .verified: return plan
+        case .replaced(let other, let violation):
+            context.note(
+                "the best plan found did not pass verification, so an earlier, verified one is used: \(violation)"
+            )
+            return other
+        case .refused(let violation):
+            throw UserError("the plan did not pass its own proof, so none is given: \(violation)")
+        }
+    }
+}

@@ -1,0 +1,135 @@
+import ClusterModel
+import Config
+import Execution
+import Planning
+import Reporting
+import Support
+
+/// Creates the plan for a request, and verifies that the plan is safe.
+struct VerifiedPlanBuilder: Sendable {
+    private let cluster: Cluster
+    private let settings: Settings
+    private let playbook: ChosenPlaybook?
+    private let measured: PastRunDurations
+    /// Runs the preflight checks on the nodes over SSH. Nil if the plan is made without SSH.
+    var preflight: SSHPreflightChecks?
+    /// Findings from checks that have already run on the nodes over SSH.
+    var machineFindings: [Finding] = []
+
+    /// Creates the plan builder for one cluster.
+    ///
+    /// - Parameter measured: the durations measured in earlier runs, used for the plan's time estimates.
+    init(
+        on cluster: Cluster,
+        _ settings: Settings,
+        _ playbook: ChosenPlaybook?,
+        _ measured: PastRunDurations
+    ) {
+        (self.cluster, self.settings, self.playbook, self.measured) = (cluster, settings, playbook, measured)
+    }
+
+    /// Returns the plan together with its notes for the user.
+    ///
+    /// - Parameter runOptions: the command-line options that `evenkeel run` needs to reach the same cluster.
+    /// - Throws: ``UserError`` if the plan fails verification, or the playbook does not fit the plan.
+    func document(
+        of request: PlanRequest,
+        _ policy: MaintenancePolicy,
+        at now: Instant,
+        runOptions: [String],
+        in context: OperationContext
+    ) async throws -> PlanFileContent {
+        var estimates = measured.estimates()
+        estimates.drainTimeout = settings.timeouts.drain / .seconds(1)
+        estimates.overlapsWaves = settings.policy.pace == .eager
+        var estimator = RunLengthEstimator(playbook?.work, in: cluster)
+        estimator.measuredMaintenance = measured.meanMaintenanceByNode
+        estimator.overlapsWaves = estimates.overlapsWaves
+        let isCompared = settings.policy.checkConnections && cluster.wording == PlatformSpecificTerminology()
+        let usualWatch = isCompared ? playbook?.work.playbook.defaultFirstNodeWatch : nil
+        estimator.firstNodeWatch = request.returnsNodes ? settings.policy.watchFirstNode ?? usualWatch ?? .zero : .zero
+        var planner = Planner(
+            cluster: cluster,
+            policy: policyAccepting(ownCordonsIn: request, policy, at: now),
+            request: request,
+            playbook: playbook?.embeddedPlaybook,
+            createdAt: now,
+            estimates: estimator.refined(estimates)
+        )
+        let fit = PlaybookRequirementCheck(request, in: cluster)
+        let unmet = try playbook.map { try fit.findings(of: $0.playbook) } ?? []
+        if let warning = playbook.flatMap({ fit.purposeWarning(for: $0.playbook) }) {
+            context.notify(.paragraph("evenkeel: warning: \(warning)"))
+        }
+        planner.machineFindings = machineFindings + unmet
+        var best = try await context.progress.during("searching for the best order") { [planner] in planner.plan() }
+        try playbook?.checkVersions(of: best)
+        // Skip the preflight checks if no node meets the playbook's requirements. The checks would only report the same
+        // problem again.
+        let fitsNoNode = best.waves.isEmpty && best.obstacles.contains { $0.rule == .playbookRequirement }
+        let checked = fitsNoNode ? nil : try await preflight?.check(best, playbook, in: cluster, context)
+        if let found = checked?.findings, !found.isEmpty {
+            planner.machineFindings += found
+            best = try await context.progress.during("searching for the best order") { [planner] in planner.plan() }
+        }
+        var plan = try await context.progress.during("proving the plan") { [planner, best] in
+            try planner.verified(best, on: cluster, in: context).recordingNodeUIDs(of: cluster)
+        }
+        if let playbook = playbook?.playbook {
+            try plan.addTasks(of: playbook, in: cluster)
+            let durations = plan.tasks.map { estimates.duration(of: $0, in: playbook) }
+            plan.estimate = plan.estimate.map { durations.reduce($0, +) }
+        }
+        estimator.observations = checked?.observations ?? [:]
+        let length = estimateLength(of: &plan, with: estimator)
+        var notes = try PlanNotes(
+            on: plan,
+            settings,
+            in: cluster,
+            estimates,
+            measured: estimator.refined(measured.estimates()),
+            runOptions: runOptions
+        )
+        notes.estimateBasis = length?.basis(
+            measuredNodes: plan.nodes.count { estimator.measuredMaintenance[$0] != nil }
+        )
+        notes.estimateDetails = length?.details ?? measured.assumptions
+        notes.machinesChecked = checked != nil
+        let unchecked = UncheckedTopic.allCases.filter { $0.applies(to: plan, in: cluster) }
+        notes.notChecked = unchecked.isEmpty ? nil : unchecked.map(\.rawValue)
+        notes.requiredFiles = checked.flatMap { $0.requiredFiles.isEmpty ? nil : $0.requiredFiles }
+        if playbook == nil { notes.suggestedPlaybook = try fit.suggestion() }
+        return PlanFileContent(plan: plan, notes: notes)
+    }
+
+    /// Replaces the planner's estimate, which is made of measured times or of wide default ranges.
+    ///
+    /// - Returns: nil if the planner's estimate stays: enough nodes were measured, or the work on a node is unknown.
+    private func estimateLength(of plan: inout Plan, with estimator: RunLengthEstimator) -> RunLengthEstimate? {
+        guard plan.hasWork, playbook != nil || !plan.request.returnsNodes else { return nil }
+        let length = estimator.estimate(of: plan)
+        plan.expectedProgress = length.progress
+        if measured.isComplete { return nil }
+        plan.estimate = length.range
+        return length
+    }
+
+    /// A plan normally leaves out cordoned nodes. The returned policy allows the nodes that the current user has
+    /// cordoned. They stay cordoned after the run.
+    private func policyAccepting(
+        ownCordonsIn request: PlanRequest,
+        _ policy: MaintenancePolicy,
+        at now: Instant
+    ) -> MaintenancePolicy {
+        var policy = policy
+        let own = cluster.nodes.filter {
+            $0.unschedulable && $0.cordonOwner == CurrentUser.name && request.includes($0)
+        }
+        policy.waivers += own.map {
+            .ownCordon(of: $0.name, by: CurrentUser.name, expires: now + Self.ownCordonWaiverDuration)
+        }
+        return policy
+    }
+
+    private static let ownCordonWaiverDuration: Duration = .seconds(30 * 86_400)
+}

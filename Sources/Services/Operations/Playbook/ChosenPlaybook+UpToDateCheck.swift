@@ -1,0 +1,102 @@
+import ClusterModel
+import Config
+import Execution
+import NIOPosix
+import NodeAccess
+import Planning
+import Rollout
+import Support
+
+/// The results of a playbook's `needed` script, which checks on each node whether the node needs maintenance.
+struct MaintenanceNeededCheckResults: Sendable {
+    /// The nodes that need no maintenance.
+    var upToDate: [String] = []
+    /// One finding for each node on which the `needed` script gave no answer.
+    var failedChecks: [Finding] = []
+
+    init() {}
+}
+
+extension ChosenPlaybook {
+    /// Asks each selected node and machine whether it needs maintenance, by running the playbook's `needed` script over SSH.
+    ///
+    /// A node that does not answer stays in the plan. If no node answers, the plan is blocked.
+    func runNeededScript(
+        of request: PlanRequest,
+        needed script: String,
+        in cluster: Cluster,
+        _ access: SSHAccessResolver,
+        become: SSHSettings.PrivilegeEscalation,
+        sudoPassword: String?,
+        _ context: OperationContext
+    ) async throws -> MaintenanceNeededCheckResults {
+        try PracticeEnvironment.refuseOperatorSteps(of: embeddedPlaybook)
+        let nodes = cluster.nodes.filter(request.includes)
+        var resolver = access
+        var targets = nodes.map { resolver.target(of: $0) }
+        targets += request.machines.map { resolver.target(of: $0) }
+        var runner = ParallelNodeRunner(
+            targets,
+            playbook.mainLocation == .node ? try await resolver.options() : .withoutLogin,
+            time: context.time,
+            on: MultiThreadedEventLoopGroup.singleton
+        )
+        runner.options.configure(for: playbook, embedded: embeddedPlaybook, access)
+        runner.options.usesSudo = become == .sudo
+        runner.options.sudoPassword = sudoPassword
+        runner.options.secrets = work.secrets
+        let servers = cluster.controlPlane.servers.keys
+        let first = nodes.first { servers.contains($0.name) }?.name
+        let nodeVariables = Dictionary(
+            uniqueKeysWithValues: nodes.map { node in
+                let role = PlaybookNodeRole(
+                    of: node.name,
+                    firstControlPlaneNode: first,
+                    runsAPIServer: servers.contains(node.name)
+                )
+                return (node.name, self.variables(for: node, as: role, target: request.installedVersion))
+            }
+        )
+        let machineVariables = request.machines.map { machine in
+            let environment = ScriptEnvironmentVariables(
+                node: machine.name,
+                role: PlaybookNodeRole(of: machine),
+                fromVersion: cluster.currentVersion?.description ?? "",
+                targetVersion: request.installedVersion?.description ?? "",
+                runID: ""
+            )
+            return (machine.name, playbook.variables(environment, inputs: work.inputs))
+        }
+        let variables = nodeVariables.merging(machineVariables) { $1 }
+        let answers = try await runner.eachWithProgress(in: context) { shell, target in
+            try await shell.runNeededScript(
+                script,
+                on: target,
+                variables: [ScriptEnvironmentVariables.addressName: target.ssh.host].merging(
+                    variables[target.node, default: [:]]
+                ) { $1 },
+                takesLock: false
+            )
+        }
+        try answers.requireUninterrupted("nothing is planned")
+        var result = MaintenanceNeededCheckResults()
+        var failures: [(node: String, reason: String)] = []
+        for (target, outcome) in answers {
+            switch outcome {
+            case .success(let answer) where answer.outcome == .alreadyDone: result.upToDate.append(target.node)
+            case .success(let answer) where answer.outcome == .failed: failures.append((target.node, answer.cause))
+            case .success: break
+            case .failure(let error): failures.append((target.node, "\(error)"))
+            }
+        }
+        result.failedChecks = failures.map { node, reason in
+            var finding = Finding(.neededFailed(reason), on: node)
+            if failures.count < answers.count {
+                context.note("\(node) stays in the plan: needed: \(reason)")
+                (finding.severity, finding.subject) = (.warning, nil)
+            }
+            return finding
+        }
+        return result
+    }
+}

@@ -1,0 +1,60 @@
+import Config
+import Foundation
+import Support
+
+/// Parses the playbook inputs from `--input NAME=VALUE` and `--input-file FILE`.
+enum PlaybookInputParser {
+    static func read(_ inputs: [String]) throws -> [String: String] {
+        try inputs.reduce(into: [:]) { values, input in
+            guard let (name, value) = pair(input) else {
+                throw UserError("--input \(input): write it as NAME=VALUE", isUsageError: true)
+            }
+            values[name] = value
+        }
+    }
+
+    /// Reads a file with lines of `NAME=VALUE`; see ``DotEnvLine``.
+    static func read(file: String, warn: (String) -> Void) throws -> [String: String] {
+        let text = try OwnerOnlyFileReader.text(of: file, what: "lines of NAME=VALUE")
+        let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        return try lines.enumerated().reduce(into: [:]) { values, line in
+            do {
+                if let assignment = try DotEnvLine.parse(line.element) {
+                    if let warning = assignment.warning { warn("warning: \(file):\(line.offset + 1): \(warning)") }
+                    values[assignment.name] = assignment.value
+                }
+            } catch {
+                // Do not show the line itself, because it might contain a secret.
+                throw UserError("\(file):\(line.offset + 1): \(error)")
+            }
+        }
+    }
+
+    private static func pair(_ text: String) -> (name: String, value: String)? {
+        guard let sign = text.firstIndex(of: "="), sign != text.startIndex else { return nil }
+        return (String(text[..<sign]), String(text[text.index(after: sign)...]))
+    }
+}
+
+extension Playbook {
+    /// Some inputs name files to upload. Resolves their relative paths against the working folder first, then against
+    /// the playbook's folder.
+    package func resolvingPaths(in providedInputs: [String: String], relativeTo folder: String?) -> [String: String] {
+        resolvingUploadPaths(providedInputs) { path in
+            let typed = "\(FileManager.default.currentDirectoryPath)/\(path)"
+            guard let folder, !FileManager.default.fileExists(atPath: typed) else { return typed }
+            let other = "\(folder)/\(path)"
+            return FileManager.default.fileExists(atPath: other) ? other : typed
+        }
+    }
+
+    /// Refuses secrets on the command line, where every user of this computer can read them.
+    func refuseSecrets(in providedInputs: [String: String]) throws {
+        guard let secret = secretInputs.first(where: { providedInputs[$0] != nil }) else { return }
+        throw UserError(
+            "--input \(secret): is a secret, and everybody on this machine can read a command line: "
+                + "give it to `evenkeel run` with --input-file, or when it asks",
+            isUsageError: true
+        )
+    }
+}

@@ -1,0 +1,71 @@
+import Availability
+package import ClusterModel
+import Foundation
+package import Planning
+package import Reporting
+package import Rollout
+import Storage
+import Support
+
+/// Builds the report of a run from its journal.
+package enum RunReportLoader {
+    /// - Parameter runID: nil for the last run.
+    package static func report(
+        on runID: String?,
+        at location: JournalLocation,
+        in context: OperationContext
+    ) async throws -> RunReportBuilder {
+        let file = try location.file()
+        let observationsPath = HealthObservationDatabase.path(beside: file)
+        if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: observationsPath) {
+            throw CommandError(
+                "\(observationsPath) holds what `evenkeel watch` saw, and no run: name a time, as in `evenkeel report --last 30d`"
+            )
+        }
+        let journal = try SQLiteJournal.openForReading(path: file)
+        let runs = try await journal.runs()
+        let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
+        return try await report(
+            on: record,
+            plan(of: record),
+            from: journal,
+            observationsBeside: file,
+            at: context.time.now,
+            isAtWork: record.id == runs.first?.id && RunLock.holderProcessID(journal: file) != nil
+        )
+    }
+
+    /// Builds the report of a run from its events.
+    ///
+    /// - Parameter file: the journal's path, used to find the data of probes and `evenkeel watch`. Nil omits that data.
+    package static func report(
+        on record: RunMetadata,
+        _ plan: Plan,
+        from journal: some RunJournal,
+        observationsBeside file: String? = nil,
+        at now: Instant,
+        isAtWork: Bool = true
+    ) async throws -> RunReportBuilder {
+        let events = try await journal.events(of: record.id)
+        let samples = try await journal.samples(of: record.id)
+        var (watch, probes): (RecordedClusterHealth, [ProbeMeasurements]) = (RecordedClusterHealth(), [])
+        var entry = AvailabilityHistory.RunLoadedFromJournal(run: record, plan: plan, events: events, samples: samples)
+        entry.isActive = isAtWork
+        entry.evictionRequests = try await journal.evictionRequests(of: record.id)
+        if let file,
+            let observations = try HealthObservationDatabase.openForReading(
+                path: HealthObservationDatabase.path(beside: file)
+            )
+        {
+            let interval = entry.interval(now: now)
+            watch = try await observations.record(in: interval)
+            probes = try await observations.probes(in: interval)
+        }
+        return RunReportBuilder(entry, watch: watch, probes: probes, now: now)
+    }
+
+    /// Decodes the plan of the run.
+    package static func plan(of record: RunMetadata) throws -> Plan {
+        try JSONDecoder().decode(PlanFile.self, from: Data(record.plan.utf8)).plan()
+    }
+}

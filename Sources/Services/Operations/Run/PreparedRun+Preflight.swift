@@ -1,0 +1,59 @@
+import ClusterModel
+import Execution
+import NodeAccess
+import Planning
+import Support
+
+extension PreparedRun {
+    /// Runs the playbook's preflight checks on the remaining nodes, and reports the findings.
+    ///
+    /// - Parameter unreached: the nodes where SSH or sudo failed.
+    /// - Returns: the nodes to skip, each with the reason, and how long the last boot of each machine took.
+    /// - Throws: ``CommandError`` if a new run would skip all nodes, or would leave an upgrade incomplete.
+    func preflight(
+        through shell: SSHNodeShell,
+        in cluster: Cluster,
+        without unreached: Set<String>,
+        isQuiet: Bool
+    ) async throws -> (skips: [String: String], lastBoots: [String: Duration]) {
+        let plan = choice.plan
+        let nodes = Set(machines.jobs.byNode.keys).subtracting(startedNodes).subtracting(preparedNodes).subtracting(
+            unreached
+        )
+        let hasChecks = machines.jobs.jobsWithWork.contains { nodes.contains($0.target.node) && !$0.preflight.isEmpty }
+        if hasChecks, !isQuiet {
+            context.note("checking \(nodes.count.counted("machine")), before any is cordoned")
+        }
+        let results = try await machines.preflight(
+            of: nodes,
+            in: plan,
+            through: shell,
+            asksNeeded: hasChecks,
+            keepsUploads: true
+        )
+        let now = context.time.now
+        let findings = MachinePreflightFindings(results, of: playbook, in: cluster).findings.filter {
+            !plan.policy.waives(machineFinding: $0, at: now)
+        }
+        if !findings.isEmpty { context.notify(.machineFindings(findings)) }
+        let obstacles = Dictionary(grouping: findings.filter { $0.severity == .obstacle }) { $0.node ?? "" }
+        let lastBoots = results.compactMapValues(\.observation.boot).mapValues { boot in
+            Duration.seconds((boot.firmware ?? 0) + boot.kernel + boot.services)
+        }
+        if obstacles.isEmpty { return ([:], lastBoots) }
+        let isAnyLeft = results.contains { !$0.value.needsNoMaintenance && obstacles[$0.key] == nil }
+        if choice.isNew, plan.request.installedVersion != nil || !isAnyLeft { throw Self.preflightFailure(obstacles) }
+        return (obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }, lastBoots)
+    }
+
+    /// Returns the error for failed preflight checks. It names the first cause, because a webhook or log might get only
+    /// this line.
+    private static func preflightFailure(_ obstacles: [String: [Finding]]) -> CommandError {
+        let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""
+        return CommandError(
+            "the run has not begun, as \(obstacles.count.counted("machine")) did not pass the checks (\(first)): "
+                + "no node was cordoned; correct this and start again",
+            code: .nothingPlanned
+        )
+    }
+}

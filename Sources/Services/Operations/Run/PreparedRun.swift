@@ -1,0 +1,208 @@
+import BackendAPI
+package import ClusterModel
+package import Config
+package import Execution
+package import NodeAccess
+import Planning
+import Reporting
+package import Rollout
+import Storage
+import Support
+
+/// A run that is ready to execute. All its inputs are loaded, but nothing in the cluster is changed yet.
+package struct PreparedRun {
+    package let choice: NewOrResumedRun
+    package let playbook: Playbook
+    package let machines: SSHAccessForPlan
+    package private(set) var spec: RunStateMachineConfiguration
+    /// The node that the plan replaces, if its machine is powered off. Otherwise nil.
+    package let poweredOffNode: PoweredOffNode?
+    private let inputs: [String: String]
+    private let conditions: RunStartSettings
+    private let gates: [HealthGateSettings]
+    /// The nodes whose maintenance has started or is complete.
+    package let startedNodes: Set<String>
+    /// The nodes that have finished the playbook's `prepare` steps, or that need no maintenance. These steps run before
+    /// the cordon.
+    let preparedNodes: Set<String>
+    /// The files that the run has uploaded to nodes so far.
+    package let uploads: UploadedFileTracker
+
+    package var run: RunMetadata { choice.record }
+    package var context: OperationContext { machines.context }
+
+    init(_ choice: NewOrResumedRun, at environment: RunBackendAndJournal, _ request: RunRequest) async throws {
+        let plan = choice.plan
+        // A rollback ignores the user's health checks (gates), because the faulty new version might make them fail.
+        let hasGates = plan.request.trialPhase?.kind != .back
+        gates = hasGates ? request.settings.gates : []
+        let work = try PlaybookWithInputs(
+            plan,
+            request.inputs,
+            abortsRun: request.action.abortsRuns,
+            in: request.context
+        )
+        let events = try await environment.journal.events(of: choice.record.id)
+        var rules = try await Self.executionSettings(of: request, for: choice, at: environment)
+        if !hasGates { rules.gates = HealthGatesByTrigger() }
+        conditions = rules.startSettings
+        let offNode = try await PoweredOffNode(
+            of: plan,
+            after: events,
+            request.powerOffProof,
+            request.access,
+            at: environment
+        )
+        var machines = try await SSHAccessForPlan(
+            plan,
+            work,
+            in: environment.cluster,
+            request.access,
+            become: request.settings.ssh.become,
+            sudoPassword: request.sudoPassword,
+            request.context,
+            run: choice.record.id,
+            offNode: offNode?.name,
+            skipsMissing: !choice.isNew
+        )
+        machines.options.operatorComputer.cluster = environment.clusterIdentity
+        let earlier = events.compactMap(\.event.session).last { $0.user == CurrentUser.name }?.lockFolders ?? []
+        machines.options.operatorComputer.lockFolders = StateFolder.scriptLockFolders(
+            beside: environment.journal.file,
+            earlier: earlier
+        )
+        let logs = StepLogFolder(of: choice.record.id, beside: environment.journal.file)
+        logs.removeOldRuns()
+        machines.options.logFolder = logs.path
+        self.machines = machines
+        let measured = await DurationHistoryLoader(playbook: plan.playbook).load(in: request.context) {
+            environment.journal
+        }
+        var outline = RunStateMachineConfiguration(
+            plan,
+            machines.jobs,
+            rules,
+            request.settings.timeouts,
+            expecting: measured.estimates()
+        )
+        outline.podCheck = PodStartCheckOptions(notReadyDelay: environment.backend.notReadyDelay)
+        // The pods of a dead machine are down already, so their replacement must not wait for a check.
+        outline.podCheck?.recordsBaseline = offNode == nil
+        outline.podCheck?.firstNodeWatch = request.settings.policy.watchFirstNode
+        outline.podCheck?.defaultFirstNodeWatch = work.playbook.defaultFirstNodeWatch
+        // What a machine loses shows only after the plan is made, so the settings can waive it later.
+        let policy = tryOrLog { try MaintenancePolicy(request.settings.policy, file: request.settingsPath ?? "") }
+        outline.waivers += policy?.waivers.filter { $0.rule == .machineCheck } ?? []
+        self.spec = outline
+        (self.choice, self.poweredOffNode, inputs) = (choice, offNode, work.publicInputs)
+        let steps = machines.jobs.byNode.mapValues { job in
+            Set(job.steps.indices.filter { !job.steps[$0].uploads.isEmpty })
+        }
+        uploads = UploadedFileTracker(events.map(\.event), steps: steps)
+        startedNodes = Set(events.compactMap { $0.event.maintainedNode })
+        preparedNodes = Set(events.compactMap { $0.event.preparedNode })
+        playbook = work.playbook
+    }
+
+    /// Returns the run's settings, such as its maintenance windows. A resumed run keeps those from its journal.
+    ///
+    /// Older Evenkeel releases saved the windows in a separate file, so that file is the fallback.
+    private static func executionSettings(
+        of request: RunRequest,
+        for choice: NewOrResumedRun,
+        at environment: RunBackendAndJournal
+    ) async throws -> RunExecutionSettings {
+        if choice.isNew { return request.rules }
+        let recorded = try await environment.journal.fullHistory(of: choice.record.id).compactMap(\.event.session).last?
+            .conditions
+        let options = request.action.takesOver ? nil : SavedRunOptions.read(beside: environment.journal.file)?.windows
+        guard let earlier = recorded ?? options.map({ RunStartSettings(windows: $0, followsSettings: $0.isEmpty) })
+        else {
+            return request.rules
+        }
+        return try request.rules.continuing(earlier, takesOver: request.action.takesOver, at: request.context.time.now)
+    }
+
+    /// Checks all nodes over SSH and uploads the playbook's files, to find problems before the first cordon.
+    ///
+    /// - Returns: the digests of the files, the nodes to skip with their reasons, and how long the last boots took.
+    package func prepareMachines(
+        through shell: SSHNodeShell,
+        in cluster: Cluster,
+        isQuiet: Bool
+    ) async throws -> (files: [String: String], unreached: [String: String], lastBoots: [String: Duration]) {
+        if machines.jobs.jobsWithWork.contains(where: \.usesSSH), !isQuiet {
+            context.note(
+                "logging in to \(machines.jobs.byNode.values.count(where: \.usesSSH).counted("node"))"
+            )
+        }
+        if machines.jobs.jobsWithWork.isEmpty, machines.jobs.once.isEmpty { return ([:], [:], [:]) }
+        var unreached = try await machines.checkAllLogins(through: shell)
+        try requireLoginsForTasks(failures: unreached)
+        let found = try await preflight(through: shell, in: cluster, without: Set(unreached.keys), isQuiet: isQuiet)
+        unreached.merge(found.skips) { $1 }
+        let done = startedNodes.union(unreached.keys)
+        let files = try await machines.uploadAllFiles(through: shell, skipping: done, isQuiet: isQuiet)
+        return (files, unreached, found.lastBoots)
+    }
+
+    /// Returns a run that knows which machines boot slowly, so that it can start them early.
+    package func with(lastBoots: [String: Duration]) -> PreparedRun {
+        var run = self
+        run.spec.expected.lastBootByNode = lastBoots
+        return run
+    }
+
+    /// Refuses a new run if SSH fails on a required host. A host is required if it runs a run-once step. A machine
+    /// without a Node object is required if the run upgrades it.
+    private func requireLoginsForTasks(failures: [String: String]) throws {
+        let upgradedMachines = choice.plan.tasks.filter { $0.version != nil }.compactMap(\.machine?.name)
+        let required = machines.jobs.once.map(\.target.node) + upgradedMachines
+        guard choice.isNew, let failure = failures.filter({ required.contains($0.key) }).min(by: <) else { return }
+        throw CommandError(
+            "the run has not begun, as it cannot do without \(failure.key): \(failure.value)",
+            code: .nothingPlanned
+        )
+    }
+
+    /// The nodes that the rest of the run depends on. No kubelet may be newer than an API server, so an upgrade needs
+    /// the whole control plane.
+    private func requiredNodes(in cluster: Cluster) -> [String]? {
+        let leader = spec.leader.map { [$0] }
+        guard spec.targetVersion != nil else { return leader }
+        return Set(choice.plan.nodes.filter(cluster.controlPlane.contains) + (leader ?? [])).sorted()
+    }
+
+    package func setup(
+        _ request: RunRequest,
+        with files: [String: String],
+        without unreached: [String: String],
+        at environment: RunBackendAndJournal
+    ) -> RunExecutorConfiguration {
+        var session = RunStartOrResumeRecord(
+            on: run,
+            steps: spec.steps,
+            inputs: inputs,
+            files: uploads.digestsToStore(of: files),
+            release: ProgramVersion.version
+        )
+        session.conditions = conditions
+        session.requiredNodes = requiredNodes(in: environment.cluster)
+        if !playbook.operatorSteps.isEmpty { session.lockFolders = machines.options.operatorComputer.lockFolders }
+        var setup = RunExecutorConfiguration(
+            run: run,
+            spec: spec,
+            jobs: machines.jobs.byNode,
+            session: session,
+            abortsRun: request.action.abortsRuns,
+            holder: "\(run.id) \(environment.holder)",
+            takesOver: request.action.takesOver,
+            storedPlan: choice.plan.storedText,
+            gates: gates,
+            unreachableNodes: unreached,
+            poweredOffNode: poweredOffNode.flatMap { node in node.proof.map { (node.name, $0) } }
+        )
+        setup.onceJobs = machines.jobs.once
+        return setup
+    }
+}

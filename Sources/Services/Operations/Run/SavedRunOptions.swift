@@ -1,0 +1,45 @@
+import Foundation
+import Storage
+import Support
+
+/// The command-line options from the last start of a run. They are saved next to the run's journal, because `resume`
+/// and `abort` need the same options.
+package struct SavedRunOptions: Codable, Hashable, Sendable {
+    /// The working folder, against which relative paths are resolved.
+    package var folder: String
+    /// The command-line options to repeat for both `evenkeel resume` and `evenkeel abort`.
+    package var options: [String]
+    /// Options for executing the run, such as `--window`. `evenkeel resume` repeats them, but `evenkeel abort` does
+    /// not.
+    package var rules: [String]
+    /// The options that select the cluster, the settings and the state folder. Nil if an older Evenkeel release has
+    /// saved the options.
+    package var clusterOptions: [String]?
+
+    private static let name = "origin.json"
+
+    /// Collects the options of a run that is starting now. Also stores the current working folder.
+    package init(options: [String], rules: [String], clusterOptions: [String]) {
+        folder = FileManager.default.currentDirectoryPath
+        (self.options, self.rules, self.clusterOptions) = (options, rules, clusterOptions)
+    }
+
+    /// Reads the options that are saved next to the journal. Nil if an older Evenkeel release started the run.
+    package static func read(beside journal: String) -> SavedRunOptions? {
+        let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
+        return data.flatMap { data in tryOrLog { try JSONDecoder().decode(SavedRunOptions.self, from: data) } }
+    }
+
+    /// The maintenance windows that the user has passed with `--window`.
+    package var windows: [String] { zip(rules, rules.dropFirst()).filter { $0.0 == "--window" }.map(\.1) }
+
+    /// Saves the options. Errors are ignored, because the run does not depend on this file.
+    package func save(beside journal: String) {
+        tryOrLog { try StateFolder.write(Data(PrintableJSON.text(of: self).utf8), as: Self.name, beside: journal) }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case folder, options, rules
+        case clusterOptions = "site"
+    }
+}

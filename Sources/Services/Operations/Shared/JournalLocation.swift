@@ -1,0 +1,56 @@
+import Foundation
+package import Rollout
+package import Storage
+import Support
+
+/// Where the recorded runs and the settings file are on this computer.
+package struct JournalLocation: Hashable, Sendable {
+    /// The folder from `--state-dir`, if given.
+    package var stateFolder: String?
+    /// The name of the cluster whose runs are read. Needed if the state folder has runs of several clusters.
+    package var clusterName: String?
+    /// If nil, `evenkeel.yaml` in the working folder is used, if it exists.
+    package var settingsPath: String?
+
+    package init(stateFolder: String? = nil, clusterName: String? = nil, settingsPath: String? = nil) {
+        (self.stateFolder, self.clusterName, self.settingsPath) = (stateFolder, clusterName, settingsPath)
+    }
+
+    /// The command-line options that select the same location in another command.
+    package var arguments: [String] {
+        [("--state-dir", stateFolder), ("--cluster-name", clusterName)].flatMap { option, value in
+            value.map { [option, $0] } ?? []
+        }
+    }
+
+    /// Returns the path of the journal.
+    ///
+    /// - Throws: ``UserError`` if nothing was ever recorded in the state folder.
+    package func file() throws -> String {
+        try StateFolder.existingJournalPath(state: stateFolder, cluster: clusterName)
+    }
+
+    /// Opens the journal of runs read-only.
+    package func journal() throws -> SQLiteJournal { try SQLiteJournal.openForReading(path: try file()) }
+
+    /// Opens the journal of runs and the journal of manual drains, if they exist.
+    package func journals() throws -> [SQLiteJournal] {
+        let runs = try file()
+        let files = [runs, StateFolder.manualDrainJournalPath(beside: runs)].filter {
+            FileManager.default.fileExists(atPath: $0)
+        }
+        return try (files.isEmpty ? [runs] : files).map { try SQLiteJournal.openForReading(path: $0) }
+    }
+
+    /// Returns the run with this ID, or the last run if `id` is nil.
+    ///
+    /// - Parameter file: the journal that the runs were read from, for the error message.
+    package static func pick(_ id: String?, of runs: [RunMetadata], in file: String) throws -> RunMetadata {
+        if let run = runs.first(where: { id == nil || $0.id == id }) { return run }
+        throw noSuchRun(among: runs.map(\.id), in: file)
+    }
+
+    static func noSuchRun(among ids: [String], in file: String) -> UserError {
+        UserError("\(file): no such run is recorded: there are \(ids.isEmpty ? "none" : ids.joined(separator: ", "))")
+    }
+}

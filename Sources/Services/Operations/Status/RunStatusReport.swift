@@ -1,0 +1,299 @@
+import ClusterModel
+import Execution
+import Planning
+package import Reporting
+package import Rollout
+
+/// The status of a run, as `evenkeel status` prints it in JSON. The text output uses the same values.
+package struct RunStatusReport: Encodable {
+    package struct NodeEntry: Encodable {
+        package var node: String
+        package var wave: Int
+        package var phase: NodePhase
+        package var stepsDone: Int
+        package var steps: Int
+        package var cordoned: Bool
+        package var since: String?
+        package var explanation: String
+        /// The reason why the node is still cordoned although the run has finished with it. Otherwise nil.
+        package var leftCordoned: String?
+        /// What the node is waiting for. Set only while a process is executing the run.
+        package var wait: WaitEntry?
+        /// The playbook step that is running on the node.
+        package var runningStep: RunningStepEntry?
+        /// The reason why the node failed.
+        package var failure: String?
+        /// The last output lines of the node's failed step.
+        package var output: [String]?
+        /// The command for the user, if the node has failed, may hang, or stays cordoned after a skip.
+        package var next: String?
+        package var mayHang = false
+        /// True if the run cannot finish without this node.
+        package var isRequired = false
+        package var wasUncordonedAfterSkip = false
+
+        private enum CodingKeys: String, CodingKey {
+            case node, wave, phase, stepsDone, steps, cordoned, since, explanation, leftCordoned, wait
+            case runningStep = "work"
+            case failure, output, next
+        }
+    }
+
+    package struct WaitEntry: Encodable {
+        package var reason: String
+        package var since: String
+        /// When the run will stop waiting.
+        package var until: String?
+
+        init(_ wait: WaitDescription) {
+            (reason, since, until) = (wait.reason, "\(wait.since)", wait.until.map { "\($0)" })
+        }
+    }
+
+    package struct RunningStepEntry: Encodable {
+        package var step: String
+        package var since: String
+        /// The time at which the current script or reboot times out.
+        package var until: String?
+        /// The median duration of this step on the other nodes.
+        var usualSeconds: Double?
+        /// True if the step takes far longer than on the other nodes.
+        var isSlow: Bool
+        /// The step's latest output lines.
+        package var output: [String]
+        package var isSilent: Bool
+        package var mayHang: Bool
+
+        private enum CodingKeys: String, CodingKey {
+            case step, since, until, usualSeconds, isSlow, output
+        }
+
+        init(_ work: RunningStepStatus, at now: Instant) {
+            (step, since, until) = (work.name, "\(work.since)", work.until.map { "\($0)" })
+            (usualSeconds, isSlow, output) = (work.medianDuration?.seconds, work.isSlow(at: now), work.output)
+            (isSilent, mayHang) = (work.isSilent(at: now), work.mayHang(at: now))
+        }
+    }
+
+    /// A node that a user has drained without a plan, and that Evenkeel has not uncordoned since.
+    package struct ManuallyDrainedNode: Encodable {
+        package var node: String
+        package var who: String
+        package var at: String
+        /// False if the node was only cordoned.
+        package var wasDrained: Bool
+    }
+
+    package struct StartOrResumeRecord: Encodable {
+        package var who: String
+        package var process: Int
+        var release: String
+        package var plan: String
+        package var at: String
+    }
+
+    package var run: String
+    package var cluster: String
+    package var state: RunHistory.RunLifecycleState
+    package var reason: String?
+    /// What the whole run is waiting for. Nil if some nodes are in maintenance, or if no process is executing the run.
+    package var wait: WaitEntry?
+    /// The ID of the local process that is executing the run.
+    package var process: Int?
+    package var startedAt: String
+    package var startedBy: String
+    /// SHA-256 of the plan file.
+    package var plan: String
+    package var wave: Int
+    package var waves: Int
+    /// In an upgrade through several versions, a node is done when it has got the last one.
+    package var nodesDone: Int
+    package var nodesTotal: Int
+    package var versionStep: VersionStepProgress?
+    package var nodes: [NodeEntry]
+    /// The work between waves: one-time playbook steps, and the maintenance of machines without a Node object. Nil if
+    /// there is none.
+    package var tasks: [TaskEntry]?
+    /// The nodes that the user has selected for maintenance, but that the plan or the run skips.
+    package var skippedNodes: [SkippedNodeEntry]
+    package var sessions: [StartOrResumeRecord]
+    package var waivers: [String]
+    /// Manually drained nodes that are still cordoned and might have been forgotten.
+    package var manuallyDrained: [ManuallyDrainedNode]
+    /// The command that the user should run next.
+    package var next: String?
+    /// The reason why no process is executing the run, although the run is not finished.
+    var stoppedBy: UnattendedRunSummary.StopCause?
+    /// The settings with which the run started, such as its maintenance windows. For an unattended run, they also say
+    /// what triggered it.
+    package var terms: RunStartSettings?
+    /// The status of unattended maintenance. Nil if unattended maintenance has never run on the local computer.
+    package var maintenance: UnattendedMaintenanceStatus?
+    /// True if the last process has aborted the run, or has begun to.
+    package let isAborting: Bool
+    /// True if the end of the run cannot be estimated now.
+    package let isDelayed: Bool
+
+    /// The failure message of each failed node.
+    package var failures: [String: String] {
+        Dictionary(nodes.compactMap { node in node.failure.map { (node.node, $0) } }) { first, _ in first }
+    }
+
+    package init(
+        _ history: RunHistory,
+        _ commands: SuggestedCommands = SuggestedCommands(),
+        _ drained: [ManualDrainHistory.CordonedNode] = []
+    ) {
+        manuallyDrained = drained.map {
+            ManuallyDrainedNode(node: $0.node, who: $0.user, at: "\($0.at)", wasDrained: $0.wasDrained)
+        }
+        let stateMachine = history.stateMachine
+        run = history.record.id
+        cluster = history.record.cluster
+        state = history.state
+        reason = history.reason
+        wait = history.status?.wait.map(WaitEntry.init)
+        process = history.processID
+        startedAt = "\(history.record.startedAt)"
+        startedBy = history.record.startedBy
+        plan = history.planDigest
+        (wave, waves) = stateMachine.recorded.waveNumbers
+        nodes = Self.entries(history, commands)
+        versionStep = stateMachine.recorded.versionStep
+        isAborting = stateMachine.isAborting
+        isDelayed = history.status.map { $0.isDelayed(at: $0.at) } ?? false
+        let taskEntries = Self.taskEntries(history)
+        tasks = taskEntries.isEmpty ? nil : taskEntries
+        skippedNodes = SkippedNodeEntry.all(of: history.plan, history.events)
+        let missing = Set(skippedNodes.map(\.node))
+        nodesDone = nodes.count {
+            [.returned, .recovered, .skipped].contains($0.phase) && !missing.contains($0.node)
+        }
+        nodesTotal = missing.union(nodes.map(\.node)).count
+        sessions = history.sessions.map { session, at in
+            StartOrResumeRecord(
+                who: session.user,
+                process: session.process,
+                release: session.release,
+                plan: session.plan,
+                at: "\(at)"
+            )
+        }
+        waivers = history.waivers
+        next = history.nextCommand(commands)
+        let summary = history.summary
+        if case .stopped(let stop) = summary.state { stoppedBy = stop }
+        terms = summary.startSettings.flatMap { $0.windows.isEmpty && $0.maintenance == nil ? nil : $0 }
+    }
+
+    /// Returns an entry for each node, in the order of the waves.
+    private static func entries(_ history: RunHistory, _ commands: SuggestedCommands) -> [NodeEntry] {
+        let stateMachine = history.stateMachine
+        let explanation = history.nodeStatusText
+        let left = leftCordoned(history.events)
+        let output = failedStepOutput(history.events)
+        let live = Dictionary(
+            (history.status?.nodes ?? []).map { ($0.node, $0) },
+            uniquingKeysWith: { _, last in last }
+        )
+        let now = history.status?.at ?? Instant(milliseconds: 0)
+        return shownWaves(of: stateMachine).compactMap { node, wave, awaitsNextVersion -> NodeEntry? in
+            guard let progress = awaitsNextVersion ? NodeProgress.notStarted : stateMachine.nodes[node] else {
+                return nil
+            }
+            // Use the node's live status only if its phase matches the journal. Otherwise the live status might be
+            // outdated.
+            let present = live[node].flatMap { $0.phase == progress.phase ? $0 : nil }
+            var entry = NodeEntry(
+                node: node,
+                wave: wave,
+                phase: progress.phase,
+                stepsDone: progress.stepsDone,
+                steps: stateMachine.spec.steps[node, default: []].count,
+                cordoned: progress.isCordoned,
+                since: progress.phaseStartedAt.milliseconds == 0 ? nil : "\(progress.phaseStartedAt)",
+                explanation: present?.runningStep?.text(at: now) ?? present?.wait?.reason ?? explanation.text(of: node),
+                leftCordoned: [.returned, .recovered].contains(progress.phase) ? left[node] : nil,
+                wait: present?.wait.map(WaitEntry.init),
+                runningStep: present?.runningStep.map { RunningStepEntry($0, at: now) },
+                failure: progress.phase == .failed ? progress.failure?.reason : nil,
+                output: progress.phase == .failed ? output[node] : nil
+            )
+            entry.mayHang = present?.mayHang(at: now) == true
+            entry.wasUncordonedAfterSkip = progress.phase == .skipped && !progress.isUntouched && !progress.isCordoned
+            entry.isRequired = stateMachine.recorded.isRequired(node)
+            if progress.phase == .failed {
+                entry.next = entry.output == nil ? commands.history(of: node) : commands.logs(of: node)
+            } else if progress.isSkippedAndCordoned {
+                entry.next = commands.uncordon(node, of: history.record.id)
+            } else if entry.mayHang {
+                entry.next = entry.isRequired ? commands.logs(of: node) : commands.skip(node)
+            }
+            return entry
+        }
+    }
+
+    /// Returns the wave to show for each node: the wave that it waits for, or else the last wave that it was in.
+    private static func shownWaves(
+        of stateMachine: RunStateMachine
+    ) -> [(node: String, wave: Int, awaitsNextVersion: Bool)] {
+        let later = stateMachine.recorded.laterWaves
+        let reached = stateMachine.spec.waves.prefix(stateMachine.waveIndex + 1).flatMap { wave in
+            wave.nodes.map { ($0, wave.number) }
+        }
+        let lastReached = Dictionary(reached) { _, last in last }
+        let current = Set(stateMachine.currentWave?.nodes ?? [])
+        var seen: Set<String> = []
+        let names = (stateMachine.spec.waves.flatMap(\.nodes) + stateMachine.nodes.keys.sorted()).filter {
+            seen.insert($0).inserted
+        }
+        let entries = names.map { node -> (node: String, wave: Int, awaitsNextVersion: Bool) in
+            let progress = stateMachine.nodes[node]
+            if let wave = later[node] {
+                if progress?.phase == .recovered, wave.version != nil { return (node, wave.number, true) }
+                if progress?.phase == .pending, !current.contains(node) { return (node, wave.number, false) }
+            }
+            let number = progress?.plannedWave ?? lastReached[node] ?? later[node]?.number
+            return (node, number ?? stateMachine.recorded.waveNumbers.last, false)
+        }
+        return entries.enumerated().sorted { ($0.element.wave, $0.offset) < ($1.element.wave, $1.offset) }.map(
+            \.element
+        )
+    }
+
+    /// Returns the last three lines of a step's output. The very last line alone is often not helpful.
+    static func lastLines(of output: String) -> [String]? {
+        let lines = output.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
+        return lines.isEmpty ? nil : lines.suffix(3).map(String.init)
+    }
+
+    /// Returns the last output lines of each node's failed step.
+    private static func failedStepOutput(_ events: [TimestampedRunEvent]) -> [String: [String]] {
+        events.reduce(into: [:]) { outputByNode, entry in
+            guard case .stepFinished(let node, _, let report) = entry.event else { return }
+            outputByNode[node] = report.outcome == .failed ? lastLines(of: report.output) : nil
+        }
+    }
+
+    /// Returns why each node stays cordoned. Includes nodes that were cordoned before the run, because a run does not
+    /// uncordon those.
+    private static func leftCordoned(_ events: [TimestampedRunEvent]) -> [String: String] {
+        events.reduce(into: [:]) { left, entry in
+            switch entry.event {
+            case .leftCordoned(let node, let reason): left[node] = reason
+            case .cordoned(let node), .uncordoned(let node): left[node] = nil
+            default: break
+            }
+        }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case run, cluster, state, reason, wait, process, startedAt, startedBy, plan, wave, waves, nodesDone, nodesTotal,
+            versionStep, nodes, tasks
+        case skippedNodes = "leftOut"
+        case sessions = "hands"
+        case waivers
+        case manuallyDrained = "drainedByHand"
+        case next, stoppedBy, terms, maintenance
+    }
+}

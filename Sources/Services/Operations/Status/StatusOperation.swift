@@ -1,0 +1,79 @@
+import ClusterModel
+import Execution
+import Rollout
+import Storage
+import Support
+
+/// Reads the status of a run from the state folder. It contacts neither the run nor the cluster.
+package struct StatusOperation: Sendable {
+    package struct Run {
+        package let history: RunHistory
+        package let commands: SuggestedCommands
+        package let report: RunStatusReport
+    }
+
+    package enum Result {
+        case run(Run)
+        /// The status of unattended maintenance might explain why no run has started.
+        case noRun(UnattendedMaintenanceStatus)
+    }
+
+    private static let pollInterval: Duration = .seconds(1)
+
+    private let location: JournalLocation
+    private let runID: String?
+    private let waitsForEnd: Bool
+
+    /// - Parameters:
+    ///   - run: nil for the last run.
+    ///   - waitsForEnd: true to return only when no process executes the run.
+    package init(_ location: JournalLocation, run: String? = nil, waitsForEnd: Bool = false) {
+        (self.location, runID, self.waitsForEnd) = (location, run, waitsForEnd)
+    }
+
+    package func run(in context: OperationContext, whileWaiting: (Run) -> Void = { _ in }) async throws -> Result {
+        let file = try journalFile()
+        let maintenance = try file.flatMap {
+            try UnattendedMaintenanceStatus(
+                MaintenanceStateFiles(in: StateFolder.folder(of: $0)),
+                now: context.time.now
+            )
+        }
+        if let file, let maintenance, runID == nil, try await RunHistory.last(in: file) == nil {
+            return .noRun(maintenance)
+        }
+        let journal = try location.journal()
+        let runs = try await journal.runs()
+        let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
+        let commands = SuggestedCommands(location: location, journal: journal.file)
+        while true {
+            let history = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
+            guard waitsForEnd, history.processID != nil else {
+                var report = RunStatusReport(
+                    history,
+                    commands,
+                    await ManualDrainHistory.cordonedNodes(beside: journal.file)
+                )
+                report.maintenance = maintenance
+                return .run(Run(history: history, commands: commands, report: report))
+            }
+            whileWaiting(Run(history: history, commands: commands, report: RunStatusReport(history, commands)))
+            try await context.time.sleep(until: context.time.now + Self.pollInterval)
+        }
+    }
+
+    /// Returns the journal of the given state folder or cluster. The file need not exist.
+    ///
+    /// If neither is given, returns this computer's only journal. Nil if it has none or several.
+    private func journalFile() throws -> String? {
+        if location.stateFolder != nil || location.clusterName != nil {
+            return try StateFolder.journalPath(
+                state: location.stateFolder,
+                cluster: ClusterIdentity(location.clusterName ?? "")
+            )
+        }
+        let all = StateFolder.journalPaths(state: nil)
+        return all.count == 1 ? all[0] : nil
+    }
+
+}
