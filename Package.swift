@@ -150,8 +150,8 @@ let package = Package(
         module(
             "Services/RemoteAgent",
             [
-                "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "LibCrypto", "Monitoring", "Planning",
-                "Reporting", "Rollout", "Support", subprocess, systemPackage,
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "LibCrypto", "Monitoring",
+                "Operations", "Planning", "Reporting", "Rollout", "Support", subprocess, systemPackage,
             ]
         ),
         module(
@@ -258,8 +258,8 @@ let package = Package(
         tests(
             "Modules/RemoteAgentTests",
             [
-                "ClusterModel", "Execution", "RemoteAgent", "Reporting", "Support", "TestSupport", subprocess,
-                systemPackage,
+                "BackendAPI", "ClusterModel", "Execution", "Operations", "RemoteAgent", "Reporting", "Support",
+                "TestSupport", subprocess, systemPackage,
             ]
         ),
         tests(

@@ -39,7 +39,10 @@ struct ImportTests {
         ("Services/Monitoring", common + infrastructure + ["Availability", "BackendAPI"] + services.prefix(3)),
         ("Services/Reporting", common + core),
         ("Services/Operations", core + infrastructure + ["BackendAPI"] + services.prefix(5)),
-        ("Services/RemoteAgent", core + infrastructure + ["BackendAPI", "Execution", "Monitoring", "Reporting"]),
+        (
+            "Services/RemoteAgent",
+            core + infrastructure + ["BackendAPI", "Execution", "Monitoring", "Reporting", "Operations"]
+        ),
         ("Services/Simulation", common + core + ["Config", "BackendAPI", "Execution", "Reporting"]),
         ("CLI/EvenkeelCommands", core + infrastructure + backends + services),
         ("CLI/evenkeel", ["EvenkeelCommands"]),

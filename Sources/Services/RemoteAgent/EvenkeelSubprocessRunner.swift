@@ -1,6 +1,5 @@
 import Execution
 import Foundation
-import Rollout
 import Subprocess
 import Support
 import SystemPackage
@@ -16,8 +15,6 @@ package struct EvenkeelSubprocessRunner: Sendable {
 
     /// The command-line options for reaching the cluster.
     let clusterOptions: [String]
-    /// The settings file to pass to `evenkeel report`.
-    let config: String?
     package let stateFolder: String
     let selfUpdate: SelfUpdate
     /// The agent's own command-line arguments.
@@ -28,13 +25,12 @@ package struct EvenkeelSubprocessRunner: Sendable {
 
     package init(
         clusterOptions: [String],
-        config: String?,
         stateFolder: String,
         selfUpdate: SelfUpdate,
         arguments: [String],
         log: @escaping @Sendable (String) -> Void
     ) {
-        (self.clusterOptions, self.config, self.stateFolder) = (clusterOptions, config, stateFolder)
+        (self.clusterOptions, self.stateFolder) = (clusterOptions, stateFolder)
         (self.selfUpdate, self.arguments, self.log) = (selfUpdate, arguments, log)
     }
 
@@ -42,7 +38,6 @@ package struct EvenkeelSubprocessRunner: Sendable {
     var options: [String] { clusterOptions + stateOptions }
     /// The options for `run`, `resume` and `abort`.
     var runOptions: [String] { options + (followsOrders ? ["--from-order"] : []) }
-    var reportOptions: [String] { stateOptions + (config.map { ["--config", $0] } ?? []) }
 
     /// True if this file is the agent's current Evenkeel executable, or the executable for the agent's next start.
     func isInUse(_ file: WorkOrderAttachment) -> Bool {
@@ -109,38 +104,6 @@ package struct EvenkeelSubprocessRunner: Sendable {
 }
 
 extension EvenkeelSubprocessRunner {
-    /// The fields of `evenkeel status --output json` that the agent uses.
-    struct RunStatusOutput: Decodable {
-        struct RunStartOrResumeEntry: Decodable {}
-        struct Node: Decodable { var cordoned: Bool }
-
-        var run: String
-        var state: String
-        var reason: String?
-        var process: Int32?
-        /// The reason why an unfinished run has stopped, such as `crash`. Nil if the run is still active or has ended.
-        var stoppedBy: String?
-        var terms: RunStartSettings?
-        var nodesDone: Int
-        var nodesTotal: Int
-        var nodes: [Node]
-        var sessions: [RunStartOrResumeEntry]
-
-        var marker: RunIDAndStartCount { RunIDAndStartCount(run: run, sessionCount: sessions.count) }
-
-        private enum CodingKeys: String, CodingKey {
-            case run, state, reason, process, stoppedBy, terms, nodesDone, nodesTotal, nodes
-            case sessions = "hands"
-        }
-    }
-
-    /// The status of the last run. Nil if no run was ever recorded in the agent's state folder.
-    func status() async throws -> RunStatusOutput? {
-        if !FileManager.default.fileExists(atPath: "\(stateFolder)/journal.sqlite") { return nil }
-        let text = try await run(["status", "--output", "json"] + stateOptions).output
-        return tryOrLog { try JSONDecoder().decode(RunStatusOutput.self, from: Data(text.utf8)) }
-    }
-
     /// True if the agent runs in a Kubernetes pod.
     package static var isInCluster: Bool { ProcessInfo.processInfo.environment["KUBERNETES_SERVICE_HOST"] != nil }
     var isInCluster: Bool { Self.isInCluster }

@@ -1,6 +1,7 @@
 import BackendAPI
 import Execution
 import Foundation
+import Operations
 import Planning
 import Support
 
@@ -97,11 +98,11 @@ extension RemoteSiteAgent {
         case .abort:
             // A run is still active, for example one that a user at the site has started. Pause the run before aborting
             // it.
-            if try await status()?.state == "running" { _ = try await pause(by: work.order, waits: true) }
+            if try await status()?.state == .running { _ = try await pause(by: work.order, waits: true) }
             result = try await program.run(["abort", "--quiet"] + program.runOptions)
         case .check:
-            let arguments = ["doctor", "--output", "json"] + program.clusterOptions
-            record.findings = DoctorReportSummary(try await program.run(arguments).output).lines
+            let diagnosis = try await maintenance.operations.diagnose(maintenance.settings)
+            record.findings = DoctorReportSummary(diagnosis?.findings).lines
             record.needsSnapshot = true
         case .renew:
             guard let file = work.order.files?.first else { return false }
@@ -137,37 +138,37 @@ extension RemoteSiteAgent {
         // be mistaken for an exit of the agent.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
-        let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == "person"
-        let mayResume = ["service", "crash"].contains(now?.stoppedBy) || wasInterrupted
+        let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == .person
+        let mayResume = [.service, .crash].contains(now?.stoppedBy) || wasInterrupted
         switch (work.order.action, now?.state) {
         case (.run, _) where hasBegun && mayResume, (.resume, _) where hasBegun && mayResume:
             // Do not resume the run if a `pause` or `abort` instruction arrived while the agent was down.
             let stops = await stopOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
             if stops.contains(where: \.order.action.stopsRun) { return }
             _ = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.runOptions)
-        case (.run, "running") where hasBegun, (.resume, "running") where hasBegun:
+        case (.run, .running) where hasBegun, (.resume, .running) where hasBegun:
             // The previous agent process has died, but its child process is still executing the run. Wait until the
             // child process ends.
             _ = try await withStopOrderPolling(&record, ["status", "--wait"] + program.stateOptions)
             // The run's process might have crashed while the agent was waiting for it to end. In that case, resume the
             // run.
-            if let work = record.work, try await status()?.stoppedBy == "crash" {
+            if let work = record.work, try await status()?.stoppedBy == .crash {
                 try await resumeInterrupted(work, &record)
             }
-        case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
+        case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, .aborted), (.abort, .finished): return
         default:
             _ = try await execute(work, &record)
             // A leftover child process might have just started the same run. Then `execute` above has failed, so wait
             // for the child's run instead.
             guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
-            if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
+            if after.state == .running, after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }
     }
 
     /// Removes a run's unpacked files once the run has finished or was aborted. A halted run needs them again when it
     /// is resumed.
     func removeFilesIfRunEnded() async throws {
-        guard let state = try await status()?.state, ["finished", "aborted"].contains(state) else { return }
+        guard let state = try await status()?.state, [.finished, .aborted].contains(state) else { return }
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where name.hasPrefix("files-") {
             try FileManager.default.removeItem(atPath: "\(folder)/\(name)")
         }

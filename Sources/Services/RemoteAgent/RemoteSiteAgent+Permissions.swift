@@ -1,5 +1,6 @@
 import Config
 import Execution
+import Operations
 import Planning
 import Support
 
@@ -38,7 +39,7 @@ extension RemoteSiteAgent {
 
     /// Refuses an order before it begins. The run checks each file again when it reads it.
     func requirePermission(toUpload paths: [String]) throws {
-        let file = program.config ?? "evenkeel.yaml"
+        let file = maintenance.operations.access.settingsFileName
         let rules = OrderUploadRules(try maintenance.settings(), file: file, state: program.stateFolder)
         if let refusal = paths.compactMap(rules.refusal).first {
             throw WorkOrderRejectedError(refusal, isTemporary: true)

@@ -2,12 +2,13 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import Operations
 import Reporting
 import Rollout
 import Support
 
 extension RemoteSiteAgent {
-    func status() async throws -> EvenkeelSubprocessRunner.RunStatusOutput? { try await program.status() }
+    func status() async throws -> RunStatusReport? { try await maintenance.operations.status() }
 
     /// The minimum interval between two reports with the same content, if reports go to a Git repository. Each report
     /// creates a commit there.
@@ -20,7 +21,7 @@ extension RemoteSiteAgent {
         try FileManager.default.createDirectory(atPath: outbox, withIntermediateDirectories: true)
         let status = try await status()
         var report = try await currentReport(status, record)
-        let hasHalted = status?.state == "halted" && record.lastSnapshotRun != status?.marker
+        let hasHalted = status?.state == .halted && record.lastSnapshotRun != status?.marker
         if cluster.hasSnapshots, cluster.connectionError == nil, hasHalted || record.needsSnapshot == true {
             record.lastReportDigests = nil
             try await takeSnapshot(of: status, for: record.reportNumber + 1, to: outbox, &record)
@@ -51,7 +52,7 @@ extension RemoteSiteAgent {
     }
 
     private func currentReport(
-        _ status: EvenkeelSubprocessRunner.RunStatusOutput?,
+        _ status: RunStatusReport?,
         _ record: PersistedAgentState
     ) async throws -> RemoteSiteReport {
         var report = RemoteSiteReport(
@@ -87,18 +88,18 @@ extension RemoteSiteAgent {
     ///
     /// - Parameter pause: a user's request to pause. `status` does not show it if the run had already stopped.
     private static func runReport(
-        _ status: EvenkeelSubprocessRunner.RunStatusOutput,
+        _ status: RunStatusReport,
         pause: UnattendedMaintenanceState.PendingPauseRequest?
     ) -> RemoteSiteReport.Run {
         var run = RemoteSiteReport.Run(
             run: status.run,
-            state: status.state,
+            state: status.state.rawValue,
             reason: status.reason,
             nodesDone: status.nodesDone,
             nodesTotal: status.nodesTotal
         )
         run.nodesCordoned = status.nodes.count(where: \.cordoned)
-        (run.stoppedBy, run.maintenance) = (status.stoppedBy, status.terms?.maintenance)
+        (run.stoppedBy, run.maintenance) = (status.stoppedBy?.rawValue, status.terms?.maintenance)
         if pause?.run == status.run, run.stoppedBy != nil { (run.stoppedBy, run.reason) = ("person", "it was paused") }
         return run
     }
@@ -106,7 +107,7 @@ extension RemoteSiteAgent {
     /// Takes an anonymized cluster snapshot, so that people outside the site can make a new plan. A failure is
     /// reported, and not retried automatically.
     private func takeSnapshot(
-        of status: EvenkeelSubprocessRunner.RunStatusOutput?,
+        of status: RunStatusReport?,
         for report: Int,
         to outbox: String,
         _ record: inout PersistedAgentState
@@ -155,13 +156,7 @@ extension RemoteSiteAgent {
         {
             return cached
         }
-        let watched = ["journal.sqlite", "observations.sqlite"].map { "\(program.stateFolder)/\($0)" }
-        guard watched.contains(where: FileManager.default.fileExists) else { return nil }
-        let arguments = ["report", "--last", "30d", "--output", "json"] + program.reportOptions
-        let text = try await program.run(arguments).output
-        guard let report = tryOrLog({ try JSONDecoder().decode(AvailabilityReport.self, from: Data(text.utf8)) }) else {
-            return nil
-        }
+        guard let report = try await maintenance.operations.recentAvailability() else { return nil }
         var service = RemoteSiteReport.AvailabilitySummary(
             at: time.now,
             availability: report.totals.availability,

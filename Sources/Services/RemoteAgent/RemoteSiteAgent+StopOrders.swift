@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Execution
+import Operations
 import Rollout
 import Support
 
@@ -102,7 +103,7 @@ extension RemoteSiteAgent {
         try revokeStandingOrder(by: order, &record)
         // Pause the run of the revoked maintenance. The scheduler normally does this, but it might not control a
         // resumed run.
-        guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
+        guard record.work != nil, let status = try await status(), status.state == .running, status.terms?.order != nil
         else { return true }
         return try await pause(by: order).failure == nil
     }

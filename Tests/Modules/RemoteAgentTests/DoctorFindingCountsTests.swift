@@ -1,21 +1,21 @@
+import BackendAPI
 import Testing
 
+@testable import Operations
 @testable import RemoteAgent
 
 /// Tests the summary of cluster health in a site's report.
 struct DoctorFindingCountsTests {
     @Test func `findings are counted per check, without object names`() {
-        let text = """
-            {"kind": "Diagnosis", "findings": [
-            {"check": "missing-pods", "severity": "broken", "subject": "shop/db", "message": "0 of 1", "fix": "start db"},
-            {"check": "unhealthy-pod", "severity": "warning", "subject": "shop/api-1", "message": "m", "fix": "f"},
-            {"check": "unhealthy-pod", "severity": "warning", "subject": "shop/api-2", "message": "m", "fix": "f"}]}
-            """
-        #expect(DoctorReportSummary(text).lines == ["1 broken: missing-pods", "2 warnings: unhealthy-pod"])
+        let problems = [
+            ("missing-pods", HealthProblem.Severity.broken, "shop/db"), ("unhealthy-pod", .warning, "shop/api-1"),
+            ("unhealthy-pod", .warning, "shop/api-2"),
+        ].map { ClusterDiagnosis.Problem(check: $0, severity: $1, subject: $2, message: "m", fix: "f") }
+        #expect(DoctorReportSummary(problems).lines == ["1 broken: missing-pods", "2 warnings: unhealthy-pod"])
     }
 
     @Test func `a healthy cluster has no findings, and a failed check has one`() {
-        #expect(DoctorReportSummary(#"{"findings": []}"#).lines.isEmpty)
-        #expect(DoctorReportSummary("").lines.count == 1)
+        #expect(DoctorReportSummary([]).lines.isEmpty)
+        #expect(DoctorReportSummary(nil).lines.count == 1)
     }
 }

@@ -123,7 +123,8 @@ struct AgentCommand: AsyncParsableCommand {
                 clusterOptions,
                 settings,
                 cluster: name,
-                state: try service.stateFolder(on: name)
+                state: try service.stateFolder(on: name),
+                followsOrders: true
             ),
             release: ProgramVersion.version,
             authorities: settings.caFile,

@@ -2,13 +2,22 @@ import ArgumentParser
 import BackendAPI
 import ClusterModel
 import Config
+import Execution
 import Kubernetes
 import NodeAccess
 import Operations
 
 /// Reaches the cluster that the options of the command line name.
 struct CommandLineClusterAccess: ClusterAccess {
+    enum Caller: Equatable {
+        case user
+        case service
+        /// The site's rules for orders limit what its playbooks upload.
+        case agent(stateFolder: String)
+    }
+
     let options: ClusterOptions
+    var caller = Caller.user
     /// Nil for a command without these options.
     var sudo: SudoOptions?
 
@@ -28,7 +37,13 @@ struct CommandLineClusterAccess: ClusterAccess {
         return cluster
     }
 
-    func ssh(_ settings: Settings) throws -> SSHAccessResolver { try SSHAccessResolver(settings, options) }
+    func ssh(_ settings: Settings) throws -> SSHAccessResolver {
+        var resolver = try SSHAccessResolver(settings, options, mayPrompt: caller == .user)
+        if case .agent(let folder) = caller {
+            resolver.uploadRules = OrderUploadRules(settings, file: settingsFileName, state: folder)
+        }
+        return resolver
+    }
 
     func sudoPassword(_ settings: Settings) throws -> String? {
         try (sudo ?? SudoOptions.parse([])).password(orFrom: settings.ssh.sudoPasswordFile)

@@ -22,6 +22,7 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
         var recordsOnDisk: [String: String] = [:]
     }
 
+    let operations: UnattendedOperations
     private let options: ClusterOptions
     private let cluster: ClusterIdentity
     private let folder: String
@@ -30,7 +31,18 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
     /// Creates the context for one cluster.
     ///
     /// - Parameter folder: the folder in which runs are recorded.
-    init(_ options: ClusterOptions, _ settings: Settings, cluster: ClusterIdentity, state folder: String) {
+    init(
+        _ options: ClusterOptions,
+        _ settings: Settings,
+        cluster: ClusterIdentity,
+        state folder: String,
+        followsOrders: Bool = false
+    ) {
+        let access = CommandLineClusterAccess(
+            options: options,
+            caller: followsOrders ? .agent(stateFolder: folder) : .service
+        )
+        operations = UnattendedOperations(on: access, in: .unattended, stateFolder: folder)
         (self.options, self.cluster, self.folder) = (options, cluster, folder)
         state = Mutex(MutexProtectedState(settings: settings))
     }
@@ -43,8 +55,6 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
         state.withLock { $0.settings = settings }
         return settings
     }
-
-    func digest(of playbook: PlaybookStoredInPlan) -> String { playbook.digest }
 
     // MARK: Notices
 

@@ -149,8 +149,8 @@ struct PlanMaintenance: PlanningSubcommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// The nodes that `evenkeel maintain` has already maintained, which the plan leaves out. Unlike `--skip`, this
-    /// accepts nodes that no longer exist.
+    /// Nodes that are not planned again. `evenkeel maintain` of an earlier release passes them, also to a program that
+    /// was updated while it runs.
     @Option(help: .hidden)
     var served: [String] = []
 

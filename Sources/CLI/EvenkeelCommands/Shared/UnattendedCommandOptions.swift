@@ -36,7 +36,6 @@ struct UnattendedCommandOptions: ParsableArguments {
     ) throws -> EvenkeelSubprocessRunner {
         EvenkeelSubprocessRunner(
             clusterOptions: clusterOptions.arguments,
-            config: clusterOptions.config,
             stateFolder: try stateFolder(on: cluster),
             selfUpdate: selfUpdate(at: clusterOptions),
             arguments: arguments,

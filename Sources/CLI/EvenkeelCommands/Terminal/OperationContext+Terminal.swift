@@ -4,6 +4,9 @@ import Support
 import UnixSignals
 
 extension OperationContext {
+    /// The context of a service. It asks no questions, and follows the system time, because it runs for months.
+    static var unattended: OperationContext { OperationContext(time: SystemWallClock(), notify: Console.print) }
+
     /// The context of a command that a user has typed.
     static var terminal: OperationContext {
         var context = OperationContext(time: MonotonicWallClock(), notify: Console.print)

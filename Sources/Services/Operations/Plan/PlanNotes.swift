@@ -36,7 +36,7 @@ package struct PlanNotes: Codable {
     /// The name of a built-in playbook to suggest to the user, if the plan has no playbook.
     package var suggestedPlaybook: String?
     /// The nodes on which the playbook's `needed` script has found nothing to do.
-    var upToDate: [String]?
+    package var upToDate: [String]?
     /// The version of the Evenkeel that made the plan, with its commit. Nil in plans of older releases.
     var plannedBy: String?
     /// How many maintenances with this playbook the time estimate is based on. Nil without a playbook.

@@ -32,7 +32,7 @@ package struct ChosenPlaybook: Sendable {
     }
 
     /// The script that checks whether a node needs maintenance.
-    var neededScript: String? { playbook.needed }
+    package var neededScript: String? { playbook.needed }
 
     /// Loads the secrets for the scripts that run during planning. Asks on the terminal for a required secret that
     /// `file` lacks.

@@ -1,5 +1,5 @@
 import ClusterModel
-import Execution
+package import Execution
 import Planning
 package import Reporting
 package import Rollout
@@ -123,7 +123,7 @@ package struct RunStatusReport: Encodable {
     /// The command that the user should run next.
     package var next: String?
     /// The reason why no process is executing the run, although the run is not finished.
-    var stoppedBy: UnattendedRunSummary.StopCause?
+    package var stoppedBy: UnattendedRunSummary.StopCause?
     /// The settings with which the run started, such as its maintenance windows. For an unattended run, they also say
     /// what triggered it.
     package var terms: RunStartSettings?

@@ -24,8 +24,7 @@ package struct LastRunResumeData: Sendable {
 package protocol ScheduledMaintenanceDataStore: HookNotificationSender {
     /// Reads the settings file again.
     func settings() throws -> Settings
-    /// Returns the digest that identifies the playbook. See ``Planning/PlaybookStoredInPlan/digest``.
-    func digest(of playbook: PlaybookStoredInPlan) -> String
+    var operations: UnattendedOperations { get }
     func lastRun() async throws -> LastRunResumeData?
     /// Reads a file from ``Execution/MaintenanceStateFiles/folder``. If Evenkeel's own pod is new, reads the copy
     /// stored in the cluster instead.

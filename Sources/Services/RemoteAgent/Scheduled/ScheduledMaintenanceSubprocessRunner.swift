@@ -2,12 +2,13 @@ package import ClusterModel
 import Config
 package import Execution
 import Foundation
+import Operations
 import Planning
 import Rollout
 import Support
 
-/// Executes scheduled maintenance by running Evenkeel commands as child processes. So a scheduled run works exactly
-/// like a run that a user starts.
+/// Plans scheduled maintenance, and executes each run as a child process. So a scheduled run works exactly like a run
+/// that a user starts.
 package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDependencies {
     package typealias EntryLoader = @Sendable () async throws -> [ScheduledMaintenance]
 
@@ -127,17 +128,17 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
                         + "or give it up with `evenkeel abort --from-cluster`"
                 )
             }
-            arguments += ["--from-cluster", "--playbook-digest", context.digest(of: playbook)]
+            arguments += ["--from-cluster", "--playbook-digest", playbook.digest]
         }
         try await runCommand(arguments)
     }
 
     package func stop(_ summary: UnattendedRunSummary) async throws -> Bool {
-        guard let status = try await program.status(), status.run == summary.id, status.state == "running",
+        guard let status = try await context.operations.status(), status.run == summary.id, status.state == .running,
             let process = status.process
         else { return false }
         // This signal tells the run that its service stops it, so that it may continue without a person.
-        guard kill(process, SIGUSR1) == 0 else {
+        guard kill(pid_t(process), SIGUSR1) == 0 else {
             throw UserError("cannot signal process \(process): \(String(cString: strerror(errno)))")
         }
         return true
@@ -181,38 +182,39 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         _ scheduled: ScheduledMaintenance,
         excluding finishedNodes: [String]
     ) async throws -> MaintenancePlanSummary {
-        let (entry, attached) = (scheduled.entry, try playbook(of: scheduled))
-        let hasNeededScript = try Playbook.load(file: attached.file, text: attached.text).needed != nil
-        if program.isInCluster, !hasNeededScript {
+        let entry = scheduled.entry
+        let inputs = entry.inputs.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
+        let playbook = try ChosenPlaybook(file: playbook(of: scheduled).file, inputs: inputs)
+        if program.isInCluster, playbook.neededScript == nil {
             throw UserError("\(entry.playbook) has no `needed`: write one, as a pod may forget which nodes are done")
         }
-        var arguments = ["plan", "maintenance", "--playbook", attached.file, "--output", "json"]
-        arguments += entry.inputs.sorted { $0.key < $1.key }.flatMap { ["--input", "\($0.key)=\($0.value)"] }
-        arguments += entry.selector.map { ["--selector", $0] } ?? []
-        arguments += entry.maxOut.map { ["--max-out", "\($0)"] } ?? []
-        arguments += hasNeededScript ? ["--only-needed"] : []
-        arguments += finishedNodes.flatMap { ["--served", $0] }
+        var settings = try context.settings()
+        settings.policy.maxOut = entry.maxOut ?? settings.policy.maxOut
+        func plan(skipping skipped: [String]) async throws -> MaintenancePlanSummary {
+            let goal = PlanGoal.maintenance(
+                NodeSelection(selector: entry.selector, skip: skipped),
+                finishedNodes: finishedNodes
+            )
+            let document = try await context.operations.plan(
+                goal,
+                settings,
+                playbook: playbook,
+                runOptions: program.clusterOptions
+            )
+            try files.write(document.text + "\n", to: planFile(of: scheduled))
+            return Self.summary(of: document)
+        }
         // If Evenkeel runs in a pod, plan that pod's node last, because draining the node evicts this process.
         let ownNode = program.ownNode.flatMap { finishedNodes.contains($0) ? nil : $0 }
-        var planned = try await plan(scheduled, arguments + (ownNode.map { ["--skip", $0] } ?? []))
+        var planned = try await plan(skipping: ownNode.map { [$0] } ?? [])
         planned.hasMoreParts = ownNode != nil
-        if planned.hasMoreParts, planned.nodes.isEmpty { planned = try await plan(scheduled, arguments) }
-        planned.usesNeededScript = hasNeededScript
+        if planned.hasMoreParts, planned.nodes.isEmpty { planned = try await plan(skipping: []) }
+        planned.usesNeededScript = playbook.neededScript != nil
         return planned
     }
 
-    /// Decodes the `upToDate` key of a plan file, which ``Planning/PlanFile`` does not read.
-    private struct UpToDateNodeList: Decodable {
-        var upToDate: [String]?
-    }
-
-    private func plan(_ entry: ScheduledMaintenance, _ arguments: [String]) async throws -> MaintenancePlanSummary {
-        let result = try await program.run(arguments + program.clusterOptions)
-        let data = Data(result.output.utf8)
-        guard let plan = tryOrLog({ try JSONDecoder().decode(PlanFile.self, from: data).plan() }) else {
-            throw UserError(result.failure ?? "the plan cannot be read")
-        }
-        try files.write(result.output, to: planFile(of: entry))
+    private static func summary(of document: PlanFileContent) -> MaintenancePlanSummary {
+        let plan = document.plan
         let unknown = plan.findings.filter { $0.rule == .machineUnknown && $0.severity == .obstacle }
         let texts = plan.obstacles.map { obstacle in
             let node = obstacle.node.flatMap { obstacle.message.contains($0) ? nil : "\($0): " } ?? ""
@@ -223,7 +225,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
             blockingFindings: texts
         )
         planned.blockedNodes = Set(plan.obstacles.compactMap(\.node)).sorted()
-        planned.upToDate = try JSONDecoder().decode(UpToDateNodeList.self, from: data).upToDate ?? []
+        planned.upToDate = document.notes.upToDate ?? []
         planned.isUnknown = planned.nodes.isEmpty && !unknown.isEmpty
         if planned.isUnknown { planned.blockingFindings = Array(texts.prefix(1)) }
         return planned
