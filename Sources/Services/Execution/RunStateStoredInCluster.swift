@@ -273,7 +273,7 @@ actor InClusterRunStateWriter {
             if nextTry == nil {
                 try await replaceStoredState(with: text)
             } else {
-                try await withTimeout { try await self.replaceStoredState(with: text) }
+                try await request { try await self.replaceStoredState(with: text) }
             }
         if !isOurs { throw FatalRunError.takenOver(by: "another machine", at: nil) }
     }
@@ -283,7 +283,7 @@ actor InClusterRunStateWriter {
     private func requireNoOtherWriter() async throws {
         let seen: StoredRunState?
         do {
-            seen = try await withTimeout { [store] in try await store.loadRunState() }
+            seen = try await request { [store] in try await store.loadRunState() }
         } catch let error as ClusterAPIError {
             DebugLog.dropped(error)
             return
@@ -292,20 +292,13 @@ actor InClusterRunStateWriter {
         throw FatalRunError.takenOver(by: "another machine", at: nil)
     }
 
-    private func withTimeout<Value: Sendable>(
+    private func request<Value: Sendable>(
         _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
-        let (time, location) = (time, store.location)
-        return try await withThrowingTaskGroup(of: Value.self) { group in
-            defer { group.cancelAll() }
-            group.addTask { try await work() }
-            group.addTask {
-                try await time.sleep(until: time.now + Self.requestTimeout)
-                throw ClusterAPIError.unreachable("\(location): no answer in time")
-            }
-            guard let first = try await group.next() else { throw CancellationError() }
-            return first
+        guard let value = try await time.withTimeout(Self.requestTimeout, work) else {
+            throw ClusterAPIError.unreachable("\(store.location): no answer in time")
         }
+        return value
     }
 
     /// The maximum number of attempts for one write. An earlier write that the API server applies late can cause a

@@ -42,10 +42,10 @@ extension RemoteSiteAgent {
         let before = record.reportNumber
         do {
             try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)
-            let release = try await withTimeout(limit) { try await program.run(["--version"], of: path) }
+            let release = try await time.withTimeout(limit) { try await program.run(["--version"], of: path) }
             if let failure = release?.failure { throw UserError("the new program does not start: \(failure)") }
             let arguments = program.arguments.filter { $0 != "--once" } + ["--once", "--trial"]
-            let trial = try await withTimeout(limit) { try await program.run(arguments, of: path) }
+            let trial = try await time.withTimeout(limit) { try await program.run(arguments, of: path) }
             // Reload the agent's state, because the new executable has changed the state file.
             record = try PersistedAgentState.read(from: recordFile)
             if let failure = trial?.failure { throw UserError("the new program failed: \(failure)") }
@@ -57,24 +57,5 @@ extension RemoteSiteAgent {
         }
         try program.selfUpdate.select(file.sha256)
         note("evenkeel: the new program is in use")
-    }
-
-    /// Runs asynchronous work with a time limit.
-    ///
-    /// - Returns: the work's result, or nil after a timeout. The work is then cancelled, which kills its child process.
-    private func withTimeout<Value: Sendable>(
-        _ limit: Duration,
-        _ work: @escaping @Sendable () async throws -> Value
-    ) async throws -> Value? {
-        let time = time
-        return try await withThrowingTaskGroup(of: Value?.self) { group in
-            defer { group.cancelAll() }
-            group.addTask { try await work() }
-            group.addTask {
-                try await time.sleep(until: time.now + limit)
-                return nil
-            }
-            return try await group.next() ?? nil
-        }
     }
 }

@@ -25,9 +25,15 @@ extension RunExecutor {
 
     func earlierScript(of job: NodePlaybookSteps, step index: Int, terminate: Bool) async throws -> EarlierScript {
         guard let step = job.steps.dropFirst(index).first ?? job.steps.last else { return .ended }
-        let answer: EarlierScript? = try await withTimeout(Self.endScriptTimeout) { [shell] in
-            try await shell.runningScript(like: step, on: job.target, terminate: terminate).map { .running($0) }
-                ?? .ended
+        return try await scriptState(like: step, on: job.target, terminate: terminate)
+    }
+
+    func scriptState(like step: PlaybookStep, on target: NodeSSHTarget, terminate: Bool) async throws -> EarlierScript {
+        let answer = try await time.withTimeout(Self.endScriptTimeout) { [shell] () -> EarlierScript in
+            await tryOrLog {
+                try await shell.runningScript(like: step, on: target, terminate: terminate).map { .running($0) }
+                    ?? .ended
+            } ?? .unknown
         }
         return answer ?? .unknown
     }

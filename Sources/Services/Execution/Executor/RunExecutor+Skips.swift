@@ -102,28 +102,7 @@ extension RunExecutor {
                 continue
             }
             known = skipRequests[node, default: 0]
-            let script = try await withTimeout(Self.endScriptTimeout) { [shell] in
-                try await shell.runningScript(like: step, on: target, terminate: true)
-            }
-            if script == nil { return }
-        }
-    }
-
-    /// Runs `body` with the timeout `limit`, and returns its result.
-    ///
-    /// - Returns: nil if `body` timed out or failed.
-    func withTimeout<Value: Sendable>(
-        _ limit: Duration,
-        _ body: @escaping @Sendable () async throws -> Value?
-    ) async throws -> Value? {
-        try await withThrowingTaskGroup(of: Value?.self) { group in
-            group.addTask { await tryOrLog { try await body() } }
-            group.addTask { [time] in
-                try await time.sleep(until: time.now + limit)
-                return nil
-            }
-            defer { group.cancelAll() }
-            return try await group.next() ?? nil
+            guard case .running = try await scriptState(like: step, on: target, terminate: true) else { return }
         }
     }
 }

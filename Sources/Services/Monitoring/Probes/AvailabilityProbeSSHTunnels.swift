@@ -95,7 +95,7 @@ package actor AvailabilityProbeSSHTunnels {
         tunnelOptions.connectTo = ("127.0.0.1", forwarding.port)
         let options = tunnelOptions
         do {
-            if try await DefaultWorkloadProber.withTimeout(timeout, { try await httpProbe.succeeds(with: options) })
+            if try await MonotonicWallClock().withTimeout(timeout, { try await httpProbe.succeeds(with: options) })
                 == true
             {
                 return .good

@@ -5,6 +5,7 @@ import Foundation
 import HTTP
 import NIOCore
 import NIOPosix
+import Support
 import Synchronization
 
 /// Probes workloads from the computer that runs Evenkeel, or through a node.
@@ -54,7 +55,7 @@ package struct DefaultWorkloadProber: WorkloadProber {
         do {
             switch probe.target {
             case .http(let url, let statuses, let body):
-                let succeeded = try await Self.withTimeout(probe.timeout) {
+                let succeeded = try await MonotonicWallClock().withTimeout(probe.timeout) {
                     try await HTTPProbe(url: url, statuses: statuses, body: body).succeeds(with: httpOptions)
                 }
                 return succeeded == true ? .good : .failed
@@ -66,7 +67,8 @@ package struct DefaultWorkloadProber: WorkloadProber {
                     ? .good : .failed
             case .api:
                 guard let api else { return .missed }
-                return try await Self.withTimeout(probe.timeout) { try await api() } == true ? .good : .failed
+                return try await MonotonicWallClock().withTimeout(probe.timeout) { try await api() } == true
+                    ? .good : .failed
             case .prometheus: return .missed
             }
         } catch is CancellationError {
@@ -104,22 +106,6 @@ package struct DefaultWorkloadProber: WorkloadProber {
         case .good: return .good(begun.duration(to: .now))
         case .failed: return .failed
         case .missed: return .missed
-        }
-    }
-
-    /// Runs `body` with a timeout. Returns nil if it times out.
-    static func withTimeout<Value: Sendable>(
-        _ limit: Duration,
-        _ body: @escaping @Sendable () async throws -> Value
-    ) async throws -> Value? {
-        try await withThrowingTaskGroup(of: Value?.self) { group in
-            group.addTask { try await body() }
-            group.addTask {
-                try await ContinuousClock().sleep(for: limit)
-                return nil
-            }
-            defer { group.cancelAll() }
-            return try await group.next() ?? nil
         }
     }
 }
