@@ -169,8 +169,7 @@ let package = Package(
                 "Availability", "BackendAPI", "ClusterModel", "Config", "Docker", "ECS", "Execution", "HTTP",
                 "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Operations", "Planning",
                 "RemoteAgent", "Reporting", "Rollout", "SSH", "Simulation", "Storage", "Support", argumentParser,
-                nioCore, nioPosix,
-                systemPackage, unixSignals,
+                nioCore, nioHTTP1, nioPosix, systemPackage, unixSignals,
             ]
         ),
         .executableTarget(

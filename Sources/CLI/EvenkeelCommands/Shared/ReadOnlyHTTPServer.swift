@@ -1,4 +1,5 @@
 import NIOCore
+import NIOHTTP1
 import NIOPosix
 import Support
 
@@ -7,7 +8,6 @@ struct ReadOnlyHTTPServer: Sendable {
     let host: String
     let port: Int
 
-    private static let maxRequestBytes = 8192
     private static let writeTimeout = TimeAmount.seconds(60)
 
     /// Parses `HOST:PORT`, or a port alone for localhost. An IPv6 host is written in brackets, and port 0 chooses a
@@ -32,8 +32,10 @@ struct ReadOnlyHTTPServer: Sendable {
 
         /// On loopback, only names of this computer are answered. Otherwise a web page could read the answers in the
         /// user's browser, through a DNS name that it points to 127.0.0.1.
-        fileprivate func answers(to name: String) -> Bool {
+        fileprivate func answers(to field: String) -> Bool {
             guard let own = channel.localAddress?.ipAddress, own.hasPrefix("127.") || own == "::1" else { return true }
+            let name = (field.hasPrefix("[") ? field.dropFirst().prefix { $0 != "]" } : field.prefix { $0 != ":" })
+                .lowercased()
             let isAddress = name.contains(":") || name.allSatisfy { $0.isNumber || $0 == "." }
             return isAddress || name == "localhost" || name.hasSuffix(".localhost") || name == host.lowercased()
         }
@@ -78,32 +80,43 @@ struct ReadOnlyHTTPServer: Sendable {
     private static func open(
         _ channel: any Channel,
         _ limiter: HTTPConnectionLimiter
-    ) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
+    ) async throws -> NIOAsyncChannel<HTTPServerRequestPart, ByteBuffer> {
         try await channel.eventLoop.submit {
             guard limiter.isWaiting(for: channel) else { throw ChannelError.ioOnClosedChannel }
+            try channel.pipeline.syncOperations.addHandler(ByteToMessageHandler(HTTPRequestDecoder()))
             try channel.syncOptions?.setOption(.autoRead, value: true)
             return try NIOAsyncChannel(wrappingChannelSynchronously: channel)
         }.get()
     }
 
     private static func answer(
-        _ connection: NIOAsyncChannel<ByteBuffer, ByteBuffer>,
+        _ connection: NIOAsyncChannel<HTTPServerRequestPart, ByteBuffer>,
         _ listener: Listener,
         _ limiter: HTTPConnectionLimiter,
         _ answer: @Sendable (IncomingHTTPRequest) async -> OutgoingHTTPResponse
     ) async throws {
         let channel = connection.channel
         try await connection.executeThenClose { inbound, _ in
-            var text = ""
-            for try await part in inbound {
-                text += String(buffer: part)
-                if text.contains("\r\n\r\n") || text.utf8.count > maxRequestBytes { break }
-            }
+            let first = await tryOrLog { try await inbound.first { _ in true } }
             guard limiter.stopWaiting(for: channel) else { return }
-            let reply = await IncomingHTTPRequest.answer(to: text, forHosts: listener.answers(to:), answer)
+            let reply = await reply(to: first, listener, answer)
             try await write(reply.head, to: channel)
             try await reply.body { try await write($0, to: channel) }
         }
+    }
+
+    /// - Parameter part: nil if the client has sent no valid request.
+    private static func reply(
+        to part: HTTPServerRequestPart?,
+        _ listener: Listener,
+        _ answer: (IncomingHTTPRequest) async -> OutgoingHTTPResponse
+    ) async -> OutgoingHTTPResponse {
+        guard case .head(let head) = part else { return .plain("400 Bad Request", "no request\n") }
+        guard head.method == .GET else { return .plain("405 Method Not Allowed", "GET only\n") }
+        guard head.headers["Host"].allSatisfy(listener.answers(to:)) else {
+            return .plain("403 Forbidden", "this server listens on loopback: call it localhost or 127.0.0.1\n")
+        }
+        return await answer(IncomingHTTPRequest(path: String(head.uri.prefix { $0 != "?" })))
     }
 
     /// Waits until the text is sent, because closing the connection drops what is still in its buffer.
@@ -122,32 +135,6 @@ struct ReadOnlyHTTPServer: Sendable {
 struct IncomingHTTPRequest: Sendable {
     /// The URL path. Begins with `/`, and has no query string.
     var path: String
-    /// The name in the `Host` field, in lowercase and without port. Nil if there is no such field.
-    private var host: String?
-
-    /// Returns nil if the text is not a complete HTTP request.
-    private init?(_ text: String) {
-        let words = text.prefix { !$0.isNewline }.split(separator: " ")
-        guard words.count == 3, text.contains("\r\n\r\n") else { return nil }
-        path = String(words[1].prefix { $0 != "?" })
-        let field = text.lowercased().split(whereSeparator: \.isNewline).first { $0.hasPrefix("host:") }
-        guard let value = field?.dropFirst(5).filter({ !$0.isWhitespace }) else { return }
-        host = String(value.hasPrefix("[") ? value.dropFirst().prefix { $0 != "]" } : value.prefix { $0 != ":" })
-    }
-
-    /// Parses the request text, and returns the handler's response or an error response.
-    static func answer(
-        to text: String,
-        forHosts isOwnName: (String) -> Bool = { _ in true },
-        _ answer: (IncomingHTTPRequest) async -> OutgoingHTTPResponse
-    ) async -> OutgoingHTTPResponse {
-        guard let request = IncomingHTTPRequest(text) else { return .plain("400 Bad Request", "no request\n") }
-        guard text.hasPrefix("GET ") else { return .plain("405 Method Not Allowed", "GET only\n") }
-        if let host = request.host, !isOwnName(host) {
-            return .plain("403 Forbidden", "this server listens on loopback: call it localhost or 127.0.0.1\n")
-        }
-        return await answer(request)
-    }
 }
 
 /// An HTTP response of the `ReadOnlyHTTPServer`.

@@ -59,9 +59,9 @@ enum DashboardFixture {
     private static func moment(_ index: Int) -> Int64 { start.milliseconds + Int64(index) * 30_000 }
 }
 
-/// The complete HTTP response that a client receives for `request`.
-func reply(to request: String, by serve: (IncomingHTTPRequest) async -> OutgoingHTTPResponse) async -> String {
-    let answer = await IncomingHTTPRequest.answer(to: request, serve)
+/// The complete HTTP response that a client receives for `path`.
+func reply(to path: String, by serve: (IncomingHTTPRequest) async -> OutgoingHTTPResponse) async -> String {
+    let answer = await serve(IncomingHTTPRequest(path: path))
     let text = Mutex(answer.head)
     try? await answer.body { part in text.withLock { $0 += part } }
     return text.withLock { $0 }

@@ -6,7 +6,7 @@ import Testing
 
 struct DashboardRequestHandlerTests {
     private func get(_ path: String, _ site: DashboardRequestHandler) async -> String {
-        await reply(to: "GET \(path) HTTP/1.1\r\nHost: 127.0.0.1:7420\r\n\r\n") { await site.respond(to: $0) }
+        await reply(to: path) { await site.respond(to: $0) }
     }
 
     /// The server-sent events of the page, each with its name and data.

@@ -17,7 +17,9 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
             group.addTask {
-                try await ReadOnlyHTTPServer.serve(listener, limiter: limiter) { _ in .plain("200 OK", page) }
+                try await ReadOnlyHTTPServer.serve(listener, limiter: limiter) {
+                    .plain("200 OK", $0.path == "/" ? page : "")
+                }
             }
             try await body(port)
         }
@@ -32,8 +34,12 @@ import Testing
 
     /// Returns all that the server sends until it closes the connection.
     private func answer(on connection: Connection, host: String? = nil) async throws -> String {
+        try await answer(to: host.map { "GET / HTTP/1.1\r\nHost: \($0)\r\n\r\n" }, on: connection)
+    }
+
+    private func answer(to request: String?, on connection: Connection) async throws -> String {
         try await connection.executeThenClose { inbound, outbound in
-            if let host { try await outbound.write(ByteBuffer(string: "GET / HTTP/1.1\r\nHost: \(host)\r\n\r\n")) }
+            if let request { try await outbound.write(ByteBuffer(string: request)) }
             var text = ""
             for try await part in inbound { text += String(buffer: part) }
             return text
@@ -48,6 +54,19 @@ import Testing
         try await withServer { port in
             let text = try await answer(on: try await connect(port), host: host)
             #expect(text.hasPrefix("HTTP/1.1 \(status) "))
+        }
+    }
+
+    @Test(arguments: [
+        ("GET /?a=1 HTTP/1.0\r\n\r\n", 200), ("POST / HTTP/1.1\r\n\r\n", 405), ("hello\r\n\r\n", 400),
+        ("GET / HTTP/1.1\r\nno field\r\n\r\n", 400),
+        ("GET / HTTP/1.1\r\nHost: localhost\r\nHost: example.test\r\n\r\n", 403),
+    ])
+    func `only a valid GET request gets the page`(request: String, status: Int) async throws {
+        try await withServer { port in
+            let text = try await answer(to: request, on: try await connect(port))
+            #expect(text.hasPrefix("HTTP/1.1 \(status) "))
+            #expect(text.hasSuffix("ok") == (status == 200))
         }
     }
 
