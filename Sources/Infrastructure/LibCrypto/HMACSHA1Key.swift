@@ -2,7 +2,8 @@ import CLibCrypto
 
 /// A key for HMAC-SHA1 (RFC 2104), with which `known_hosts` hashes host names.
 ///
-/// Each host is compared with each hashed line. libcrypto's `HMAC` would prepare the key again for every comparison.
+/// Each host is compared with each hashed line. libcrypto's `HMAC` would prepare the key again for every comparison,
+/// which takes ten times as long with OpenSSL 3.0.
 package struct HMACSHA1Key: Sendable {
     package static let codeLength = 20
     private static let blockLength = 64
