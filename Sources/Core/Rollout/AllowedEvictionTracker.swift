@@ -15,7 +15,7 @@ struct AllowedEvictionTracker {
         case mayAskOperator
         /// The user allows Evenkeel to delete the pod and bypass its PDBs. `isRefused` means that the API server will
         /// never allow the eviction.
-        case mayBeDeleted(waiver: String, isRefused: Bool)
+        case mayBeDeleted(waiver: LocalizableMessage, isRefused: Bool)
         /// The pod must wait, because another pod of its PDB is being deleted. The user allows bypassing this PDB, but
         /// only for one pod at a time.
         case mustWaitForOtherPod
@@ -136,7 +136,7 @@ struct AllowedEvictionTracker {
     /// Decides what to do with a pod when its PDBs allow no disruption. The user can allow bypassing a PDB. Its pods
     /// are then deleted one at a time. A one-node cluster loses them all at once, because no replacement can start.
     private mutating func decideForExhaustedBudgets(_ pod: Pod, _ budgets: [DisruptionBudget]) -> EvictionDecision {
-        var reasons: [String] = []
+        var reasons: [LocalizableMessage] = []
         for budget in budgets where disruptionsLeft[.budget(budget.id)] ?? count(under: budget).allowed(by: budget) <= 0
         {
             if let node = cluster.snapshot.onlyNode,
@@ -170,11 +170,11 @@ struct AllowedEvictionTracker {
         count(under: budget).spare(under: budget.rule) <= 0 && budget.status?.isCurrent != false
     }
 
-    private func waiver(of rules: Set<Finding.Rule>, _ subjects: [String]) -> String? {
+    private func waiver(of rules: Set<Finding.Rule>, _ subjects: [String]) -> LocalizableMessage? {
         waivers.first { rules.contains($0.rule) && subjects.contains($0.subject) }.map(Self.text)
     }
 
-    private static func text(of waiver: Waiver) -> String {
+    private static func text(of waiver: Waiver) -> LocalizableMessage {
         "\(waiver.rule.rawValue) of \(waiver.subject) is waived: \(waiver.reason)"
     }
 

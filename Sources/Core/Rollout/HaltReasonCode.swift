@@ -1,3 +1,5 @@
+package import ClusterModel
+
 /// The reason why a run has halted, as a code that commands and reports can evaluate. The journal stores the raw values
 /// of the cases.
 package enum HaltReasonCode: String, Hashable, Sendable, Codable {
@@ -18,8 +20,8 @@ package enum HaltReasonCode: String, Hashable, Sendable, Codable {
     ///
     /// Older releases stored no code, or stored `other` for an interrupted run. For those, the reason is read from the
     /// text. Only an exact match counts, because the text can contain any playbook output.
-    package init(stored: HaltReasonCode?, reason text: String) {
-        let wave = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
+    package init(stored: HaltReasonCode?, reason text: LocalizableMessage) {
+        let wave = text.description.split(separator: " ").dropFirst().first.flatMap { Int($0) }
         if text == "interrupted" {
             self = .interrupted
         } else if let stored {

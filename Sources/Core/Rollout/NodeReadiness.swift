@@ -44,7 +44,8 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
     /// ready before count. Nil if nothing is missing.
     ///
     /// - Parameter held: the drained nodes that return only after this node.
-    func missingComponent(on node: Node, holding held: [String], in cluster: WatchedClusterCache) -> String? {
+    func missingComponent(on node: Node, holding held: [String], in cluster: WatchedClusterCache) -> LocalizableMessage?
+    {
         let present = NodeReadiness(of: node, in: cluster)
         if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }

@@ -4,7 +4,7 @@ package import ClusterModel
 /// and might quote a message from a webhook or from the node.
 package struct NodeSkipReason: Hashable, Sendable {
     package var code: SkipReasonCode
-    package var text: String
+    package var text: LocalizableMessage
 
     package static let gone = NodeSkipReason(code: .gone, text: "is no longer in the cluster")
 
@@ -17,10 +17,12 @@ package struct NodeSkipReason: Hashable, Sendable {
         NodeSkipReason(code: .atVersion, text: "is at \(version) already")
     }
 
+    package static func name(ofOwner owner: String?) -> LocalizableMessage { owner.map { "\($0)" } ?? "somebody else" }
+
     package static func cordoned(by owner: String?) -> NodeSkipReason {
         NodeSkipReason(
             code: .other,
-            text: "was cordoned by \(owner ?? "somebody else") meanwhile, and is left as it is"
+            text: "was cordoned by \(NodeSkipReason.name(ofOwner: owner)) meanwhile, and is left as it is"
         )
     }
 
@@ -32,11 +34,13 @@ package struct NodeSkipReason: Hashable, Sendable {
         completedSteps: Int,
         of steps: Int
     ) -> NodeSkipReason {
-        let who = owner.map { $0.isEmpty ? "somebody else" : $0 }
-        let what = who.map { "was given back during its maintenance, and is cordoned by \($0) now" }
-        let text =
+        let who = owner.map { name(ofOwner: $0.isEmpty ? nil : $0) }
+        let what: LocalizableMessage? = who.map {
+            "was given back during its maintenance, and is cordoned by \($0) now"
+        }
+        let text: LocalizableMessage =
             "\(what ?? "was given back by somebody during its maintenance"): it is left as it is, with \(completedSteps) of "
-            + "\(steps.counted("step")) done"
+            + "\(steps, "step") done"
         return NodeSkipReason(code: .other, text: text)
     }
 
@@ -46,7 +50,7 @@ package struct NodeSkipReason: Hashable, Sendable {
 
     /// - Parameter steps: nil if the node does not stay cordoned.
     static func byUser(_ user: String, leftCordonedAfter steps: (done: Int, total: Int)?) -> NodeSkipReason {
-        let state = steps.map { "left cordoned, with \($0.done) of \($0.total.counted("step")) done" }
+        let state: LocalizableMessage? = steps.map { "left cordoned, with \($0.done) of \($0.total, "step") done" }
         return NodeSkipReason(code: .byUser, text: "\(user) asked for it; \(state ?? "not cordoned")")
     }
 
@@ -55,14 +59,14 @@ package struct NodeSkipReason: Hashable, Sendable {
     }
 
     package static func unreachable(_ error: String) -> NodeSkipReason {
-        NodeSkipReason(code: .unreachable, text: unreachablePrefix + error)
+        NodeSkipReason(code: .unreachable, text: "stays in service, as nothing can be done on it: \(error)")
     }
 
-    fileprivate static let unreachablePrefix = "stays in service, as nothing can be done on it: "
-
     package static func held(until end: Instant?) -> NodeSkipReason {
-        let text =
-            "is to stay in service\(end.map { " until \($0)" } ?? ""), by its annotation \(KeepNodeInServiceAnnotation.annotation)"
+        let key = KeepNodeInServiceAnnotation.annotation
+        let text: LocalizableMessage =
+            end.map { "is to stay in service until \($0), by its annotation \(key)" }
+            ?? "is to stay in service, by its annotation \(key)"
         return NodeSkipReason(code: .other, text: text)
     }
 }
@@ -86,8 +90,8 @@ package enum SkipReasonCode: String, Hashable, Sendable, Codable {
 
     /// Derives the code from the reason's text, because older releases stored only the text. The text might end with
     /// any webhook message, so only its start is compared.
-    package init(legacyReason text: String) {
-        let words = text.split(separator: " ")
+    package init(legacyReason text: LocalizableMessage) {
+        let words = text.description.split(separator: " ")
         if text == NodeSkipReason.gone.text {
             self = .gone
         } else if text == NodeSkipReason.notNeeded.text {
@@ -95,7 +99,7 @@ package enum SkipReasonCode: String, Hashable, Sendable, Codable {
         } else if words.count == 4, Version(String(words[2])) != nil, text == "is at \(words[2]) already" {
             self = .atVersion
         } else {
-            self = text.hasPrefix(NodeSkipReason.unreachablePrefix) ? .unreachable : .other
+            self = text.description.hasPrefix("\(NodeSkipReason.unreachable("").text)") ? .unreachable : .other
         }
     }
 

@@ -34,9 +34,9 @@ package struct RecordedOwnerHealth: Hashable, Sendable, Codable {
     }
 
     /// Describes the first value that is worse than before. Nil if there is none.
-    package func problem(in cells: [HealthCell]) -> String? {
+    package func problem(in cells: [HealthCell]) -> LocalizableMessage? {
         guard let cell = cells.first(where: { !$0.isAsGood(as: values[$0.key]) }) else { return nil }
-        let before = values[cell.key].map { "showed \u{201C}\($0)\u{201D}" } ?? "was healthy"
+        let before: LocalizableMessage = values[cell.key].map { "showed \u{201C}\($0)\u{201D}" } ?? "was healthy"
         return "\(cell.text), and \(before) before the run"
     }
 }

@@ -16,7 +16,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case cordon(node: String)
     case evict(node: String, pod: PodID, uid: String)
     /// Delete the pod and ignore its PDBs. `waiver` describes the user's permission for this.
-    case delete(node: String, pod: PodID, uid: String, waiver: String)
+    case delete(node: String, pod: PodID, uid: String, waiver: LocalizableMessage)
     /// Run the playbook step on the node. If an earlier attempt of this step had started a reboot, `rebootedFrom` is
     /// the boot ID from before that reboot.
     case runStep(node: String, step: Int, rebootedFrom: String?)
@@ -164,7 +164,7 @@ extension RunEffect {
 
 package enum RunFinalStatus: Hashable, Sendable, Codable {
     case finished
-    case halted(reason: String)
+    case halted(reason: LocalizableMessage)
     /// The user has stopped the run permanently.
     case aborted
 }

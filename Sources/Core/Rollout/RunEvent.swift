@@ -8,7 +8,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case waveAdmitted(wave: Int, healthy: [WorkloadHealth])
     /// The remaining waves were planned again with the same limits and rules, for example because pods were not
     /// scheduled as planned.
-    case replanned(reason: String, waves: [PlannedWave])
+    case replanned(reason: LocalizableMessage, waves: [PlannedWave])
     /// A node of a later wave has started its maintenance early, after a safety check. `healthy` counts the healthy
     /// pods of its workloads at that moment.
     case startedEarly(node: String, healthy: [WorkloadHealth])
@@ -22,14 +22,14 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// Records the connections that work before the maintenance. It replaces an earlier baseline.
     case baselineRecorded(baseline: RunBaseline)
     /// The run cannot make this check. The journal has each check once.
-    case checkSkipped(check: SkippedCheck, reason: String)
+    case checkSkipped(check: SkippedCheck, reason: LocalizableMessage)
     /// The first maintained node has passed its test. `pod` serves there, and is nil if no pod could be spared.
     case firstNodeTested(node: String, pod: PodID?)
     /// The pod does not serve on a maintained node, and `nodeFailed` comes next. `workloads` are all that have such a
     /// pod there, beginning with that of `pod`.
     case podFailed(node: String, pod: PodID, workloads: [WorkloadID])
     /// The workload of a failed pod fails on other nodes too, so the node is not the cause.
-    case nodeCleared(node: String, reason: String)
+    case nodeCleared(node: String, reason: LocalizableMessage)
     /// The machine has saved a list of what it has. `node` can also be a machine that is no Node.
     case machineRecorded(node: String)
     /// The machine was compared with that list. `hasPassed` is false if it has lost something.
@@ -39,9 +39,9 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// The API server has accepted the eviction of the pod.
     case evictionAdmitted(node: String, pod: PodID, uid: String)
     /// The pod was deleted in spite of its PDBs. `waiver` describes the user's permission for this.
-    case deletionAdmitted(node: String, pod: PodID, uid: String, waiver: String)
+    case deletionAdmitted(node: String, pod: PodID, uid: String, waiver: LocalizableMessage)
     /// The API server has refused the eviction for now.
-    case evictionRefused(node: String, pod: PodID, uid: String, reason: String, retryAt: Instant)
+    case evictionRefused(node: String, pod: PodID, uid: String, reason: LocalizableMessage, retryAt: Instant)
     /// The pod no longer exists.
     case podGone(node: String, pod: PodID, uid: String)
     /// No evictable pod is left on the node. If the node is removed permanently, this event also means that the
@@ -55,11 +55,11 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case podStarted(node: String, pod: PodID?)
     /// Evenkeel cannot create its test pod on the node, so a regular pod must show that the node works. `reason` is nil
     /// if the orchestrator has no test pods.
-    case probeUnavailable(node: String, reason: String?)
+    case probeUnavailable(node: String, reason: LocalizableMessage?)
     /// A step has written a line that begins with `evenkeel-notice: `. `text` is the rest of that line.
     case stepNotice(node: String, step: String, text: String)
     /// An attempt at a step has failed, and the next one follows. `attempts` is the maximum that the playbook allows.
-    case stepRetried(node: String, step: String, failedAttempt: Int, attempts: Int, reason: String)
+    case stepRetried(node: String, step: String, failedAttempt: Int, attempts: Int, reason: LocalizableMessage)
     /// The node is Ready, and has the target version.
     case verified(node: String)
     /// The run has uncordoned the node.
@@ -90,8 +90,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case steering(nodes: [String])
     /// The run's `PreferNoSchedule` taint is now on `nodes`, and on no other node. `failure` is the error message if
     /// setting the taint failed.
-    case steered(nodes: [String], failure: String?)
-    case nodeFailed(node: String, phase: NodePhase, reason: String)
+    case steered(nodes: [String], failure: LocalizableMessage?)
+    case nodeFailed(node: String, phase: NodePhase, reason: LocalizableMessage)
     /// A node of the cluster turned NotReady. It does not have to be a node of the plan.
     case nodeNotReady(node: String, message: String?, inMaintenance: Bool)
     case nodeReadyAgain(node: String)
@@ -105,7 +105,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case stopRequested(by: StopRequester, user: String?)
     /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
     /// releases.
-    case halted(reason: String, code: HaltReasonCode? = .other)
+    case halted(reason: LocalizableMessage, code: HaltReasonCode? = .other)
     case resumed
     case finished
     /// An Evenkeel process has started or resumed the run. The value records the user, the Evenkeel version and the
@@ -113,7 +113,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case sessionStarted(by: RunStartOrResumeRecord)
     /// The run is waiting, for example for a maintenance window. Until the wait ends, no further node starts its
     /// maintenance.
-    case nodeStartsPaused(reason: String)
+    case nodeStartsPaused(reason: LocalizableMessage)
     /// The run was already stopping, and was asked to stop sooner. Nodes in maintenance now finish only their current
     /// step, not the whole playbook.
     case quickStopRequested
@@ -124,18 +124,18 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// The undo of the step on the node has ended.
     case undone(node: String, step: Int, report: PlaybookStepResult)
     /// The node stays cordoned, for example because an abort cannot uncordon it safely.
-    case leftCordoned(node: String, reason: String)
+    case leftCordoned(node: String, reason: LocalizableMessage)
     /// The run is aborted and cannot be resumed. Earlier `leftCordoned` events name the nodes that stay cordoned.
     case aborted
     /// A gate (a user-defined check that the run waits for) has passed at this point of the run.
     case gatePassed(gate: String, point: HealthGateTrigger)
     /// A user-defined check has timed out, or a person has denied the approval. No further node starts its maintenance.
-    case gateFailed(gate: String, point: HealthGateTrigger, reason: String)
+    case gateFailed(gate: String, point: HealthGateTrigger, reason: LocalizableMessage)
     /// The cluster has changed and no longer matches the plan. The run stops, because the user's settings say to halt
     /// instead of planning again.
-    case drifted(reason: String)
+    case drifted(reason: LocalizableMessage)
     /// The run continues without the node. `code` is nil only in journals of older releases.
-    case skipped(node: String, reason: String, code: SkipReasonCode? = .other)
+    case skipped(node: String, reason: LocalizableMessage, code: SkipReasonCode? = .other)
     /// After the last wave, a pod is about to move to an emptier node. Also records how full the nodes are before the
     /// move.
     case relocating(PodMoveForRebalancing, NodeUtilizationRange)
@@ -152,9 +152,9 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// All steps of the task are done. If its machine has an etcd member, that member is healthy again.
     case taskFinished(task: BetweenWavesTask)
     /// The task has failed, and the run stops. A resumed run tries the task again.
-    case taskFailed(task: BetweenWavesTask, reason: String)
+    case taskFailed(task: BetweenWavesTask, reason: LocalizableMessage)
     /// The run continues without the task.
-    case taskSkipped(task: BetweenWavesTask, reason: String)
+    case taskSkipped(task: BetweenWavesTask, reason: LocalizableMessage)
 
     private enum CodingKeys: String, CodingKey {
         case waveAdmitted, replanned
@@ -417,7 +417,7 @@ package struct PlaybookStepResult: Hashable, Sendable, Codable {
     /// The end of the step's output, including standard error.
     package var output: String
     /// The reason why the step failed, in one line.
-    package var failure: String?
+    package var failure: LocalizableMessage?
     /// True if the step's undo script ran after its last attempt, so that none of its changes remain.
     package var isUndone: Bool?
     /// The node's boot ID after a reboot by this step. Nil if the step did not reboot.
@@ -427,7 +427,13 @@ package struct PlaybookStepResult: Hashable, Sendable, Codable {
     /// The file with the step's whole output, relative to the run's log folder. Nil if no such file was kept.
     package var logFile: String?
 
-    package init(name: String, outcome: Outcome, attempts: Int = 1, output: String = "", failure: String? = nil) {
+    package init(
+        name: String,
+        outcome: Outcome,
+        attempts: Int = 1,
+        output: String = "",
+        failure: LocalizableMessage? = nil
+    ) {
         self.name = name
         self.outcome = outcome
         self.attempts = attempts
@@ -443,13 +449,14 @@ extension PlaybookStepResult {
     }
 
     /// The failure in one line: the step's name, the reason, and the error output of its script.
-    package var failureMessage: String { "step \u{201C}\(name)\u{201D}: \(cause)" }
+    package var failureMessage: LocalizableMessage { "step \u{201C}\(name)\u{201D}: \(cause)" }
 
     /// The failure in one line, without the step's name.
-    package var cause: String {
-        let end = errorLines.map { ": \(Self.shortened($0.drop(while: \.isWhitespace)))" }.joined()
+    package var cause: LocalizableMessage {
+        let end = errorLines.map { Self.shortened($0.drop(while: \.isWhitespace)) }.joined(separator: ": ")
         // Other messages continue after this text, so the full stop of the script's own sentence is removed.
-        return "\(failure ?? "failed")\(end.hasSuffix(".") && !end.hasSuffix("..") ? String(end.dropLast()) : end)"
+        let detail = end.hasSuffix(".") && !end.hasSuffix("..") ? String(end.dropLast()) : end
+        return (failure ?? "failed").with(detail: end.isEmpty ? nil : detail)
     }
 
     /// Up to two error lines from the end of the output, or else the last line. Error lines are preferred, because the
@@ -484,11 +491,18 @@ package enum NodePhase: String, Hashable, Sendable, Codable, CaseIterable {
     case skipped
 
     /// The phase as text for messages such as "failed while …". A pending node can fail only while "being prepared".
-    package var text: String {
+    package var text: LocalizableMessage {
         switch self {
         case .pending: "being prepared"
         case .inMaintenance: "in maintenance"
-        default: rawValue
+        case .admitted: "admitted"
+        case .draining: "draining"
+        case .verifying: "verifying"
+        case .returning: "returning"
+        case .returned: "returned"
+        case .recovered: "recovered"
+        case .failed: "failed"
+        case .skipped: "skipped"
         }
     }
 }

@@ -8,15 +8,15 @@ enum UncordonBlocker {
     /// The node's status is still the one from before the reboot.
     case noReportSinceReboot
     /// The node is Ready, but DaemonSet pods, devices or volume drivers are missing.
-    case missingComponent(String)
+    case missingComponent(LocalizableMessage)
     /// The kubelet has the target version, but the node's API server does not.
     case outdatedAPIServer(Version)
     case oldKubelet(Version?, wanted: Version)
     /// The probe pod, which tests that the node can start pods, has not started. `reason` is nil until the pod's status
     /// was first read.
-    case probePodNotStarted(reason: String?)
+    case probePodNotStarted(reason: LocalizableMessage?)
     /// The probe pod has started, and lacks a connection that it had before the maintenance.
-    case lostConnection(String)
+    case lostConnection(LocalizableMessage)
     /// The Ready condition might be older than the last playbook step, and no test pod can start. So the run waits long
     /// enough for a broken node to turn NotReady.
     case staleReady(until: Instant)
@@ -24,22 +24,25 @@ enum UncordonBlocker {
     /// Describes why the node cannot be uncordoned.
     ///
     /// - Parameter limit: the timeout after which the run gave up; nil while the run still waits.
-    func text(after limit: Duration? = nil) -> String {
+    func text(after limit: Duration? = nil) -> LocalizableMessage {
         let time = limit.map { DurationFormatter.text($0) }
         switch self {
         case .gone: return "the node is no longer in the cluster"
         case .notReady(let message):
-            return (time.map { "not Ready \($0) after its service" } ?? "not Ready yet")
-                + (message.map { ": \($0)" } ?? "")
+            let text: LocalizableMessage = time.map { "not Ready \($0) after its service" } ?? "not Ready yet"
+            return text.with(detail: message)
         case .probePodNotStarted(let reason):
-            return (time.map { "no pod has started there \($0) after its service" } ?? "no pod has started there yet")
-                + (reason.map { ": \($0)" } ?? "")
+            let text: LocalizableMessage =
+                time.map { "no pod has started there \($0) after its service" } ?? "no pod has started there yet"
+            return text.with(detail: reason)
         case .lostConnection(let reason): return "a connection that worked before its maintenance fails: \(reason)"
         case .staleReady: return "it has to stay Ready for a while after its last step"
         case .noReportSinceReboot:
-            return "its kubelet has not reported since the reboot" + (time.map { ", \($0) ago" } ?? "")
+            return time.map { "its kubelet has not reported since the reboot, \($0) ago" }
+                ?? "its kubelet has not reported since the reboot"
         case .missingComponent(let missing):
-            return "Ready, but not fit for work \(time.map { "\($0) after its service" } ?? "yet"): \(missing)"
+            return time.map { "Ready, but not fit for work \($0) after its service: \(missing)" }
+                ?? "Ready, but not fit for work yet: \(missing)"
         case .outdatedAPIServer(let wanted):
             return "its kubelet is at \(wanted), but its API server still runs an older version"
         case .oldKubelet(let version, let wanted):

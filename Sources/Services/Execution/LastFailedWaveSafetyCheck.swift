@@ -12,9 +12,9 @@ struct LastFailedWaveSafetyCheck: Sendable {
     }
 
     var input: CheckedWaveAndCluster
-    var reason: String
+    var reason: LocalizableMessage
     /// The advice for the user on how to solve the problem that blocks the wave.
-    var fix: String?
+    var fix: LocalizableMessage?
     var at: Instant
 
     /// How long a failure stays cached. The time is limited because `evenkeel.io/hold` annotations and accepted

@@ -51,12 +51,12 @@ package struct LiveWaveValidator: WaveValidator {
         return replanned(input, in: cluster)
     }
 
-    package func quorumProblem(without node: String, in cluster: Cluster) -> String? {
+    package func quorumProblem(without node: String, in cluster: Cluster) -> LocalizableMessage? {
         guard cluster.controlPlane.contains(node) else { return nil }
         return verifier(of: relevantPart(forDraining: [node], in: cluster)).quorumViolation(
             without: [node],
             at: time.now
-        )
+        ).map { LocalizableMessage($0) }
     }
 
     /// Returns the wave with a valid target node for each of its pods. Nil if the wave's nodes cannot be drained
@@ -107,7 +107,7 @@ package struct LiveWaveValidator: WaveValidator {
         }
         guard let first = rest.waves.first, isLeftOut else {
             let obstacle = rest.mainBlocker(of: wave)
-            return .blocked(reason: obstacle?.message ?? "its pods stand elsewhere than planned", fix: obstacle?.fix)
+            return .blocked(reason: obstacle?.problem ?? "its pods stand elsewhere than planned", fix: obstacle?.advice)
         }
         // The remaining nodes were planned again, so verify the new first wave. If that wave equals the original one,
         // the run keeps its old plan.

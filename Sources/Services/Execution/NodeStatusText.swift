@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Planning
 package import Rollout
 
@@ -6,21 +6,21 @@ package import Rollout
 package struct NodeStatusText {
     let stateMachine: RunStateMachine
     /// The reason why the run has stopped, is stopping, or is waiting. Nil if the run continues as planned.
-    let reason: String?
+    let reason: LocalizableMessage?
     let isRunning: Bool
     private let laterWaves: [String: Wave]
 
     /// Prepares the descriptions for the nodes of a run.
     ///
     /// - Parameter isRunning: true if an Evenkeel process is executing the run at the moment.
-    package init(_ stateMachine: RunStateMachine, reason: String?, isRunning: Bool) {
+    package init(_ stateMachine: RunStateMachine, reason: LocalizableMessage?, isRunning: Bool) {
         self.stateMachine = stateMachine
         self.reason = reason
         self.isRunning = isRunning
         laterWaves = stateMachine.recorded.laterWaves
     }
 
-    package func text(of node: String) -> String {
+    package func text(of node: String) -> LocalizableMessage {
         guard let progress = stateMachine.nodes[node] else { return "is not in the plan" }
         switch progress.phase {
         case .pending: return waiting(node)
@@ -41,7 +41,7 @@ package struct NodeStatusText {
         }
     }
 
-    private func waiting(_ node: String) -> String {
+    private func waiting(_ node: String) -> LocalizableMessage {
         if stateMachine.recorded.isSkipPermanent(node) { return "is about to be skipped" }
         if stateMachine.currentWave?.nodes.contains(node) == true {
             return reason ?? (isRunning ? "its wave's proof is next" : "its wave has not begun")
@@ -49,7 +49,7 @@ package struct NodeStatusText {
         return "waits for wave \(laterWaves[node]?.number ?? 0)"
     }
 
-    private func draining(_ progress: NodeProgress) -> String {
+    private func draining(_ progress: NodeProgress) -> LocalizableMessage {
         if !progress.isCordoned { return "its wave has begun; the node is about to be cordoned" }
         let leaving = progress.leaving.values.sorted()
         guard let first = leaving.first else {
@@ -60,10 +60,11 @@ package struct NodeStatusText {
         )
     }
 
-    private func inMaintenance(_ node: String, _ progress: NodeProgress) -> String {
+    private func inMaintenance(_ node: String, _ progress: NodeProgress) -> LocalizableMessage {
         let steps = stateMachine.spec.steps[node, default: []]
         guard progress.stepsDone < steps.count else { return withProcessNote("drained") }
-        let name = "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
+        let name: LocalizableMessage =
+            "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
         if let remark = progress.remark { return "stays cordoned: \(remark)" }
         if stateMachine.spec.drainAhead != nil, progress.awaitsFirstStep {
             return withProcessNote("drained ahead; its maintenance begins when another node is back")
@@ -74,11 +75,13 @@ package struct NodeStatusText {
         return "cordoned and drained; \(name) is next, and may have begun"
     }
 
-    private func failed(_ progress: NodeProgress) -> String {
-        let why = progress.failure.map { "failed while \($0.phase.text): \($0.reason)" } ?? "failed"
+    private func failed(_ progress: NodeProgress) -> LocalizableMessage {
+        let why: LocalizableMessage = progress.failure.map { "failed while \($0.phase.text): \($0.reason)" } ?? "failed"
         if let remark = progress.remark { return "\(why); stays cordoned: \(remark)" }
         return progress.isCordoned ? "\(why); stays cordoned for you to look at" : "\(why); not cordoned by this run"
     }
 
-    private func withProcessNote(_ text: String) -> String { isRunning ? text : "\(text); no process is at work on it" }
+    private func withProcessNote(_ text: LocalizableMessage) -> LocalizableMessage {
+        isRunning ? text : "\(text); no process is at work on it"
+    }
 }

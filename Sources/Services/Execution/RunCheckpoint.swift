@@ -133,7 +133,9 @@ extension RunStateStoredInCluster {
     {
         guard let out = Int64(out), let back = Int64(back) else {
             let code = SkipReasonCode(rawValue: String(back))
-            return [TimestampedRunEvent(at: end, event: .skipped(node: node, reason: rest, code: code))]
+            return [
+                TimestampedRunEvent(at: end, event: .skipped(node: node, reason: LocalizableMessage(rest), code: code))
+            ]
         }
         let (first, last) = (Instant(milliseconds: out), Instant(milliseconds: back))
         var events: [(Instant, RunEvent)] = [(first, .cordoned(node: node)), (first, .drained(node: node))]

@@ -5,11 +5,11 @@ import Synchronization
 /// An input to the main loop of a run.
 enum RunExecutorMessage: Sendable {
     /// The test pod on this node has not passed yet, and `reason` says why.
-    case testPodPending(node: String, reason: String, hasStarted: Bool)
+    case testPodPending(node: String, reason: LocalizableMessage, hasStarted: Bool)
     case tick
     case snapshot(Cluster)
     case changed(ClusterChange)
-    case watchLost(reason: String, since: Instant)
+    case watchLost(reason: LocalizableMessage, since: Instant)
     /// The API server answered a liveness check, so the last known state of the cluster is still current.
     case upToDate
     case outcome([RunEvent], of: RunEffect?)

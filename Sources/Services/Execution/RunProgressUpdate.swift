@@ -22,28 +22,28 @@ package enum RunProgressUpdate: Sendable {
 package enum RunWaitReason: Hashable, Sendable {
     /// The next wave has failed its safety check on the live cluster. `until` is the deadline, and `fix` is advice for
     /// the user.
-    case unsafeWave(wave: Int, reason: String, until: Instant?, fix: String? = nil)
+    case unsafeWave(wave: Int, reason: LocalizableMessage, until: Instant?, fix: LocalizableMessage? = nil)
     /// A gate (a configured health check) is failing. `until` is the deadline: if the check has not passed by then, the
     /// run halts.
-    case gate(name: String, reason: String, until: Instant)
+    case gate(name: String, reason: LocalizableMessage, until: Instant)
     /// The run cannot see the cluster's state.
-    case watchLost(reason: String, since: Instant? = nil)
+    case watchLost(reason: LocalizableMessage, since: Instant? = nil)
     /// The next wave waits for a maintenance window, or for the observation period after the canary nodes to end.
-    case window(reason: String)
+    case window(reason: LocalizableMessage)
     /// This run's maintenance window has opened, but another run holds the Lease. This run waits until the Lease is
     /// free.
     case leaseHeld(by: String)
     /// The next playbook step on a cordoned node is not safe to run now.
-    case step(node: String, reason: String)
+    case step(node: String, reason: LocalizableMessage)
     /// The node cannot begin its next phase yet. `until` is the deadline: if the node is still waiting then, its
     /// maintenance fails.
-    case node(String, reason: String, until: Instant?)
+    case node(String, reason: LocalizableMessage, until: Instant?)
     /// The whole run is waiting: either between two waves, or for the playbook's preparation steps on the nodes.
     /// `until` is the deadline: if the run is still waiting then, the run halts.
-    case run(reason: String, until: Instant?)
+    case run(reason: LocalizableMessage, until: Instant?)
 
     /// The reason for the wait, in one line.
-    package var text: String {
+    package var text: LocalizableMessage {
         switch self {
         case .unsafeWave(let wave, let reason, _, _): "wave \(wave) cannot start yet: \(reason)"
         case .gate(let name, let reason, _): "gate \u{201C}\(name)\u{201D} is closed: \(reason)"

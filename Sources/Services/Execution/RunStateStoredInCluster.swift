@@ -110,7 +110,7 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
     }
 
     package init(text: String) throws {
-        self = try JSONDecoder().decode(Self.self, from: Data(text.utf8))
+        self = try JSONDecoder().decode(WithStoredMessages<Self>.self, from: Data(text.utf8)).value
         let all = allNodes
         for index in events.indices { events[index].event.restoreNodeNames(all) }
         guard let baseline, let index = events.lastIndex(where: \.event.isAdmission) else { return }
@@ -128,7 +128,7 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
         for index in copy.events.indices { copy.events[index].event.dropNodeNames(all) }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return String(decoding: try encoder.encode(copy), as: UTF8.self)
+        return String(decoding: try encoder.encode(WithStoredMessages(copy)), as: UTF8.self)
     }
 
     private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }

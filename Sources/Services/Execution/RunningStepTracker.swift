@@ -106,11 +106,11 @@ package struct RunningStepOutput: Hashable, Sendable, Codable {
 
 extension RunningStepStatus {
     /// Describes the running step: its duration so far, its timeout, and its last line of output.
-    package func text(at now: Instant) -> String {
-        var text = "\u{201C}\(name)\u{201D} has run for \(DurationFormatter.text(now.since(since)))"
-        if let medianDuration { text += " (\(DurationFormatter.text(medianDuration)) on other nodes)" }
+    package func text(at now: Instant) -> LocalizableMessage {
+        var text: LocalizableMessage = "\u{201C}\(name)\u{201D} has run for \(DurationFormatter.text(now.since(since)))"
+        if let medianDuration { text = "\(text) (\(DurationFormatter.text(medianDuration)) on other nodes)" }
         if isBlocked { return "\(text): another script that Evenkeel started is still at work there" }
-        if let until, until > now { text += ", and fails in \(DurationFormatter.text(until.since(now)))" }
-        return text + (headline.map { "; it says: \($0)" } ?? "")
+        if let until, until > now { text = "\(text), and fails in \(DurationFormatter.text(until.since(now)))" }
+        return headline.map { "\(text); it says: \($0)" } ?? text
     }
 }

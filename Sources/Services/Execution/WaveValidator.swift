@@ -15,11 +15,11 @@ package protocol WaveValidator: Sendable {
     func earlyStarts(for request: DrainAheadOfScheduleCandidates, in cluster: Cluster) -> [NodeDrainableAheadOfSchedule]
 
     /// Describes how the control plane would lose its quorum without this node. Nil if there is no such risk.
-    func quorumProblem(without node: String, in cluster: Cluster) -> String?
+    func quorumProblem(without node: String, in cluster: Cluster) -> LocalizableMessage?
 }
 
 extension WaveValidator {
-    package func quorumProblem(without node: String, in cluster: Cluster) -> String? { nil }
+    package func quorumProblem(without node: String, in cluster: Cluster) -> LocalizableMessage? { nil }
     package func earlyStarts(
         for request: DrainAheadOfScheduleCandidates,
         in cluster: Cluster
@@ -77,7 +77,7 @@ package enum WaveValidationResult: Hashable, Sendable {
     case safe(waiting: Set<PodID> = [])
     /// The planned wave is no longer safe, so the remaining nodes were planned again. The associated value `by` has the
     /// new waves.
-    case replaced(reason: String, by: [PlannedWave])
+    case replaced(reason: LocalizableMessage, by: [PlannedWave])
     /// No wave is safe to start on the live cluster now. `fix` is advice for the user on how to remove the cause.
-    case blocked(reason: String, fix: String? = nil)
+    case blocked(reason: LocalizableMessage, fix: LocalizableMessage? = nil)
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Execution
 import SSH
@@ -31,7 +32,7 @@ enum RemoteScriptResult: Equatable {
     }
 
     /// The reason for the failure, in one line. Nil on success.
-    func failure(limit: Duration) -> String? {
+    func failure(limit: Duration) -> LocalizableMessage? {
         switch self {
         case .exited(let status, let elapsed):
             let code = Int32(truncatingIfNeeded: status)
@@ -53,7 +54,7 @@ enum RemoteScriptResult: Equatable {
         }
     }
 
-    private static func timeoutMessage(_ limit: Duration) -> String {
+    private static func timeoutMessage(_ limit: Duration) -> LocalizableMessage {
         "ran out of time after \(DurationSyntax.format(limit))"
     }
 }

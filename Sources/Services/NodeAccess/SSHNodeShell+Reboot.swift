@@ -13,7 +13,7 @@ extension SSHNodeShell {
         _ work: inout PlaybookStepExecution,
         _ tail: ScriptOutputTail,
         _ stepGuard: PlaybookStepPermissionCallbacks
-    ) async throws -> String? {
+    ) async throws -> LocalizableMessage? {
         var deadline = time.now + work.rebootTimeout
         work.reportActivity(.reboot(limit: work.rebootTimeout))
         if let before = work.bootID {
@@ -52,11 +52,11 @@ extension SSHNodeShell {
         }
         let bootID = try await waitForBootID(from: work.node, stepGuard, until: deadline) { $0 != current }
         guard bootID == nil else { return try await run(.confirm, work, stepGuard).failure }
-        let advice = next.isTrial ? "; a reset at its console starts the old kernel" : ""
-        return Self.notBackMessage(work) + advice
+        let text = Self.notBackMessage(work)
+        return next.isTrial ? "\(text); a reset at its console starts the old kernel" : text
     }
 
-    private static func notBackMessage(_ work: PlaybookStepExecution) -> String {
+    private static func notBackMessage(_ work: PlaybookStepExecution) -> LocalizableMessage {
         "did not come back within \(DurationSyntax.format(work.rebootTimeout))"
     }
 
@@ -70,7 +70,7 @@ extension SSHNodeShell {
         _ tail: ScriptOutputTail,
         _ stepGuard: PlaybookStepPermissionCallbacks,
         until deadline: Instant
-    ) async throws -> String? {
+    ) async throws -> LocalizableMessage? {
         while true {
             let output = ScriptOutputTail(secrets: options.allSecrets)
             let exit = try await runRebootCommand(work.node, output)

@@ -54,7 +54,12 @@ extension SSHNodeShell {
                 }
                 let isLast = attempt > step.retries ? true : await !stepGuard.mayRetry()
                 if isLast { return try await undoAndReport(work, attempt, tail, stepGuard, after: failure) }
-                let report = PlaybookStepResult(work, attempts: attempt, output: tail.text, failure: redacted(failure))
+                let report = PlaybookStepResult(
+                    work,
+                    attempts: attempt,
+                    output: tail.text,
+                    failure: failure.mapText(redacted)
+                )
                 stepGuard.onActivity(
                     .retry(step: step.name, failedAttempt: attempt, of: step.retries + 1, reason: report.cause)
                 )
@@ -65,9 +70,9 @@ extension SSHNodeShell {
                 attempt += 1
             }
         } catch let error as UnansweredCheckError {
-            return PlaybookStepResult(work, attempts: 1, output: error.output, failure: "check: \(error)")
+            return PlaybookStepResult(work, attempts: 1, output: error.output, failure: "check: \(error.message)")
         } catch let error as PlaybookScriptError {
-            return PlaybookStepResult(work, attempts: 1, output: "", failure: error.description)
+            return PlaybookStepResult(work, attempts: 1, output: "", failure: "\(error)")
         }
     }
 
@@ -114,10 +119,10 @@ extension SSHNodeShell {
         _ work: inout PlaybookStepExecution,
         _ tail: ScriptOutputTail,
         _ stepGuard: PlaybookStepPermissionCallbacks
-    ) async throws -> String? {
+    ) async throws -> LocalizableMessage? {
         if work.bootID == nil, !work.step.uploads.isEmpty {
             try await stepGuard.waitForPermission(clock: time)
-            if let failure = try await upload(work) { return failure }
+            if let failure = try await upload(work) { return LocalizableMessage(failure) }
         }
         if work.bootID == nil, let script = work.step.run {
             let end = try await execute(script, work, tail, by: stepGuard)
@@ -152,9 +157,9 @@ extension SSHNodeShell {
         _ attempts: Int,
         _ tail: ScriptOutputTail,
         _ stepGuard: PlaybookStepPermissionCallbacks,
-        after reason: String
+        after reason: LocalizableMessage
     ) async throws -> PlaybookStepResult {
-        var undoFailure: String?
+        var undoFailure: LocalizableMessage?
         if let script = work.step.undo {
             var stepGuard = stepGuard
             stepGuard.fencingToken = stepGuard.fencingToken?.forUndo
@@ -165,8 +170,9 @@ extension SSHNodeShell {
             } catch let error as SSHError { undoFailure = "\(error)" }
         }
         let isUndone = work.step.undo != nil && undoFailure == nil
-        let end = isUndone ? "; undone" : undoFailure.map { "; undo: \($0)" } ?? ""
-        var report = PlaybookStepResult(work, attempts: attempts, output: tail.text, failure: redacted(reason + end))
+        let failure: LocalizableMessage =
+            isUndone ? "\(reason); undone" : undoFailure.map { "\(reason); undo: \($0)" } ?? reason
+        var report = PlaybookStepResult(work, attempts: attempts, output: tail.text, failure: failure.mapText(redacted))
         if isUndone { report.isUndone = true }
         return report
     }
@@ -180,7 +186,7 @@ extension SSHNodeShell {
         guard let failure = end.failure(limit: work.step.timeout) else { return true }
         switch end {
         case .connectionLost(let error): throw error
-        case .unknown, .timedOut: throw UnansweredCheckError(description: failure, output: tail.text)
+        case .unknown, .timedOut: throw UnansweredCheckError(message: failure, output: tail.text)
         case .exited, .refused: return false
         }
     }
@@ -188,7 +194,10 @@ extension SSHNodeShell {
     /// Checks whether a script succeeded, after its answer was lost.
     ///
     /// - Returns: the reason for the failure. Nil on success.
-    private func failureUnlessDone(_ work: PlaybookStepExecution, _ failure: String) async throws -> String? {
+    private func failureUnlessDone(
+        _ work: PlaybookStepExecution,
+        _ failure: LocalizableMessage
+    ) async throws -> LocalizableMessage? {
         do {
             if let ticket = work.fencingToken {
                 let query = PlaybookStepPermissionCallbacks(fencingToken: ticket.forStatusQuery)
@@ -201,7 +210,9 @@ extension SSHNodeShell {
             throw overtaken
         } catch {
             return
-                "\(failure); \(work.step.check == nil ? "the node" : "the step's check") could not be asked: \(error)"
+                work.step.check == nil
+                ? "\(failure); the node could not be asked: \(error)"
+                : "\(failure); the step's check could not be asked: \(error)"
         }
     }
 
@@ -320,7 +331,8 @@ extension SSHNodeShell {
 
 /// A step's `check` has said neither yes nor no, so the step must not run.
 private struct UnansweredCheckError: Error, CustomStringConvertible {
-    let description: String
+    let message: LocalizableMessage
+    var description: String { "\(message)" }
     let output: String
 }
 
@@ -346,7 +358,7 @@ struct PlaybookStepExecution {
 }
 
 extension PlaybookStepResult {
-    fileprivate init(_ work: PlaybookStepExecution, attempts: Int, output: String, failure: String?) {
+    fileprivate init(_ work: PlaybookStepExecution, attempts: Int, output: String, failure: LocalizableMessage?) {
         self.init(
             name: work.step.name,
             outcome: failure == nil ? .done : .failed,

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Execution
 import SSH
@@ -58,7 +59,7 @@ extension SSHNodeShell {
     }
 
     private func allowedFile(_ path: String) async throws -> LocalFileToUpload {
-        if let refusal = options.uploadRules?.refusal(of: path) { throw UploadError(refusal) }
+        if let refusal = options.uploadRules?.refusal(of: path) { throw UploadError(refusal.description) }
         return try await files.file(path)
     }
 

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Config
 package import SSH
 import Support
@@ -22,7 +23,8 @@ package struct ScriptAnswer: Equatable, Sendable {
     var loginMessage: String? { (banner + "\n" + errors).split(whereSeparator: \.isNewline).last.map(String.init) }
 
     /// Describes an answer without an exit code.
-    package static let unknownResultText = "the result is unknown, as the script has reported no exit code"
+    package static let unknownResultText: LocalizableMessage =
+        "the result is unknown, as the script has reported no exit code"
 }
 
 /// Finds the answer to one script among the banners and warnings of a login. See ``ScriptMark``.

@@ -13,7 +13,7 @@ package struct AgentScheduledMaintenanceStatus: Hashable, Sendable, Codable {
         /// When the last maintenance window ended.
         package var at: Instant?
         /// The reason why the work in the last maintenance window failed or was only partly done.
-        package var reason: String?
+        package var reason: LocalizableMessage?
         package var nodesDone: Int?
         package var nodesLeft: Int?
         /// How many of the latest maintenance windows in a row had work to do, but finished no node.
@@ -21,7 +21,7 @@ package struct AgentScheduledMaintenanceStatus: Hashable, Sendable, Codable {
         /// The last time when all nodes of this maintenance were up to date.
         package var lastSuccess: Instant?
         /// The reason why no maintenance runs although a maintenance window is open now.
-        package var blockedReason: String?
+        package var blockedReason: LocalizableMessage?
         /// True if nothing runs because a user paused the maintenance or its run.
         package var isPaused = false
 
@@ -37,7 +37,7 @@ package struct AgentScheduledMaintenanceStatus: Hashable, Sendable, Codable {
     /// site.
     package var undeliveredNotices = 0
     /// The reason why the scheduler could not do all the maintenance that was due at its last check.
-    package var failure: String?
+    package var failure: LocalizableMessage?
 }
 
 extension AgentScheduledMaintenanceStatus {

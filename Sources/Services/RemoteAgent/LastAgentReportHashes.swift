@@ -18,7 +18,8 @@ struct LastAgentReportHashes: Codable {
         contentDigest = try SignedDocument(report).digest
         let parts: [[String]?] = [
             [report.site, report.identity, "\(report.serial)", report.run?.run ?? ""],
-            report.failures.flatMap { [$0.order, $0.reason] }, report.findings, report.notes,
+            report.failures.flatMap { [$0.order, $0.reason.description] }, report.findings,
+            report.notes?.map(\.description),
         ]
         historyDigest = try SignedDocument(parts).digest
     }

@@ -45,7 +45,7 @@ struct PersistedAgentState: Codable {
     /// What the agent knew about its cluster at the last poll.
     var cluster: ClusterStatusCachedByAgent?
     /// The reason why the scheduled maintenance failed in the agent's last polling cycle.
-    var maintenanceFailure: String?
+    var maintenanceFailure: LocalizableMessage?
     /// The latest clock time that the agent has seen. The agent compares it with the current time to detect a clock
     /// that was set back.
     var latestSeenTime = Instant(milliseconds: 0)
@@ -73,7 +73,7 @@ struct PersistedAgentState: Codable {
             return record
         }
         do {
-            var record = try JSONDecoder().decode(PersistedAgentState.self, from: data)
+            var record = try JSONDecoder().decode(WithStoredMessages<PersistedAgentState>.self, from: data).value
             // Older Evenkeel versions saved only the serial number and digest of the last order. Fill the newer fields
             // from those two values.
             record.lastStartSerial = record.lastStartSerial ?? record.serial
@@ -88,10 +88,10 @@ struct PersistedAgentState: Codable {
     }
 
     func write(to file: String) throws {
-        try AtomicFile.write(try JSONEncoder().encode(self), to: file)
+        try AtomicFile.write(try JSONEncoder().encode(WithStoredMessages(self)), to: file)
     }
 
-    mutating func addFailure(_ name: String, _ reason: String) {
+    mutating func addFailure(_ name: String, _ reason: LocalizableMessage) {
         failures = (failures ?? []) + [RemoteSiteReport.WorkOrderFailure(order: name, reason: reason)]
     }
 

@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 import Execution
 import Foundation
 import Operations
@@ -48,7 +49,7 @@ extension RemoteSiteAgent {
         if files.isEmpty { return }
         note("evenkeel: order \(order.serial): brings its files to the nodes")
         if let failure = try await program.run(["stage", plan, "--quiet"] + program.clusterOptions).failure {
-            throw WorkOrderRejectedError(failure, isTemporary: true)
+            throw WorkOrderRejectedError(LocalizableMessage(failure), isTemporary: true)
         }
     }
 
@@ -120,7 +121,7 @@ extension RemoteSiteAgent {
         // Report the failure only if no run was started or resumed (`marker` is unchanged). A run records its own
         // failures.
         if let failure = result?.failure, try await status()?.marker == work.runBefore {
-            record.addFailure(work.name, failure)
+            record.addFailure(work.name, LocalizableMessage(failure))
             record.needsSnapshot = work.order.action == .run
         }
         return false

@@ -118,7 +118,7 @@ extension RemoteSiteAgent {
         if let failure = try await program.run(arguments).failure {
             // The agent is shutting down, so leave the cluster snapshot to the next agent process.
             if Task.isCancelled { return }
-            record.addFailure("snapshot", failure)
+            record.addFailure("snapshot", LocalizableMessage(failure))
         }
         (record.lastSnapshotRun, record.needsSnapshot) = (status?.marker, nil)
     }

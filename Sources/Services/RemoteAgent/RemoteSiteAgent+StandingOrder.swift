@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 import Config
 import Execution
 import Foundation
@@ -101,7 +102,7 @@ extension RemoteSiteAgent {
             [cannotFetchOrders = record.fetchError != nil, latestSeen = record.latestSeenTime] in
             let entries = try await recurringMaintenances()
             if !entries.isEmpty, let problem = WorkOrder.clockProblem(now: time.now, latestSeen: latestSeen) {
-                throw UserError(problem)
+                throw UserError(problem.description)
             }
             if cannotFetchOrders, entries.contains(where: { $0.schedule.closingTime(after: time.now) != nil }) {
                 throw UserError("no orders can be fetched, and one of them may revoke the standing order")

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Foundation
 import LibCrypto
@@ -38,8 +39,7 @@ extension RemoteSiteAgent {
                 // its signatures is verified.
                 guard !signers.isEmpty else {
                     throw WorkOrderRejectedError(
-                        "0 of \(settings.requiredSignatures) people have signed it\(WorkOrderSignatures.unknownSignersHint(of: text))"
-                            + WorkOrderSignatures.mistakeHint(inAllowed: settings.signersFile)
+                        tooFewSignatures(0, hint: WorkOrderSignatures.unknownSignersHint(of: text))
                     )
                 }
                 let order = try text.read(WorkOrder.self)
@@ -76,12 +76,14 @@ extension RemoteSiteAgent {
         _ signers: [String],
         _ record: inout PersistedAgentState
     ) {
-        let hint =
-            WorkOrderSignatures.patternSignerHint(about: signers)
-            + WorkOrderSignatures.mistakeHint(inAllowed: settings.signersFile)
-        let reason = "\(signers.count) of \(settings.requiredSignatures) people have signed it\(hint)"
+        let reason = tooFewSignatures(signers.count, hint: WorkOrderSignatures.patternSignerHint(about: signers))
         note("evenkeel: \(file.name): waits: \(reason)")
         record.unsigned?.append(RemoteSiteReport.WorkOrderFailure(order: file.name, reason: reason))
+    }
+
+    private func tooFewSignatures(_ count: Int, hint: LocalizableMessage) -> LocalizableMessage {
+        let mistake = WorkOrderSignatures.mistakeHint(inAllowed: settings.signersFile)
+        return "\(count) of \(settings.requiredSignatures) people have signed it\(hint)\(mistake)"
     }
 
     /// Logs and reports that an order (a signed instruction for the agent) was rejected. The agent checks the order
@@ -92,7 +94,7 @@ extension RemoteSiteAgent {
         _ record: inout PersistedAgentState
     ) {
         note("evenkeel: \(file.name): refused: \(rejection)")
-        record.addFailure(file.name, "\(rejection)")
+        record.addFailure(file.name, rejection.message)
         if !rejection.isTemporary { record.rejectedDigests.insert(Self.digest(file)) }
     }
 

@@ -1,3 +1,4 @@
+import ClusterModel
 package import Config
 import Foundation
 package import Support

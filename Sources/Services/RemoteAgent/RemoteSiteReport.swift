@@ -5,16 +5,16 @@ package import ClusterModel
 package struct RemoteSiteReport: Hashable, Sendable, Codable {
     package struct WorkOrderFailure: Hashable, Sendable, Codable {
         package var order: String
-        package var reason: String
+        package var reason: LocalizableMessage
 
-        package init(order: String, reason: String) { (self.order, self.reason) = (order, reason) }
+        package init(order: String, reason: LocalizableMessage) { (self.order, self.reason) = (order, reason) }
     }
 
     /// The status of the last run, as in `evenkeel status --output json`.
     package struct Run: Hashable, Sendable, Codable {
         package var run: String
         package var state: String
-        package var reason: String?
+        package var reason: LocalizableMessage?
         package var nodesDone: Int
         package var nodesTotal: Int
         /// The number of nodes that the run has cordoned and not yet uncordoned. Nil in reports of older versions.
@@ -25,7 +25,7 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         /// The name of the scheduled maintenance that started the run.
         package var maintenance: String?
 
-        package init(run: String, state: String, reason: String?, nodesDone: Int, nodesTotal: Int) {
+        package init(run: String, state: String, reason: LocalizableMessage?, nodesDone: Int, nodesTotal: Int) {
             (self.run, self.state, self.reason) = (run, state, reason)
             (self.nodesDone, self.nodesTotal) = (nodesDone, nodesTotal)
         }
@@ -104,7 +104,7 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     /// The orders (signed instructions for the agent) that were rejected or have failed since the previous report.
     package var failures: [WorkOrderFailure] = []
     /// Informational messages of the agent. The reader of the report need not act on them.
-    package var notes: [String]?
+    package var notes: [LocalizableMessage]?
     /// The orders (instructions for the agent) that need more signatures before the agent executes them.
     package var unsigned: [WorkOrderFailure]?
     /// The reason why the agent cannot fetch its orders (signed instructions) now.

@@ -29,7 +29,7 @@ extension RemoteSiteStatus {
         for entry in maintenance.entries {
             addLastWindow(of: entry, run: report.run)
             guard let reason = entry.blockedReason else { continue }
-            let text = "\(entry.name): its window is open, but \(reason)"
+            let text: LocalizableMessage = "\(entry.name): its window is open, but \(reason)"
             if entry.isPaused || report.run?.state == "running" { waiting.append(text) } else { problems.append(text) }
         }
         // Do not list the same problem twice. A fetch error or an unreachable cluster is already in the list of
@@ -52,8 +52,9 @@ extension RemoteSiteStatus {
         // Parse the result of the maintenance window. A newer Evenkeel version might report a result that this version
         // does not know. Such a result is shown as a problem.
         let result = MaintenanceWindowOutcome.CompletionStatus(rawValue: outcome)
-        let success = entry.lastSuccess.map { "\($0)" } ?? "never"
-        let text = "\(entry.name): last window: \(result?.text ?? outcome); last success: \(success)"
+        let success: LocalizableMessage = entry.lastSuccess.map { "\($0)" } ?? "never"
+        let text: LocalizableMessage =
+            "\(entry.name): last window: \(result?.text ?? LocalizableMessage(outcome)); last success: \(success)"
         guard result?.needsAttention ?? true else { return notes.append(text) }
         let willContinue = run?.maintenance == entry.name && (run?.stoppedBy == "window" || run?.state == "running")
         if result == .partlyDone, willContinue, entry.windowsWithoutProgress < Self.maxWindowsWithoutProgress {

@@ -23,11 +23,11 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     /// The most recent runs, newest first.
     package var runs: [RemoteSiteReport.Run]
     /// What the site is waiting for, as text lines: missing signatures, or the reason why the run waits.
-    package var waiting: [String]
+    package var waiting: [LocalizableMessage]
     /// Problems that need a person, the most severe first.
-    package var problems: [String]
+    package var problems: [LocalizableMessage]
     /// Informational messages about the last order (a signed instruction for the agent). The user need not act on them.
-    package var notes: [String]
+    package var notes: [LocalizableMessage]
     /// The findings of the last cluster health check that the agent was asked to run.
     package var findings: [String]?
 
@@ -94,7 +94,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
             problems.append(run.reason ?? "the run has stopped")
         }
         if let cordoned = run.nodesCordoned, cordoned > 0 {
-            problems.append("\(run.run) has left \(cordoned.counted("node")) cordoned")
+            problems.append("\(run.run) has left \(cordoned, "node") cordoned")
         }
     }
 
@@ -104,7 +104,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         if days < 0 {
             problems.append("its client certificate has ended: renew it")
         } else if days < Self.certificateWarningDays {
-            problems.append("its client certificate ends in \(days.counted("day")): renew it")
+            problems.append("its client certificate ends in \(days, "day"): renew it")
         }
     }
 
@@ -163,7 +163,9 @@ extension [RemoteSiteStatus] {
 
 extension RemoteSiteReport.Run {
     /// The run's state and progress in one line, for example `finished, 4 of 4 nodes`.
-    var summaryText: String { "\(state == "brokenOff" ? "crashed" : state), \(nodesDone) of \(nodesTotal) nodes" }
+    var summaryText: LocalizableMessage {
+        "\(LocalizableMessage(state == "brokenOff" ? "crashed" : state)), \(nodesDone) of \(nodesTotal) nodes"
+    }
 }
 
 extension RemoteSiteReport.AvailabilitySummary {

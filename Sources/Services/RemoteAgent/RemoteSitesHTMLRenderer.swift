@@ -51,7 +51,7 @@ package struct RemoteSitesHTMLRenderer {
         let (word, style) = entry.state
         return """
             <th class="l" scope="row" translate="no">\(entry.site)</th><td class="l">\(page.badge(word, style))</td>\
-            <td class="l">\(page.translate(entry.availability?.availabilityText ?? "—"))</td>\
+            <td class="l">\(page.localize(entry.availability?.availabilityText ?? "—"))</td>\
             <td class="l">\(entry.availability.map(objectives) ?? "—")</td>\
             <td class="l">\(page.translate(entry.runs.first?.summaryText ?? "none"))</td><td class="l">\(page.time("\(entry.lastReportAt)"))</td>\
             <td class="l" translate="no">\(entry.release)</td><td class="l">\(entry.serial)</td>

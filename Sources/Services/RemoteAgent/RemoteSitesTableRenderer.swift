@@ -28,7 +28,7 @@ package struct RemoteSitesTableRenderer {
                     entry.availability?.objectivesText ?? "",
                     entry.availability?.areObjectivesMet == false ? .bad : .plain
                 ),
-                .init(entry.runs.first?.summaryText ?? "none"),
+                .init(entry.runs.first?.summaryText.description ?? "none"),
                 .init(entry.state.word, ["bad": .bad, "good": .good][entry.state.style] ?? .plain),
             ])
         }

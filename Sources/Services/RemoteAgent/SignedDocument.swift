@@ -1,3 +1,4 @@
+import ClusterModel
 package import Foundation
 import LibCrypto
 import Support
@@ -47,7 +48,7 @@ package struct SignedDocument: Hashable, Sendable {
 
     /// Decodes the payload. Does not verify the signatures.
     package func read<Value: Decodable>(_ type: Value.Type) throws(WorkOrderRejectedError) -> Value {
-        do { return try JSONDecoder().decode(type, from: payload) } catch {
+        do { return try JSONDecoder().decode(WithStoredMessages<Value>.self, from: payload).value } catch {
             DebugLog.dropped(error)
             throw WorkOrderRejectedError("is not a complete order or report of Evenkeel")
         }
@@ -56,6 +57,6 @@ package struct SignedDocument: Hashable, Sendable {
     package init(_ value: some Encodable) throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        self.init(payload: try encoder.encode(value) + Data("\n".utf8))
+        self.init(payload: try encoder.encode(WithStoredMessages(value)) + Data("\n".utf8))
     }
 }

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Config
 import Foundation
 
@@ -7,7 +8,8 @@ package struct SiteLimits: Hashable, Sendable, Codable {
     /// The folders and files from which orders may upload. Nil for all.
     private var uploadPaths: [String]?
 
-    static let programRefusal = "brings a new program, and the site has `orders.allowPrograms: false`: install it there"
+    static let programRefusal: LocalizableMessage =
+        "brings a new program, and the site has `orders.allowPrograms: false`: install it there"
 
     /// Nil for a site that has set no limit.
     init?(_ settings: RemoteAgentSettings) {
@@ -17,7 +19,7 @@ package struct SiteLimits: Hashable, Sendable, Codable {
         )
     }
 
-    package func refusal(of order: WorkOrder) throws -> String? {
+    package func refusal(of order: WorkOrder) throws -> LocalizableMessage? {
         if order.newProgram != nil, !allowsPrograms { return Self.programRefusal }
         guard let uploadPaths else { return nil }
         func parts(_ path: String) -> [String] { URL(fileURLWithPath: path).standardized.pathComponents }

@@ -89,12 +89,13 @@ package struct WorkOrder: Hashable, Sendable, Codable {
 
 /// The reason why the agent rejects an order (a signed instruction), in one line.
 package struct WorkOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
-    package var description: String
+    package var message: LocalizableMessage
+    package var description: String { "\(message)" }
     /// True if the agent might accept the same instruction later.
     package var isTemporary: Bool
 
-    package init(_ description: String, isTemporary: Bool = false) {
-        (self.description, self.isTemporary) = (description, isTemporary)
+    package init(_ message: LocalizableMessage, isTemporary: Bool = false) {
+        (self.message, self.isTemporary) = (message, isTemporary)
     }
 
     /// Creates the error for an order whose serial number was already used.
@@ -132,7 +133,7 @@ extension WorkOrder {
     static let clockTolerance = Duration.seconds(300)
 
     /// Nil unless the clock was set back.
-    static func clockProblem(now: Instant, latestSeen: Instant) -> String? {
+    static func clockProblem(now: Instant, latestSeen: Instant) -> LocalizableMessage? {
         guard now + clockTolerance < latestSeen else { return nil }
         return
             "the clock here says \(now), and it was \(latestSeen) before: set it right, or start the agent once with "

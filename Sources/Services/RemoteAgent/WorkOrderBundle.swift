@@ -1,3 +1,4 @@
+import ClusterModel
 package import Foundation
 import LibCrypto
 import Support

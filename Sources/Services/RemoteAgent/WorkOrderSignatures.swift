@@ -1,3 +1,4 @@
+package import ClusterModel
 import Foundation
 import Subprocess
 import Support
@@ -53,7 +54,7 @@ package enum WorkOrderSignatures {
 
     /// A hint for the error message when a document has no signature from an allowed signer. The hint lists the
     /// fingerprints of the keys that have signed.
-    static func unknownSignersHint(of text: SignedDocument) -> String {
+    static func unknownSignersHint(of text: SignedDocument) -> LocalizableMessage {
         let keys = Set(text.signatures.compactMap(SSHSignature.fingerprint)).sorted()
         if keys.isEmpty { return "" }
         return
@@ -61,7 +62,7 @@ package enum WorkOrderSignatures {
     }
 
     /// A hint for the "too few signatures" error, if a line of the `allowed_signers` file has no effect.
-    package static func mistakeHint(inAllowed file: String?) -> String {
+    package static func mistakeHint(inAllowed file: String?) -> LocalizableMessage {
         guard let file, let data = FileManager.default.contents(atPath: file),
             let mistake = AllowedSignersFile.firstMistake(in: String(decoding: data, as: UTF8.self))
         else { return "" }
@@ -70,7 +71,7 @@ package enum WorkOrderSignatures {
 
     /// Returns a hint for the "too few signatures" error: a pattern such as `*@example.com` counts as only one signer.
     /// The reason is that `ssh-keygen` reports the pattern, not the person.
-    package static func patternSignerHint(about signers: [String]) -> String {
+    package static func patternSignerHint(about signers: [String]) -> LocalizableMessage {
         guard let pattern = signers.first(where: { $0.contains("*") || $0.contains("?") }) else { return "" }
         return "; \(pattern) counts as one person: list each by name among those who may sign"
     }

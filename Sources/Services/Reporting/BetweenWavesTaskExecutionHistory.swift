@@ -75,7 +75,7 @@ package struct BetweenWavesTaskExecutionHistory: Sendable {
             var timeline = BetweenWavesTaskExecutionHistory(
                 BetweenWavesTask(name: machine.name, point: .beforeFirstNode, machine: machine)
             )
-            (timeline.summary.state, timeline.summary.reason) = (.skipped, obstacle.message)
+            (timeline.summary.state, timeline.summary.reason) = (.skipped, obstacle.problem)
             return timeline
         }
     }
@@ -117,7 +117,8 @@ package struct BetweenWavesTaskExecutionHistory: Sendable {
         if summary.state == .running { end(as: .unfinished, reason: nil, at: instant) }
     }
 
-    private mutating func end(as state: BetweenWavesTaskSummary.State, reason: String?, at instant: Instant) {
+    private mutating func end(as state: BetweenWavesTaskSummary.State, reason: LocalizableMessage?, at instant: Instant)
+    {
         endWork(at: instant)
         (summary.state, summary.reason) = (state, reason)
     }

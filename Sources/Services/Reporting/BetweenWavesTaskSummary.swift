@@ -23,7 +23,7 @@ package struct BetweenWavesTaskSummary: Hashable, Sendable, Codable {
     package var version: String?
     package var state = State.waiting
     /// The reason why the task has failed or was skipped.
-    package var reason: String?
+    package var reason: LocalizableMessage?
     package var startedAt: String?
     /// The time when the work on the task last ended. Nil before its start, and while it runs.
     package var endedAt: String?

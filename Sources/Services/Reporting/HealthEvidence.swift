@@ -20,7 +20,7 @@ package struct HealthEvidence: Hashable, Sendable, Codable {
             if case .checkSkipped(let check, let reason) = entry.event,
                 !notChecked.contains(where: { $0.check == check })
             {
-                notChecked.append(Gap(check: check, reason: reason))
+                notChecked.append(Gap(check: check, reason: reason.description))
             }
         }
         guard let baseline else { return nil }
@@ -33,6 +33,6 @@ package struct HealthEvidence: Hashable, Sendable, Codable {
         if !connectedWorkloads.isEmpty { sources.append("connections to \(ReportText.names(connectedWorkloads))") }
         let basis: ReportText = "health is judged by \(ReportText.list(sources, separator: "; "))"
         if notChecked.isEmpty { return [basis] }
-        return [basis, "not checked, or only in part: \(ReportText.list(notChecked.map { .words($0.check.text) }))"]
+        return [basis, "not checked, or only in part: \(ReportText.list(notChecked.map { .words($0.check.text.id) }))"]
     }
 }

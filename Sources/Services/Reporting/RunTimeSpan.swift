@@ -6,7 +6,7 @@ import Rollout
 struct RunTimeSpan {
     var interval: TimeRange
     var state = SingleRunReport.Run.State.running
-    var reason: String?
+    var reason: LocalizableMessage?
     /// The start time of each pause. During a pause, no process executes the run. The next health sample ends the
     /// pause.
     private(set) var pauseStarts: [Instant] = []
@@ -91,7 +91,7 @@ struct RunTimeSpan {
         }
     }
 
-    private mutating func end(_ state: SingleRunReport.Run.State, reason: String?, at instant: Instant) {
+    private mutating func end(_ state: SingleRunReport.Run.State, reason: LocalizableMessage?, at instant: Instant) {
         self.state = state
         self.reason = reason
         interval.end = max(interval.start, instant)

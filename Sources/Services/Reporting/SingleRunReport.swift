@@ -1,3 +1,4 @@
+package import ClusterModel
 package import Planning
 package import Rollout
 
@@ -64,7 +65,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
             case interrupted
 
             /// The text of `reason` for a run that the user has aborted.
-            static let aborted = "aborted"
+            static let aborted: LocalizableMessage = "aborted"
         }
 
         package var id: String
@@ -74,7 +75,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var endedAt: String?
         package var state: State
         /// The reason why the run stopped early.
-        package var reason: String?
+        package var reason: LocalizableMessage?
     }
 
     package struct Node: Hashable, Sendable, Codable {

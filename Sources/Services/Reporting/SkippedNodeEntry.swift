@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 package import Planning
 package import Rollout
 
@@ -6,7 +6,7 @@ package import Rollout
 package struct SkippedNodeEntry: Hashable, Sendable, Codable {
     package var node: String
     /// The reason why the node was skipped, in one line.
-    package var reason: String
+    package var reason: LocalizableMessage
 }
 
 extension SkippedNodeEntry {
@@ -18,10 +18,10 @@ extension SkippedNodeEntry {
         var named: Set<String> = []
         for finding in plan.obstacles {
             guard let node = finding.node, !unlisted.contains(node), named.insert(node).inserted else { continue }
-            found.append(SkippedNodeEntry(node: node, reason: finding.message))
+            found.append(SkippedNodeEntry(node: node, reason: finding.problem))
         }
         // A node does not count as skipped if a resumed run has completed it later.
-        var skipped: [String: String] = [:]
+        var skipped: [String: LocalizableMessage] = [:]
         for entry in events {
             switch entry.event {
             case .skipped(let node, let reason, let code):

@@ -251,7 +251,7 @@ extension SQLiteJournal {
     static func text(_ value: some Encodable) throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return String(decoding: try encoder.encode(value), as: UTF8.self)
+        return String(decoding: try encoder.encode(WithStoredMessages(value)), as: UTF8.self)
     }
 
     /// Returns the event's case name, which is the first key of its JSON. It gets its own column, for manual SQL
@@ -260,7 +260,8 @@ extension SQLiteJournal {
 
     static func value<Value: Decodable>(in row: Row, of run: String, _ file: String) throws -> Value {
         do {
-            return try JSONDecoder().decode(Value.self, from: Data((row["body"] as String).utf8))
+            return try JSONDecoder().decode(WithStoredMessages<Value>.self, from: Data((row["body"] as String).utf8))
+                .value
         } catch is DecodingError {
             throw HistoryDatabaseError.unreadable(file: file, run: run, sequence: row["sequence"])
         }

@@ -70,7 +70,7 @@ extension Cluster {
 
 extension RunFinalStatus {
     /// The reason for the halt. Nil if the run did not halt.
-    var whyHalted: String? { if case .halted(let reason) = self { reason } else { nil } }
+    var whyHalted: String? { if case .halted(let reason) = self { "\(reason)" } else { nil } }
 }
 
 extension RunEvent {
@@ -83,5 +83,5 @@ extension RunEvent {
 
     var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
     var isCordon: Bool { if case .cordoned = self { true } else { false } }
-    var whyHeld: String? { if case .nodeStartsPaused(let reason) = self { reason } else { nil } }
+    var whyHeld: String? { if case .nodeStartsPaused(let reason) = self { "\(reason)" } else { nil } }
 }

@@ -250,6 +250,6 @@ struct AlwaysRejectValidator: WaveValidator {
 
     func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
     {
-        .blocked(reason: reason)
+        .blocked(reason: "\(reason)")
     }
 }

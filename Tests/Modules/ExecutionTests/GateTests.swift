@@ -81,11 +81,11 @@ struct GateTests {
         let until = RunSimulation.start + .seconds(400)
         var time: any WallClock
 
-        func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
+        func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> LocalizableMessage? {
             nodes.contains("n001") && time.now < until ? "etcd does not answer on cp-2" : nil
         }
 
-        func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String? { nil }
+        func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> LocalizableMessage? { nil }
     }
 
     @Test(arguments: NextWaveStartPolicy.allCases)

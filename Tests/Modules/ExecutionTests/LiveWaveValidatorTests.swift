@@ -174,7 +174,7 @@ struct LiveWaveValidatorTests {
         // A 1.32 kubelet is supported by a 1.35 API server, but not by 1.36.
         let rest = ["n-2", "n-3", "cp", "n-1", "n-2", "n-3"]
         let verdict = verdict(at: ("1.32.9", "1.35.4"), to: Version(major: 1, minor: 35), rest, isDown: false)
-        let reason = if case .blocked(let reason, _) = verdict { reason } else { "\(verdict)" }
+        let reason = if case .blocked(let reason, _) = verdict { "\(reason)" } else { "\(verdict)" }
         #expect(reason == "n-2 has been cordoned by somebody else")
     }
 }

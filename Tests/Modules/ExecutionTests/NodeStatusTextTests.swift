@@ -1,3 +1,4 @@
+import ClusterModel
 import Execution
 import Rollout
 import Testing
@@ -6,7 +7,11 @@ import Testing
 struct NodeStatusTextTests {
     private func statusText(_ node: String, _ waves: [[String]], _ events: [RunEvent]) -> String {
         let rollout = RunStateMachine(RunStateMachineConfiguration(waves, steps: ["patch", "restart"]), after: events)
-        return NodeStatusText(rollout, reason: rollout.conclusion?.whyHalted, isRunning: false).text(of: node)
+        return NodeStatusText(
+            rollout,
+            reason: rollout.conclusion?.whyHalted.map { LocalizableMessage($0) },
+            isRunning: false
+        ).text(of: node).description
     }
 
     @Test func `the next step is shown as possibly started only if the process crashed`() {
@@ -25,7 +30,7 @@ struct NodeStatusTextTests {
             [.drained(node: node), .verified(node: node), .uncordoned(node: node)]
         }
         let reason = "wave 2 is done, and the run was to end there"
-        let events = early + served + [.waveFinished(wave: 1), .halted(reason: reason)]
+        let events = early + served + [.waveFinished(wave: 1), .halted(reason: "\(reason)")]
         let waves = [["a"], ["b"], ["c"], ["d"]]
         #expect(statusText("c", waves, events) == reason)
         #expect(statusText("d", waves, events) == "waits for wave 4")

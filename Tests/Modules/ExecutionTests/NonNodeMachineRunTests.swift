@@ -28,12 +28,12 @@ struct NonNodeMachineRunTests {
 
         private var down: [String] { state.withLock { $0.downUntil.filter { $0.value > time.now }.keys.sorted() } }
 
-        func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
+        func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> LocalizableMessage? {
             guard nodes.contains(where: names.contains) else { return nil }
             return down.first { !nodes.contains($0) }.map { "etcd does not answer on \($0)" }
         }
 
-        func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String? {
+        func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> LocalizableMessage? {
             down.contains(machine) ? "etcd does not answer on \(machine)" : nil
         }
 

@@ -66,7 +66,7 @@ struct RunExecutorTests {
         let reasons = await rig.journal.events.compactMap {
             if case .skipped("a", let why, _) = $0 { why } else { nil }
         }
-        #expect(reasons.first?.contains("given back by somebody during its maintenance") == true)
+        #expect(reasons.first?.description.contains("given back by somebody during its maintenance") == true)
     }
 
     @Test func `a node that a crashed process had uncordoned is cordoned again before any eviction`() async throws {
@@ -139,8 +139,8 @@ struct RunExecutorTests {
         run.interrupt()
         let reason = "a is not back in service yet: the next run sees to that, or `evenkeel uncordon a`"
         let end = try await conclusion
-        #expect(end == .halted(reason: reason))
-        #expect(await rig.journal.events.last == .halted(reason: reason))
+        #expect(end == .halted(reason: "\(reason)"))
+        #expect(await rig.journal.events.last == .halted(reason: "\(reason)"))
         #expect(await rig.control.writes.last == "release")
     }
 
@@ -179,7 +179,7 @@ struct RunExecutorTests {
         await run.skip("a", by: "ops@desk")
         #expect(try await conclusion == .finished)
         let reason = "ops@desk asked for it; left cordoned, with 0 of 1 step done"
-        #expect(await rig.journal.events.contains(.skipped(node: "a", reason: reason, code: .byUser)))
+        #expect(await rig.journal.events.contains(.skipped(node: "a", reason: "\(reason)", code: .byUser)))
         #expect(await !rig.journal.hasInOrder("event nodeFailed"))
         #expect(await rig.shell.performed == ["a patch", "b patch"])
         #expect(await rig.control.writes == ["cordon a", "cordon b", "uncordon b", "release"])
@@ -279,6 +279,6 @@ struct RunExecutorTests {
         let rig = steering(unmarkable: ["b"])
         #expect(try await rig.makeExecutor().run() == .finished)
         let failure = "b could not be marked: patch nodes is forbidden"
-        #expect(await rig.journal.events.contains(.steered(nodes: ["b", "c"], failure: failure)))
+        #expect(await rig.journal.events.contains(.steered(nodes: ["b", "c"], failure: "\(failure)")))
     }
 }

@@ -1,4 +1,5 @@
 // Tests SSH logins, login failures, and lost connections.
+import ClusterModel
 import Config
 import Execution
 import Rollout
@@ -141,12 +142,12 @@ import Testing
             let script = "echo begun >>~/begun; \(cutConnection)\nuntil test -e ~/go; do sleep 0.05; done; touch ~/done"
             var step = PlaybookStep(name: "s", run: script, timeout: .seconds(60))
             let first = try await node.perform(step)
-            #expect(first.outcome == .failed && first.failure == Self.lost)
+            #expect(first.outcome == .failed && first.failure?.description == Self.lost)
 
             let other = try await node.perform(
                 PlaybookStep(name: "s", run: "echo begun >>~/begun", timeout: .seconds(30))
             )
-            #expect(other.outcome == .failed && other.failure?.contains("still runs on the node") == true)
+            #expect(other.outcome == .failed && other.failure?.description.contains("still runs on the node") == true)
 
             step.check = "echo asked >>~/asked; test -e ~/done"
             let time = AutoAdvancingClock { count in

@@ -1,4 +1,5 @@
 // A machine to upgrade: an sshd on a temporary overlay of the test system, so playbooks may change anything.
+import ClusterModel
 import Config
 import Execution
 import Foundation
@@ -184,7 +185,7 @@ extension [PlaybookStepResult] {
     /// The name and outcome of each step, with the reason for a failure.
     var lines: [String] { map { "\($0.name): \($0.outcome)\($0.failure.map { " (\($0))" } ?? "")" } }
     /// The reason why the last step failed, with the end of its output. Nil if it did not fail.
-    var failureText: String? { last?.outcome == .failed ? last?.failureMessage : nil }
+    var failureText: String? { last?.outcome == .failed ? last?.failureMessage.description : nil }
     var failedStep: String? { last?.outcome == .failed ? last?.name : nil }
     /// The texts that the steps printed after `evenkeel-notice: `.
     var noticeLines: [String] {

@@ -82,7 +82,7 @@ struct EtcdGatewayTests {
                     isWaived: { _ in false },
                     time: AutoAdvancingClock()
                 ) { _ in }
-                return try await quorum.reasonToStayUp(leaving: ["cp-1"], in: cluster)
+                return try await quorum.reasonToStayUp(leaving: ["cp-1"], in: cluster)?.description
             }
             #expect(try await obstacle() == nil)
             try await machine.installFake("echo UnitFileState=enabled", for: "systemctl")

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Rollout
 import Testing
@@ -115,7 +116,7 @@ struct KubeadmUpgradeTests {
             )
             let reports = try await machine.prepare()
             #expect(reports.last?.name == "bring the bundle")
-            #expect(reports.last?.failure?.hasSuffix("undone") == true)
+            #expect(reports.last?.failure?.description.hasSuffix("undone") == true)
             #expect(try await machine.command("ls -A /var/lib/evenkeel/bundle").isEmpty)
         }
     }

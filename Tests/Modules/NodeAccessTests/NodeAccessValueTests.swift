@@ -1,4 +1,5 @@
 // The tests in this file need no test machine.
+import ClusterModel
 import SSH
 import Synchronization
 import Testing
@@ -14,12 +15,12 @@ import Testing
         (.exited(code: 137, elapsed: .seconds(611)), "ran out of time after 10m"),
         (.unknown(session: .signal("KILL"), hasBegun: true), "killed by signal KILL"),
         (.unknown(session: .status(1), hasBegun: false), "exit status 1"),
-        (.unknown(session: .status(0), hasBegun: false), ScriptAnswer.unknownResultText),
-        (.unknown(session: .status(1), hasBegun: true), ScriptAnswer.unknownResultText),
+        (.unknown(session: .status(0), hasBegun: false), ScriptAnswer.unknownResultText.description),
+        (.unknown(session: .status(1), hasBegun: true), ScriptAnswer.unknownResultText.description),
         (.timedOut, "ran out of time after 10m"),
     ])
     func `a script result gives a failure message, or nil on success`(end: RemoteScriptResult, line: String?) {
-        #expect(end.failure(limit: .seconds(600)) == line)
+        #expect(end.failure(limit: .seconds(600))?.description == line)
     }
 }
 

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Rollout
 import Testing
@@ -227,7 +228,7 @@ struct NodeReplaceTests {
             let reports = try await machine.perform()
             #expect(reports.last?.name == "join")
             #expect(reports.last?.attempts == 7)
-            #expect(reports.last?.failure?.hasSuffix("undone") == true && reports.last?.isUndone == true)
+            #expect(reports.last?.failure?.description.hasSuffix("undone") == true && reports.last?.isUndone == true)
             #expect(
                 try await machine.command("grep -r -l -s abcdef /var/lib/evenkeel /var/tmp/evenkeel.* || :").isEmpty
             )

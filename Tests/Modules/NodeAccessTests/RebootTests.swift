@@ -1,4 +1,5 @@
 // Tests reboots of a machine whose boot ID is a file.
+import ClusterModel
 import Config
 import Execution
 import Rollout
@@ -46,7 +47,7 @@ import Testing
     }
 
     private static func failed(_ failure: String, _ output: String = "") -> PlaybookStepResult {
-        PlaybookStepResult(name: "s", outcome: .failed, output: output, failure: failure)
+        PlaybookStepResult(name: "s", outcome: .failed, output: output, failure: "\(failure)")
     }
 
     private static let refused = failed(

@@ -1,4 +1,5 @@
 // Tests check, run, verify and undo on a real sshd. External text must never become part of a shell command.
+import ClusterModel
 import Config
 import Execution
 import Rollout
@@ -52,12 +53,14 @@ import Testing
                             name: "s",
                             outcome: .failed,
                             output: output ?? report.output,
-                            failure: line
+                            failure: "\(line)"
                         )
                 )
             }
             let named = try await shell.perform(PlaybookStep(name: "s", run: "true"), on: node.target, ["A;B": "x"])
-            #expect(named.outcome == .failed && named.failure == PlaybookScriptError.badName("A;B").description)
+            #expect(
+                named.outcome == .failed && named.failure?.description == PlaybookScriptError.badName("A;B").description
+            )
         }
     }
 
@@ -92,7 +95,7 @@ import Testing
                 AutoAdvancingClock(), PlaybookStep(name: "s", run: "echo run; false", undo: undo, retries: 2)
             )
             let report = try await node.perform(step, time: time)
-            #expect(report.outcome == .failed && report.failure == failure && report.attempts == 3)
+            #expect(report.outcome == .failed && report.failure?.description == failure && report.attempts == 3)
             #expect(report.output == (undo == nil ? "run\n" : "run\nundo\n") && time.waits.count == 2)
             #expect((report.isUndone == true) == failure.hasSuffix("undone"))
         }

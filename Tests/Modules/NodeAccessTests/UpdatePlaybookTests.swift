@@ -1,4 +1,5 @@
 // Runs the playbooks os-patch and service-reboot end to end, with real apt, dnf and zypper.
+import ClusterModel
 import Execution
 import Rollout
 import Testing
@@ -180,7 +181,7 @@ struct UpdatePlaybookTests {
             )
             let silent = try await machine.needs()
             #expect(
-                silent.outcome == .failed && silent.failureMessage.contains("--input RELEASE=latest"),
+                silent.outcome == .failed && silent.failureMessage.description.contains("--input RELEASE=latest"),
                 "\(silent.failureMessage)"
             )
             #expect(try await machine.needs(["RELEASE": "latest"]).outcome == .alreadyDone)

@@ -1,4 +1,5 @@
 // Tests the file uploads of a playbook step against a real sshd.
+import ClusterModel
 import Config
 import Foundation
 import Rollout
@@ -51,7 +52,11 @@ import Testing
             for (step, message) in cases {
                 let report = try await node.perform(step)
                 let failure = report.failure ?? ""
-                #expect(report.outcome == .failed && failure.contains(message) && !failure.contains("\n"), "\(failure)")
+                #expect(
+                    report.outcome == .failed && failure.description.contains(message)
+                        && !failure.description.contains("\n"),
+                    "\(failure)"
+                )
             }
             #expect(!node.exists("ran"))
         }

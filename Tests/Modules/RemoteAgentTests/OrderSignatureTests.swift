@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 import Subprocess
 import Testing
@@ -33,7 +34,7 @@ struct OrderSignatureTests {
 
     @Test func `a hint explains that signers who match one pattern count as one person`() {
         #expect(
-            WorkOrderSignatures.patternSignerHint(about: ["*@vendor.example"]).contains(
+            WorkOrderSignatures.patternSignerHint(about: ["*@vendor.example"]).description.contains(
                 "*@vendor.example counts as one person"
             )
         )
@@ -84,7 +85,7 @@ struct OrderSignatureTests {
             )
             // An unknown key is shown with the fingerprint that `ssh-keygen` prints.
             let fingerprint = try await Self.keygen("-l", "-f", "\(folder)/kim.pub").split(separator: " ")[1]
-            #expect(WorkOrderSignatures.unknownSignersHint(of: changed).contains(fingerprint))
+            #expect(WorkOrderSignatures.unknownSignersHint(of: changed).description.contains(fingerprint))
 
             let file = "\(folder)/signers"
             for (name, allowed) in Self.files {

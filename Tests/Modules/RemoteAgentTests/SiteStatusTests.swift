@@ -49,7 +49,9 @@ struct SiteStatusTests {
     private static let entries = RemoteSiteStatus.all(reports, now: now)
 
     @Test func `a rejected order is shown until a later order is accepted`() throws {
-        func troubles(_ reports: [RemoteSiteReport]) -> [String]? { RemoteSiteStatus(reports, now: Self.now)?.problems }
+        func troubles(_ reports: [RemoteSiteReport]) -> [String]? {
+            RemoteSiteStatus(reports, now: Self.now)?.problems.map(\.description)
+        }
         let refusing = Self.reports.filter { $0.site == "refusing" }
         #expect(troubles(refusing) == ["8.order: has expired"])
         #expect(troubles(refusing + [Self.report("refusing", 3, serial: 9)]) == [])

@@ -1,4 +1,5 @@
 import Availability
+import ClusterModel
 import Foundation
 import Rollout
 import TestSupport
@@ -221,7 +222,7 @@ struct CustomerPagesTests {
         "w-3 was not done: a/b has no controller: once evicted, it will not be recreated",
     ])
     func `a stored reason is translated into Korean`(reason: String) {
-        let words = ReportLanguage.ko.translate(reason).matches(of: /[a-z]{3,}/).map(\.output)
+        let words = ReportLanguage.ko.localize(reason).matches(of: /[a-z]{3,}/).map(\.output)
         #expect(Set(words).isSubset(of: ["order", "kim"]))
     }
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Reporting
 import Rollout
 import Testing

@@ -1,4 +1,5 @@
 import Availability
+import ClusterModel
 import Planning
 import Reporting
 import Rollout

@@ -31,7 +31,7 @@ struct RunReportTests {
         for (second, event) in events.enumerated() { journal.add([Double(second + 1): event]) }
         let report = journal.report(now: 100)
         let reasons: [SingleRunReport.Run.State: String] = [.interrupted: "interrupted", .halted: "late"]
-        #expect(report.run.state == state && report.run.reason == reasons[state])
+        #expect(report.run.state == state && report.run.reason?.description == reasons[state])
         #expect(report.totals.duration == (state == .running ? 100 : Double(events.count)))
         #expect(report.run.endedAt == (state == .running ? nil : "2025-11-24T16:00:0\(events.count).000Z"))
     }

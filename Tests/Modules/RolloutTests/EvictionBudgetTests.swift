@@ -27,13 +27,15 @@ struct EvictionBudgetTests {
         while case .evict(_, _, let pod)? = effects.first {
             effects = machine.record(.refused(pod, until: machine.now + .seconds(5)))
         }
-        #expect(machine.observe(after: .seconds(60)) == [.delete(node: "a", pod: .shop("p"), uid: "p", waiver: waiver)])
-        #expect(machine.record(.deletionAdmitted(node: "a", pod: .shop("p"), uid: "p", waiver: waiver)).isEmpty)
+        #expect(
+            machine.observe(after: .seconds(60)) == [.delete(node: "a", pod: .shop("p"), uid: "p", waiver: "\(waiver)")]
+        )
+        #expect(machine.record(.deletionAdmitted(node: "a", pod: .shop("p"), uid: "p", waiver: "\(waiver)")).isEmpty)
         machine.pods.removeFirst()
         #expect(machine.observe() == [.record(.gone("p"))])
         #expect(machine.record(.gone("p")).isEmpty)
         machine.pods.append(.named("r", on: "b"))
-        #expect(machine.observe() == [.delete(node: "a", pod: .shop("q"), uid: "q", waiver: waiver)])
+        #expect(machine.observe() == [.delete(node: "a", pod: .shop("q"), uid: "q", waiver: "\(waiver)")])
     }
 
     @Test(arguments: [
@@ -90,7 +92,9 @@ struct EvictionBudgetTests {
         #expect(machine.record(.refused("db-0", until: machine.now + .seconds(1))).isEmpty)
         let why = "impossible-budget of shop/db is waived: agreed"
         #expect(
-            machine.observe(after: .seconds(1)) == [.delete(node: "a", pod: .shop("db-0"), uid: "db-0", waiver: why)]
+            machine.observe(after: .seconds(1)) == [
+                .delete(node: "a", pod: .shop("db-0"), uid: "db-0", waiver: "\(why)")
+            ]
         )
     }
 

@@ -37,8 +37,8 @@ struct ExternalMaintenanceTests {
         machine.observe()
         #expect(machine.observe(after: .seconds(901)).isEmpty, "its proof is still being made")
         return switch machine.handle(.validationFailed(wave: 1, reason: "web is spent")).first {
-        case .record(.replanned(let reason, let waves))?: (waves, reason, false)
-        case .record(.halted(let reason, _))?: ([], reason, true)
+        case .record(.replanned(let reason, let waves))?: (waves, reason.description, false)
+        case .record(.halted(let reason, _))?: ([], reason.description, true)
         default: ([], "", false)
         }
     }

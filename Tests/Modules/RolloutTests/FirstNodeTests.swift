@@ -48,7 +48,7 @@ struct FirstNodeTests {
         #expect(machine.record(Self.returnOfA).contains(.eviction(of: "r", from: "b")))
         #expect(machine.observe(after: .seconds(99)).isEmpty)
         let reason = "not drained in 1 min 40 s: shop/r is still there"
-        let failure = RunEvent.nodeFailed(node: "b", phase: .draining, reason: reason)
+        let failure = RunEvent.nodeFailed(node: "b", phase: .draining, reason: "\(reason)")
         #expect(machine.observe(after: .seconds(2)) == [.record(failure)])
     }
 

@@ -1,3 +1,4 @@
+import ClusterModel
 import Rollout
 import Testing
 
@@ -8,12 +9,12 @@ struct LastWaveTests {
 
     @Test func `the run ends after that wave, and a resumed run continues with the next`() {
         var machine = StateMachineHarness(waves) { $0.lastWave = 2 }.begun(.maintained() + [.waveFinished(wave: 1)])
-        #expect(machine.play(wave: 2, on: "b") == [.record(.halted(reason: reason, code: .lastWave))])
-        machine.record(.halted(reason: reason, code: .lastWave))
+        #expect(machine.play(wave: 2, on: "b") == [.record(.halted(reason: "\(reason)", code: .lastWave))])
+        machine.record(.halted(reason: "\(reason)", code: .lastWave))
         #expect(machine.stateMachine.recorded.isDoneForNow && machine.stateMachine.recorded.cordonedNodes.isEmpty)
         var next = StateMachineHarness(waves).begun(.maintained() + [.waveFinished(wave: 1)])
         next.play(wave: 2, on: "b")
-        #expect(next.record(.halted(reason: reason, code: .lastWave), .resumed) == [.validateWave(wave: 3)])
+        #expect(next.record(.halted(reason: "\(reason)", code: .lastWave), .resumed) == [.validateWave(wave: 3)])
         #expect(!next.stateMachine.recorded.isDoneForNow)
     }
 

@@ -55,7 +55,8 @@ struct NodeReturnTests {
         machine.record(.afterFirstStep)
         machine.pods[2].ready = false
         let first = machine.observe(after: .seconds(3600)).first
-        let reason = if case .record(.nodeFailed(_, _, let reason))? = first { reason } else { "it is taken for back" }
+        let reason =
+            if case .record(.nodeFailed(_, _, let reason))? = first { "\(reason)" } else { "it is taken for back" }
         #expect(reason.hasSuffix("DaemonSet kube-system/network has no Ready pod there"))
     }
 

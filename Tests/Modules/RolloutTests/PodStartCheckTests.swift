@@ -218,7 +218,7 @@ struct PodStartCheckTests {
             Issue.record("not a failure of the node: \(failure)")
             return
         }
-        #expect(reason.contains("shop/new has no network"))
+        #expect(reason.description.contains("shop/new has no network"))
         #expect(machine.record(event) == [.uncordon(node: "b"), .cordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "b"), .cordoned(node: "a")) == [.eviction(of: "new")])
         #expect(machine.record(.evicted("new")).isEmpty)
@@ -270,7 +270,7 @@ struct PodStartCheckTests {
         let reason = "was back in service, and has not been Ready for 1 min: container runtime is down"
         #expect(machine.observe(after: .seconds(60)) == [.record(.failed(.returned, reason))])
         #expect(machine.record(.failed(.returned, reason)) == [.uncordon(node: "b")])
-        machine.replay([.uncordoned(node: "b"), .halted(reason: reason), .resumed])
+        machine.replay([.uncordoned(node: "b"), .halted(reason: "\(reason)"), .resumed])
         #expect(machine.stateMachine.spec.waves.map(\.nodes) == [["a"], ["b"]])
         #expect(machine.stateMachine.nodes["a"]?.phase == .recovered)
     }

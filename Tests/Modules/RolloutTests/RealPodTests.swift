@@ -176,8 +176,8 @@ struct RealPodTests {
         machine.pods[0] = Self.crashing("newer", on: "b")
         let reason =
             "new pods of \(StateMachineHarness.web) also fail on b, which has had no maintenance: repair the workload"
-        #expect(machine.observe() == [.record(.nodeCleared(node: "a", reason: reason))])
-        #expect(machine.record(.nodeCleared(node: "a", reason: reason)) == [.runProbePod(node: "a")])
+        #expect(machine.observe() == [.record(.nodeCleared(node: "a", reason: "\(reason)"))])
+        #expect(machine.record(.nodeCleared(node: "a", reason: "\(reason)")) == [.runProbePod(node: "a")])
         #expect(machine.record(.podStarted(node: "a", pod: nil), .verified(node: "a")) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.halt(reason)])
     }
@@ -185,6 +185,6 @@ struct RealPodTests {
     @Test func `an abort keeps a node cordoned on which a pod has failed`() {
         var machine = isolated()
         let reason = "a pod of \(StateMachineHarness.web) has failed there"
-        #expect(machine.record(.aborting(by: "kim")) == [.record(.leftCordoned(node: "a", reason: reason))])
+        #expect(machine.record(.aborting(by: "kim")) == [.record(.leftCordoned(node: "a", reason: "\(reason)"))])
     }
 }

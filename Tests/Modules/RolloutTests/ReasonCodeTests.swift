@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 import Testing
 
@@ -15,7 +16,7 @@ struct ReasonCodeTests {
         let reason = NodeSkipReason.cordonDenied(message)
         #expect(isTriedAgain(after: .skipped(node: "a", because: reason)))
         #expect(isTriedAgain(after: .skipped(node: "a", reason: reason.text, code: nil)))
-        #expect(isTriedAgain(after: .skipped(node: "a", reason: message, code: .other)))
+        #expect(isTriedAgain(after: .skipped(node: "a", reason: "\(message)", code: .other)))
     }
 
     @Test(arguments: [
@@ -44,7 +45,7 @@ struct ReasonCodeTests {
         isPlanned: Bool
     ) {
         var machine = StateMachineHarness([["a"], ["b"]])
-        machine.replay([.halted(reason: reason, code: code)])
+        machine.replay([.halted(reason: "\(reason)", code: code)])
         #expect(machine.stateMachine.recorded.isDoneForNow == isPlanned)
     }
 

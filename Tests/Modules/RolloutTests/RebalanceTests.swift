@@ -66,7 +66,7 @@ struct RebalanceTests {
         machine.pods[0] = .named("3", on: nil)
         #expect(machine.observe().isEmpty)
         let first = machine.observe(after: .seconds(3600)).first
-        let reason = if case .record(.halted(let reason, _))? = first { reason } else { "it waits for ever" }
+        let reason = if case .record(.halted(let reason, _))? = first { "\(reason)" } else { "it waits for ever" }
         #expect(reason.contains("Deployment shop/web is not whole again"))
     }
 

@@ -55,7 +55,7 @@ struct RunPolicyTests {
         }
         machine.replay(events + [.waveFinished(wave: 1)])
         let reason = "the canary lacks 1 maintained node, so b goes first"
-        let replanned = RunEvent.replanned(reason: reason, waves: Self.newCanary)
+        let replanned = RunEvent.replanned(reason: "\(reason)", waves: Self.newCanary)
         #expect(machine.observe() == [.record(replanned)])
         #expect(machine.record(replanned) == [.validateWave(wave: 2)])
         #expect(machine.play(wave: 2, on: "b").allSatisfy { $0 != .validateWave(wave: 3) })
@@ -66,7 +66,7 @@ struct RunPolicyTests {
         var machine = StateMachineHarness([["a"], ["b", "c"]]) { $0.waves[0].isCanary = true }
         machine.replay([.replanned(reason: "less room", waves: [PlannedWave(rounds: 1, nodes: ["b", "c"])])])
         let reason = "the canary lacks 1 maintained node, so b goes first"
-        #expect(machine.observe() == [.record(.replanned(reason: reason, waves: Self.newCanary))])
+        #expect(machine.observe() == [.record(.replanned(reason: "\(reason)", waves: Self.newCanary))])
     }
 
     // MARK: Several versions

@@ -30,7 +30,7 @@ struct RunStopTests {
         var open = machine
         #expect(open.record(.gatePassed(gate: "driver", point: .node("a"))) == [.uncordon(node: "a")])
         #expect(machine.record(closed) == [.record(.aborted)])
-        #expect(machine.stateMachine.nodes["a"]?.remark?.contains("no driver") == true)
+        #expect(machine.stateMachine.nodes["a"]?.remark?.description.contains("no driver") == true)
     }
 
     @Test func `a node whose uncordon failed before its maintenance is maintained after a resume`() {
@@ -77,7 +77,9 @@ struct RunStopTests {
     private func reasonToLeave(after events: [RunEvent]) -> String? {
         var machine = StateMachineHarness(steps: ["patch", "restart"]).begun()
         machine.replay(.afterFirstStep + events)
-        for case .record(.leftCordoned(_, let reason)) in machine.record(.aborting(by: "kim")) { return reason }
+        for case .record(.leftCordoned(_, let reason)) in machine.record(.aborting(by: "kim")) {
+            return reason.description
+        }
         return nil
     }
 

@@ -36,7 +36,7 @@ struct RunTaskTests {
         run.observe()
         let reason = "\u{201C}facts\u{201D}: exit status 1"
         #expect(run.record(.taskFailed(task: Self.first, reason: "exit status 1")) == [.halt(reason)])
-        #expect(run.record(.halted(reason: reason), .resumed) == [.runTask(task: Self.first)])
+        #expect(run.record(.halted(reason: "\(reason)"), .resumed) == [.runTask(task: Self.first)])
     }
 
     @Test func `an interrupted run waits for its task`() {
@@ -79,13 +79,13 @@ struct RunTaskTests {
         let closed: (inout RunStateMachineConfiguration) -> Void = { $0.onlyFinishesStartedNodes = true }
         var waiting = harness(Self.first, change: closed)
         let reason = "\u{201C}facts\u{201D} does not start now"
-        #expect(waiting.observe() == [.record(.halted(reason: reason, code: .awaitsWindow))])
+        #expect(waiting.observe() == [.record(.halted(reason: "\(reason)", code: .awaitsWindow))])
         var started = harness(Self.first, change: closed)
         started.replay([.taskStarted(task: Self.first), .resumed])
         #expect(started.observe() == [.runTask(task: Self.first)])
         var failed = harness(Self.first, change: closed)
         failed.replay([.taskStarted(task: Self.first), .taskFailed(task: Self.first, reason: "why"), .resumed])
-        #expect(failed.observe() == [.record(.halted(reason: reason, code: .awaitsWindow))])
+        #expect(failed.observe() == [.record(.halted(reason: "\(reason)", code: .awaitsWindow))])
     }
 
     @Test func `the task after the control plane does not run if one of its nodes was skipped`() {

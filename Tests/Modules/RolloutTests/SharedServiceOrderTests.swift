@@ -47,7 +47,10 @@ struct SharedServiceOrderTests {
         var (machine, evicted) = cordoned(kind, wave: ["a", "b"], user: node)
         #expect(evicted == ["p"])
         #expect(moveUser(&machine, from: node).evictedPods.isEmpty)
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason.contains("new pods of \(Self.web)") == true)
+        #expect(
+            machine.stateMachine.waitDescription(of: "a")?.reason.description.contains("new pods of \(Self.web)")
+                == true
+        )
         machine.pods[0].ready = true
         #expect(machine.observe().evictedPods == ["s"])
     }
@@ -102,7 +105,10 @@ struct SharedServiceOrderTests {
     func `a user stays while its only server is down`(kind: SharedService.Kind) {
         var (machine, evicted) = cordoned(kind, server: .named("s", on: "c", ready: false, of: Self.server))
         #expect(evicted.isEmpty)
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason.contains("stays while \(Self.server)") == true)
+        #expect(
+            machine.stateMachine.waitDescription(of: "a")?.reason.description.contains("stays while \(Self.server)")
+                == true
+        )
         machine.pods[2].ready = true
         #expect(machine.observe().evictedPods == ["p"])
     }
@@ -130,7 +136,7 @@ struct SharedServiceOrderTests {
         var machine = cordoned(wave: ["a", "b"], user: "b", server: .named("s", on: "a", of: daemon)) {
             $0.sharedServices = SharedServices([SharedService(.storage, servers: [daemon], users: [Self.web])])
         }.machine
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason.contains("until shop/p") == true)
+        #expect(machine.stateMachine.waitDescription(of: "a")?.reason.description.contains("until shop/p") == true)
         #expect(!moveUser(&machine, from: "b").contains(.record(.drained(node: "a"))))
         machine.pods[0].ready = true
         #expect(machine.observe().contains(.record(.drained(node: "a"))))

@@ -158,7 +158,7 @@ extension RunEvent {
     }
 
     static func failed(_ phase: NodePhase, _ reason: String) -> RunEvent {
-        .nodeFailed(node: "a", phase: phase, reason: reason)
+        .nodeFailed(node: "a", phase: phase, reason: "\(reason)")
     }
 }
 
@@ -182,7 +182,7 @@ extension RunEffect {
     static func step(_ step: Int, on node: String = "a") -> RunEffect {
         .runStep(node: node, step: step, rebootedFrom: nil)
     }
-    static func halt(_ reason: String) -> RunEffect { .record(.halted(reason: reason)) }
+    static func halt(_ reason: String) -> RunEffect { .record(.halted(reason: "\(reason)")) }
     static let haltOnRequest = RunEffect.record(.halted(reason: "interrupted", code: .interrupted))
 }
 

@@ -1,3 +1,4 @@
+import ClusterModel
 import Rollout
 import Testing
 
@@ -5,6 +6,7 @@ import Testing
 struct StepReportTests {
     private func failureMessage(_ output: String) -> String {
         PlaybookStepResult(name: "upgrade", outcome: .failed, output: output, failure: "exit status 1").failureMessage
+            .description
     }
 
     @Test func `the message of a failed step has the last line of its output`() {

@@ -17,7 +17,7 @@ struct StuckPodTests {
     }
 
     private static func failures(_ effects: [RunEffect]) -> [String] {
-        effects.compactMap { if case .record(.nodeFailed(_, .draining, let reason)) = $0 { reason } else { nil } }
+        effects.compactMap { if case .record(.nodeFailed(_, .draining, let reason)) = $0 { "\(reason)" } else { nil } }
     }
 
     @Test func `the last healthy pod stays while its sibling cannot pull, although no budget protects it`() {
@@ -25,7 +25,10 @@ struct StuckPodTests {
             $0.defaultBudget = nil
         }.begun()
         #expect(!machine.record(.cordoned(node: "a")).contains(.eviction(of: "p")))
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason.contains("ImagePullBackOff: not found") == true)
+        #expect(
+            machine.stateMachine.waitDescription(of: "a")?.reason.description.contains("ImagePullBackOff: not found")
+                == true
+        )
         machine.pods[1].startProblem = nil
         #expect(machine.observe().contains(.eviction(of: "p")))
     }
@@ -88,7 +91,7 @@ struct StuckPodTests {
     func `the wait and the halt name a stuck pod with its reason and the way out`(pod: Pod, explanation: String) {
         var machine = afterMove(to: pod)
         let text = "Deployment shop/web has only 0 of 1 pods healthy: \(explanation)"
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason == text)
+        #expect(machine.stateMachine.waitDescription(of: "a")?.reason.description == text)
         #expect(machine.observe(after: .seconds(901)).contains(.halt("after wave 1 \(text)")))
     }
 }

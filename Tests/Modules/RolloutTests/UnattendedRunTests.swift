@@ -22,7 +22,7 @@ struct UnattendedRunTests {
         }
     }
 
-    private func waits(_ reason: String) -> [RunEffect] { [.record(.halted(reason: reason, code: .awaitsWindow))] }
+    private func waits(_ reason: String) -> [RunEffect] { [.record(.halted(reason: "\(reason)", code: .awaitsWindow))] }
 
     @Test(arguments: [true, false])
     func `after the window closes, an unattended run finishes its node and halts instead of waiting`(isUnattended: Bool)
@@ -32,7 +32,7 @@ struct UnattendedRunTests {
         #expect(machine.record(.patched(), .verified(node: "a")) == [.uncordon(node: "a")])
         let reason = "wave 2 waits for the maintenance window that opens at \(Self.nextWindow)"
         let effects = machine.record(.uncordoned(node: "a"), .waveFinished(wave: 1))
-        #expect(effects == (isUnattended ? waits(reason) : [.record(.nodeStartsPaused(reason: reason))]))
+        #expect(effects == (isUnattended ? waits(reason) : [.record(.nodeStartsPaused(reason: "\(reason)"))]))
     }
 
     @Test func `with the pause policy, the run halts after the current step and keeps its node cordoned`() {
@@ -41,7 +41,7 @@ struct UnattendedRunTests {
         #expect(machine.observe(after: Self.hour).isEmpty)
         let reason = "the maintenance window has closed: what is left of wave 1 waits until \(Self.nextWindow)"
         #expect(machine.record(.patched()) == waits(reason))
-        machine.record(.halted(reason: reason, code: .awaitsWindow))
+        machine.record(.halted(reason: "\(reason)", code: .awaitsWindow))
         #expect(machine.stateMachine.recorded.awaitsWindow && machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 

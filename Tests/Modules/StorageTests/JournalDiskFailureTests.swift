@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 import GRDB
 import Rollout
@@ -21,7 +22,9 @@ struct JournalDiskFailureTests {
         var acknowledged: [RunEvent] = []
         let error = await #expect(throws: HistoryDatabaseError.self) {
             for number in 0..<1000 {
-                let event = RunEvent.halted(reason: String(repeating: "x", count: 200) + "\(number)")
+                let event = RunEvent.halted(
+                    reason: LocalizableMessage(String(repeating: "x", count: 200) + "\(number)")
+                )
                 try await journal.record(event)
                 acknowledged.append(event)
             }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 import Rollout
 import Storage
@@ -131,6 +132,8 @@ extension TemporaryStateFolder {
     }
 
     fileprivate func story() async throws -> [Int] {
-        try await read().events().compactMap { if case .nodeStartsPaused(let reason) = $0 { Int(reason) } else { nil } }
+        try await read().events().compactMap {
+            if case .nodeStartsPaused(let reason) = $0 { Int("\(reason)") } else { nil }
+        }
     }
 }

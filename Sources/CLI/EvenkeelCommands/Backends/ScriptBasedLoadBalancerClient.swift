@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 import Config
 import Execution
 import Monitoring
@@ -92,7 +93,7 @@ struct ScriptBasedLoadBalancerClient: NodeLoadBalancer {
             timeout: Self.timeout
         )
         if answer.exitCode == 0 { return nil }
-        let output = answer.exitCode == nil ? ScriptAnswer.unknownResultText : answer.output + answer.errors
+        let output = answer.exitCode == nil ? ScriptAnswer.unknownResultText.description : answer.output + answer.errors
         return "\(machine.node): \(output.split(whereSeparator: \.isNewline).last.map(String.init) ?? "it failed")"
     }
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Reporting
 
 /// A text of the dashboard, in English and Korean.
@@ -6,10 +7,11 @@ struct BilingualText: Hashable, Sendable, Encodable, ExpressibleByStringInterpol
     /// The Korean text. Nil if there is no translation.
     let ko: String?
 
-    init(_ text: String) {
-        en = text
-        ko = KoreanProgressTranslations.translation(of: text)
+    init(_ message: LocalizableMessage) {
+        en = TerminalText.sanitized("\(message)")
+        let korean = TerminalText.sanitized(ReportLanguage.ko.text(message))
+        ko = korean == en ? nil : korean
     }
 
-    init(stringLiteral text: String) { self.init(text) }
+    init(stringLiteral text: String) { self.init(LocalizableMessage(text)) }
 }

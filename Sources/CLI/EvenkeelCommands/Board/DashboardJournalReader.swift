@@ -18,8 +18,6 @@ actor DashboardJournalReader {
     private let time: any WallClock
     private var followedRun: DisplayedRun?
     private var isLast = true
-    /// Many nodes have the same text, so each is translated only once.
-    private var translationCache: [String: BilingualText] = [:]
 
     private static let maxLogLines = 300
 
@@ -153,7 +151,7 @@ actor DashboardJournalReader {
                     DashboardState.LogLine(
                         number: following.lines,
                         at: entry.at.milliseconds,
-                        text: BilingualText(TerminalText.sanitized(text))
+                        text: BilingualText(text)
                     )
                 )
             }
@@ -180,7 +178,7 @@ actor DashboardJournalReader {
             cluster: report.cluster,
             title: BilingualText(history.plan.request.title),
             state: report.state.rawValue,
-            stateLabel: BilingualText(report.state.label.word),
+            stateLabel: BilingualText(stringLiteral: report.state.label.word),
             stateStyle: [.good: "good", .bad: "bad"][report.state.label.style] ?? "warn",
             reason: report.reason.map { BilingualText($0.shortened(failures: report.failures)) },
             startedAt: history.record.startedAt.milliseconds,
@@ -189,16 +187,6 @@ actor DashboardJournalReader {
             timeLeft: left.map { BilingualText($0) },
             next: report.next
         )
-    }
-
-    private func text(_ english: String) -> BilingualText {
-        if let known = translationCache[english] { return known }
-        // Clear the cache of translated texts when it gets large. The texts contain names and times, so new texts keep
-        // coming.
-        if translationCache.count > 10_000 { translationCache = [:] }
-        let text = BilingualText(english)
-        translationCache[english] = text
-        return text
     }
 
     private func nodes(
@@ -227,9 +215,9 @@ actor DashboardJournalReader {
                 node: node.node,
                 wave: node.wave,
                 phase: node.phase.rawValue,
-                state: text(node.phase.label),
+                state: BilingualText(stringLiteral: node.phase.label),
                 since: since,
-                text: text(node.explanation),
+                text: BilingualText(node.explanation),
                 bars: shown,
                 next: node.next
             )
@@ -254,9 +242,9 @@ actor DashboardJournalReader {
             node: summary.label,
             wave: 0,
             phase: phase.rawValue,
-            state: text(summary.state.label),
+            state: BilingualText(stringLiteral: summary.state.label),
             since: end ?? start,
-            text: text(task.explanation),
+            text: BilingualText(task.explanation),
             bars: start.map { [DashboardState.PhaseBar(part: "service", from: $0, to: end)] } ?? []
         )
     }

@@ -129,7 +129,7 @@ struct ManualDrain: Sendable {
         }
         guard case .halted(let reason) = ending.conclusion else { return }
         // The drain did not finish. Explain in the error why evicted pods are still on the node.
-        let why = ([reason] + (try await backend.evictionDelays(on: node))).joined(separator: "; ")
+        let why = (["\(reason)"] + (try await backend.evictionDelays(on: node))).joined(separator: "; ")
         throw CommandError(
             "gave up safely: \(why); \(await cordonStatusText(run, wasCordoned))",
             code: ending.isInterrupted ? .interrupted : .halted

@@ -36,11 +36,11 @@ struct RecordedRunList {
             startedBy: report.startedBy,
             plan: report.plan,
             state: report.state,
-            reason: report.reason ?? abortReason(of: history),
+            reason: report.reason?.description ?? abortReason(of: history),
             nodesDone: report.nodesDone,
             nodesTotal: report.nodesTotal,
             lastEventAt: history.events.last.map { "\($0.at)" },
-            title: history.plan.request.title
+            title: history.plan.request.title.description
         )
     }
 

@@ -33,7 +33,7 @@ struct RunEventLog: Encodable, Sendable {
             formatter.record(entry)
             guard node == nil || entry.event.concerns(node ?? "", in: history) else { return [] }
             return formatter.texts(for: entry.event).map {
-                Entry(at: "\(entry.at)", node: entry.event.node, text: TerminalText.sanitized($0))
+                Entry(at: "\(entry.at)", node: entry.event.node, text: TerminalText.sanitized("\($0)"))
             }
         }
         run = history.record.id
@@ -42,10 +42,10 @@ struct RunEventLog: Encodable, Sendable {
         startedBy = history.record.startedBy
         plan = history.planDigest
         state = history.state
-        reason = history.reason
+        reason = history.reason?.description
         waivers = history.waivers.filter { node == nil || $0.contains(node ?? "") }
         nodeState = node.map { name in
-            if history.stateMachine.nodes[name] != nil { return history.nodeStatusText.text(of: name) }
+            if history.stateMachine.nodes[name] != nil { return history.nodeStatusText.text(of: name).description }
             let tasks = RunStatusReport.taskEntries(history).map(\.summary).filter { $0.name == name }
             return tasks.map { "\($0.label): \($0.state.label)" }.joined(separator: ", ")
         }

@@ -62,7 +62,7 @@ struct NodeStepLog {
             case .done where result.isNeededScript: "yes, the node needs the maintenance"
             case .done: result.bootID.map { "done; the machine has the new boot ID \($0)" } ?? "done"
             case .alreadyDone: "nothing to do"
-            case .failed: result.failure ?? "failed"
+            case .failed: result.failure?.description ?? "failed"
             }
         return output + [line("\(result.name): \(outcome)", at: instant)]
     }

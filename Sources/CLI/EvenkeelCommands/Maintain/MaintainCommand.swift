@@ -116,7 +116,7 @@ struct MaintainCommand: AsyncParsableCommand {
         var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
         _ = try await maintenance.reconcile()
         await sendHeartbeat(through: tool)
-        if let failure = maintenance.failure { throw CommandError(failure) }
+        if let failure = maintenance.failure { throw CommandError(failure.description) }
     }
 
     private func maintain(with tool: ScheduledMaintenanceSubprocessRunner) async throws {

@@ -127,7 +127,12 @@ struct RehearseCommand: AsyncParsableCommand {
             let (simulatedRuns, report) = try await progress.during(rehearsal.progress.text) { [self] in
                 await rehearsal.simulateAndReport(runs: nights, within: length, isQuick: quick)
             }
-            try show(report, simulatedRuns, of: rehearsal, assuming: "\(measured.assumptions) \(rates.summaryText)")
+            try show(
+                report,
+                simulatedRuns,
+                of: rehearsal,
+                assuming: [measured.assumptions, rates.summaryText].joined(separator: " ")
+            )
             if let wanted, report.fits < wanted { throw ExitCode(ExitStatus.failed.rawValue) }
         }
     }
@@ -144,7 +149,7 @@ struct RehearseCommand: AsyncParsableCommand {
         _ report: SimulationReport,
         _ simulatedRuns: [SimulatedRun],
         of rehearsal: PlanSimulator,
-        assuming assumptions: String
+        assuming assumptions: LocalizableMessage
     ) throws {
         let text = SimulationTextRenderer(
             report,

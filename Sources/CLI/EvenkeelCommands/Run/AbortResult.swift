@@ -1,3 +1,4 @@
+import ClusterModel
 import Operations
 
 /// The result of aborting a run.
@@ -9,7 +10,7 @@ struct AbortResult: Encodable {
 
     struct CordonedNode: Encodable {
         var node: String
-        var reason: String
+        var reason: LocalizableMessage
     }
 
     var run: String
@@ -19,7 +20,7 @@ struct AbortResult: Encodable {
     /// An example for the user, for the first of `cordonedNodes`.
     private let uncordonCommand: String
 
-    init(_ run: String, cordonedNodes: [(node: String, reason: String)], commands: SuggestedCommands) {
+    init(_ run: String, cordonedNodes: [(node: String, reason: LocalizableMessage)], commands: SuggestedCommands) {
         self.run = run
         uncordonCommand = commands.uncordon(cordonedNodes.first?.node ?? "", of: run)
         self.cordonedNodes = cordonedNodes.map { CordonedNode(node: $0.node, reason: $0.reason) }

@@ -120,8 +120,10 @@ struct RunResultPrinter {
 
     /// Returns the nodes in `left` that are still cordoned. For each other node, prints a note that asks the user to
     /// check it.
-    private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
-        var cordoned: [(node: String, reason: String)] = []
+    private func stillCordoned(
+        _ left: [(node: String, reason: LocalizableMessage)]
+    ) async -> [(node: String, reason: LocalizableMessage)] {
+        var cordoned: [(node: String, reason: LocalizableMessage)] = []
         for (node, reason) in left {
             if let seen = await tryOrLog({ try await context.backend.readNode(node) }), !seen.unschedulable {
                 Console.printNote("evenkeel: \(node) is not cordoned any more, but check it: \(reason)")

@@ -26,7 +26,7 @@ struct BetweenWavesTaskStatusRenderer {
             let time = summary.startedAt == nil ? "-" : DurationFormatter.text(.seconds(summary.seconds.rounded(.down)))
             table.add([
                 .init(summary.label), .init(summary.state.label, summary.state.style), .init(time),
-                .init(summary.state == .failed ? "see below" : task.explanation),
+                .init(summary.state == .failed ? "see below" : task.explanation.description),
             ])
         }
         let lines = table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
@@ -47,7 +47,12 @@ struct BetweenWavesTaskStatusRenderer {
         let skip = commands.skip(summary.name)
         if let work = task.runningStep, work.mayHang || runState == .stopping {
             let command = commands.forSlowWork(on: summary.name, maySkip: work.isSilent && !task.isRequired)
-            return .hanging(summary.label, activity: task.explanation, output: work.output, command: command)
+            return .hanging(
+                summary.label,
+                activity: task.explanation.description,
+                output: work.output,
+                command: command
+            )
         }
         guard summary.needsAttention else { return nil }
         let subject = summary.state == .failed ? "\(summary.label) needs you" : summary.label
@@ -55,7 +60,7 @@ struct BetweenWavesTaskStatusRenderer {
         let offersSkip = summary.role == nil && [.halted, .paused].contains(runState)
         return UserActionItem(
             summary: subject,
-            cause: task.explanation,
+            cause: task.explanation.description,
             text: "\(subject): \(task.explanation.removingQuotes(of: output))",
             output: output,
             commands: [UserActionItem.Command(purpose: "see its history", text: commands.history(of: summary.name))]

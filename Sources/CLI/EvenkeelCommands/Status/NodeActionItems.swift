@@ -31,7 +31,7 @@ struct NodeActionItems {
         let output = node.runningStep?.output ?? []
         var item = UserActionItem.hanging(
             node.node,
-            activity: node.explanation,
+            activity: node.explanation.description,
             output: output,
             command: commands.forSlowWork(
                 on: node.node,
@@ -43,7 +43,7 @@ struct NodeActionItems {
     }
 
     private func failureItem(_ node: RunStatusReport.NodeEntry) -> UserActionItem? {
-        guard let failure = node.failure, report.state != .finished else { return nil }
+        guard let failure = node.failure?.description, report.state != .finished else { return nil }
         let output = node.output ?? []
         var offers = [UserActionItem.Command(purpose: "read more", text: node.next ?? commands.history(of: node.node))]
         if !node.isRequired, [.running, .stopping, .paused, .halted].contains(report.state) {
@@ -82,10 +82,10 @@ struct NodeActionItems {
     }
 }
 
-extension String {
+extension LocalizableMessage {
     /// Removes a step's output lines from its failure message, for a screen that prints these lines separately.
     func removingQuotes(of output: [String]) -> String {
-        output.reduce(self) { text, line in
+        output.reduce(description) { text, line in
             let quote = ": \(PlaybookStepResult.shortened(line.drop(while: \.isWhitespace)))"
             // A failure message lacks the full stop of its last line.
             return text.replacing(
@@ -96,10 +96,14 @@ extension String {
     }
 
     /// Replaces a node's failure message with "has failed", for a screen that has that message elsewhere.
-    func shortened(failures: [String: String]) -> String {
+    func shortened(failures: [String: LocalizableMessage]) -> LocalizableMessage {
         failures.sorted { $0.key < $1.key }.reduce(self) { text, failure in
-            let short = "\(failure.key) has failed"
-            return text == failure.value ? short : text.replacing("\(failure.key): \(failure.value)", with: short)
+            let short: LocalizableMessage = "\(failure.key) has failed"
+            return text == failure.value
+                ? short
+                : text.replacing(message: "\(failure.key): \(failure.value)", with: short)
+                    // An older record has only the text.
+                    .mapText { $0.replacing("\(failure.key): \(failure.value)", with: "\(short)") }
         }
     }
 }

@@ -87,8 +87,10 @@ struct RunStatusRenderer {
     /// Why the run has stopped, without the failure messages of nodes and tasks. Those are shown further down.
     private var shortReason: String? {
         let failure = tasks.first { $0.state == .failed }?.reason
-        let reason = failure.flatMap { report.reason?.replacing(": \($0)", with: " has failed") } ?? report.reason
-        return reason?.shortened(failures: report.failures)
+        let reason =
+            failure.flatMap { failure in report.reason?.mapText { $0.replacing(": \(failure)", with: " has failed") } }
+            ?? report.reason
+        return reason?.shortened(failures: report.failures).description
     }
 
     private var startedByLines: [String] {
@@ -123,7 +125,7 @@ struct RunStatusRenderer {
             let style: TextStyle = node.phase == .failed ? .bad : .plain
             table.add([
                 .init(node.node), .init("\(node.wave)"), .init(node.phase.label, style), .init(time),
-                .init(isExplainedBelow ? "see below" : node.explanation),
+                .init(isExplainedBelow ? "see below" : node.explanation.description),
             ])
         }
         let lines = table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)

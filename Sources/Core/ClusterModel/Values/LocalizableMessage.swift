@@ -55,7 +55,10 @@ extension LocalizableMessage.InterpolatedArgument: CustomStringConvertible {
 }
 
 /// Two messages are equal if their English texts are equal.
-extension LocalizableMessage: Hashable {
+extension LocalizableMessage: Hashable, Comparable {
+    package static func < (one: LocalizableMessage, other: LocalizableMessage) -> Bool {
+        one.description < other.description
+    }
     package static func == (one: LocalizableMessage, other: LocalizableMessage) -> Bool {
         one.description == other.description
     }
@@ -76,6 +79,10 @@ extension LocalizableMessage: ExpressibleByStringInterpolation {
         /// Appends an argument that is inserted into the message as it is, such as a pod name or a number.
         package mutating func appendInterpolation(_ name: some CustomStringConvertible) { append(.name("\(name)")) }
         package mutating func appendInterpolation(_ message: LocalizableMessage) { append(.message(message)) }
+
+        @_disfavoredOverload package mutating func appendInterpolation(_ error: any Error) {
+            append(.message(LocalizableMessage(String(describing: error))))
+        }
 
         /// Appends a command for the user to type. The command must be the end of the sentence.
         package mutating func appendInterpolation(command: LocalizableMessage) { append(.command(command)) }
@@ -111,6 +118,27 @@ extension LocalizableMessage {
         one.literals[one.literals.count - 1] += other.literals[0]
         one.literals += other.literals.dropFirst()
         one.parts += other.parts
+    }
+
+    /// Adds the detail after a colon.
+    package func with(detail: (some CustomStringConvertible)?) -> LocalizableMessage {
+        guard let detail else { return self }
+        return if let message = detail as? LocalizableMessage { "\(self): \(message)" } else { "\(self): \(detail)" }
+    }
+
+    /// Changes the English text, for example to hide a secret. If it changes, the result keeps none of the values.
+    package func mapText(_ change: (String) -> String) -> LocalizableMessage {
+        let text = change(description)
+        return text == description ? self : LocalizableMessage(text)
+    }
+
+    /// Replaces each message that equals `old`, at any depth.
+    package func replacing(message old: LocalizableMessage, with new: LocalizableMessage) -> LocalizableMessage {
+        if self == old { return new }
+        let parts = parts.map { part -> InterpolatedArgument in
+            if case .message(let inner) = part { .message(inner.replacing(message: old, with: new)) } else { part }
+        }
+        return LocalizableMessage(literals: literals, parts: parts)
     }
 
     /// Transforms the fixed text, and keeps the arguments.

@@ -22,14 +22,14 @@ package struct RebalanceSummary: Hashable, Sendable, Codable {
     }
 
     /// A sentence for the user about the result.
-    package var text: String {
+    package var text: LocalizableMessage {
         if pods == 0 { return "no pod was worth a move to an emptier node" }
-        return "\(pods.counted("pod")) moved to emptier nodes (requested CPU or memory: \(changeText))"
+        return "\(pods, "pod") moved to emptier nodes (requested CPU or memory: \(changeText))"
     }
 
     /// Describes how rebalancing changes the utilization of the nodes. For example `fullest node from 92% to 71%,
     /// emptiest node from 4% to 48%`.
-    package var changeText: String {
+    package var changeText: LocalizableMessage {
         "fullest node from \(before.highest)% to \(after.highest)%, emptiest node from \(before.lowest)% to \(after.lowest)%"
     }
 }

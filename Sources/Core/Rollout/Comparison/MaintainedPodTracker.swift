@@ -8,7 +8,7 @@ struct MaintainedPodTracker: Sendable {
             case notReady
             /// The pod is Ready, and no connection has been tried yet.
             case awaitsConnection
-            case unreachable(reason: String, mayOpenLater: Bool)
+            case unreachable(reason: LocalizableMessage, mayOpenLater: Bool)
         }
 
         var pod: Pod

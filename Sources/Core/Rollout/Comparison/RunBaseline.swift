@@ -35,7 +35,7 @@ package struct ProbePodConnections: Hashable, Sendable, Codable {
 package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
     case podStart, connectionsToPods, connectionsFromPods, realPod, machine
 
-    package var text: String {
+    package var text: LocalizableMessage {
         switch self {
         case .podStart: "whether nodes start a probe pod"
         case .connectionsToPods: "connections to pods"
@@ -53,7 +53,7 @@ package struct PodReachability: Hashable, Sendable {
         /// No connection could be tried, or its failure says nothing about the pod's node.
         case unknown
         /// `mayOpenLater` is true if the pod itself has refused a port that its readiness probe does not cover.
-        case failed(reason: String, mayOpenLater: Bool)
+        case failed(reason: LocalizableMessage, mayOpenLater: Bool)
     }
 
     package var pod: PodID

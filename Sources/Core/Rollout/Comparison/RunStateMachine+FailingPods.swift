@@ -136,7 +136,8 @@ extension RunStateMachine {
     private var mostUrgentPod: (entry: Entry, wait: Wait)? {
         guard let cluster else { return nil }
         let tracker = session.maintainedPods
-        var suspects: [(entry: Entry, end: Instant, text: String)] = podsExpectedToServe.compactMap { entry in
+        var suspects: [(entry: Entry, end: Instant, text: LocalizableMessage)] = podsExpectedToServe.compactMap {
+            entry in
             let (suspectFrom, end) = limits(of: entry)
             guard let end, now >= suspectFrom else { return nil }
             if entry.state == .notReady, tracker.isNotReadyElsewhere(entry.workload), now >= end { return nil }
@@ -144,7 +145,8 @@ extension RunStateMachine {
         }
         for starts in tracker.failedStarts.values.flatMap(\.values)
         where starts.count >= Self.maxFailedStarts && isComparable(starts.last, cluster) && cluster.nodes.count > 1 {
-            let text = "was uncordoned, but \(starts.last.pod.id) fails there: it has ended \(starts.count) times"
+            let text: LocalizableMessage =
+                "was uncordoned, but \(starts.last.pod.id) fails there: it has ended \(starts.count) times"
             suspects.append((starts.last, now, text))
         }
         return suspects.min { ($0.end, $0.entry.pod.id) < ($1.end, $1.entry.pod.id) }.map { entry, end, text in
@@ -188,13 +190,13 @@ extension RunStateMachine {
         return max(start, min(last + min(last.since(since), Self.maxRestartDelay), start + spec.timeouts.recover))
     }
 
-    private func waitText(for entry: Entry) -> String {
+    private func waitText(for entry: Entry) -> LocalizableMessage {
         entry.state == .notReady
             ? "\(entry.pod.id) has to start on \(entry.node) first"
             : "\(entry.pod.id) has to answer on \(entry.node) first"
     }
 
-    private func failureText(for entry: Entry) -> String {
+    private func failureText(for entry: Entry) -> LocalizableMessage {
         let (pod, time) = (entry.pod, DurationFormatter.text(now.since(entry.since)))
         if case .unreachable(let reason, _) = entry.state {
             return "was uncordoned, but \(pod.id) cannot be reached there: \(reason)"

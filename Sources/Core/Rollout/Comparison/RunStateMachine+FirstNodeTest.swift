@@ -78,7 +78,7 @@ extension RunStateMachine {
             return .record(.firstNodeTested(node: node, pod: servingPod(on: node)?.id))
         }
         if now >= start + time { return Decision(effects: [.retestNode(node: node)]) }
-        let reason = "\(node) is watched for \(DurationFormatter.text(time)) after its last step"
+        let reason: LocalizableMessage = "\(node) is watched for \(DurationFormatter.text(time)) after its last step"
         let mayMove = !isEvicting && waitForUnscheduledPods == nil && servingPod(on: node) != nil
         let move = mayMove ? moveSparePod(to: node, besides: draining, limit: Self.maxMovesDuringWatch, cluster) : []
         return .wait(Wait(reason, since: start, deadline: nil, recheckAt: [start + time]), doing: move)

@@ -19,7 +19,7 @@ extension RunStateMachine {
         let gone = progress.leaving.filter { cluster.pod($0.value)?.uid != $0.key }.min { $0.value < $1.value }
         if let (uid, pod) = gone { return .record(.podGone(node: node, pod: pod, uid: uid)) }
         if let workload = progress.failedWorkload, let other = session.maintainedPods.failsElsewhere[workload] {
-            let reason =
+            let reason: LocalizableMessage =
                 "new pods of \(workload) also fail on \(other), which has had no maintenance: repair the workload"
             return .record(.nodeCleared(node: node, reason: reason))
         }

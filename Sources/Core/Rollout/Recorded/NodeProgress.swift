@@ -61,7 +61,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// The time when the eviction of a pod was first refused, by UID.
     package var refusedSince: [String: Instant] = [:]
     /// The API server's message for the last refused eviction, by pod UID.
-    var refusalMessages: [String: String] = [:]
+    var refusalMessages: [String: LocalizableMessage] = [:]
     /// The user who asked to skip the node. Nil if no user did.
     package internal(set) var skippedBy: String?
     /// The reason why the node failed, and the phase in which it failed.
@@ -69,7 +69,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// The indices of the steps that changed something on the node, in order.
     package var changedSteps: [Int] = []
     /// The reason why the node stays cordoned after an abort, or why the run skipped it.
-    package var remark: String?
+    package var remark: LocalizableMessage?
     /// Why the run skipped the node; nil if it did not.
     var skipCode: SkipReasonCode?
     /// The number of the node's own wave, if the node has started early and joined another wave.
@@ -99,7 +99,7 @@ package struct NodeProgress: Hashable, Sendable {
     package struct Failure: Hashable, Sendable {
         /// Describes the failure. It does not decide where a resumed node continues.
         package var phase: NodePhase
-        package var reason: String
+        package var reason: LocalizableMessage
     }
 
     /// True if no playbook step has changed the node, and no step is in progress. Such a node can be uncordoned without

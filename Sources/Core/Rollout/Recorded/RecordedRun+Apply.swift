@@ -268,9 +268,9 @@ extension RecordedRun {
         }
     }
 
-    private mutating func close(_ gate: String, at position: HealthGateTrigger, because reason: String) {
+    private mutating func close(_ gate: String, at position: HealthGateTrigger, because reason: LocalizableMessage) {
         if case .node(let node) = position, !isAborting, isSkipPermanent(node) { return }
-        let text = "gate \u{201C}\(gate)\u{201D}: \(reason)"
+        let text: LocalizableMessage = "gate \u{201C}\(gate)\u{201D}: \(reason)"
         if isAborting, case .node(let node) = position { nodes[node]?.remark = text }
         stopReason = stopReason ?? text
         failedGate = text

@@ -67,7 +67,12 @@ extension RecordedRun {
         nodes[node].map { ![.returned, .recovered, .failed, .skipped].contains($0.phase) } ?? false
     }
 
-    mutating func applySkip(of node: String, _ code: SkipReasonCode, because reason: String, at instant: Instant) {
+    mutating func applySkip(
+        of node: String,
+        _ code: SkipReasonCode,
+        because reason: LocalizableMessage,
+        at instant: Instant
+    ) {
         requestedSkips[node] = nil
         update(node, at: instant) { progress in
             let before = progress

@@ -30,7 +30,7 @@ package struct RecordedRun: Sendable {
     package internal(set) var taintedNodes: Set<String> = []
     var areTaintsConfirmed = true
     /// The reason why the run is stopping. While it is set, no further node starts its maintenance.
-    package internal(set) var stopReason: String?
+    package internal(set) var stopReason: LocalizableMessage?
     /// True if the run is stopping because a stop was requested, and not because something failed.
     package internal(set) var stopsOnRequest = false
     /// True if the run was asked to stop without finishing the playbook on its nodes.
@@ -38,11 +38,11 @@ package struct RecordedRun: Sendable {
     /// True if the run is being aborted.
     package internal(set) var isAborting = false
     /// The name and the failure reason of the user-defined health check that stopped the run.
-    package internal(set) var failedGate: String?
+    package internal(set) var failedGate: LocalizableMessage?
     /// The time of the last event about a node of the current wave, such as a cordon or an eviction.
     var lastNodeEventAt: Instant?
     /// The last reported reason why the current wave has to wait.
-    package internal(set) var pauseReason: String?
+    package internal(set) var pauseReason: LocalizableMessage?
     package internal(set) var conclusion: RunFinalStatus?
     /// The machine-readable reason why the run last halted.
     var haltCode: HaltReasonCode?

@@ -144,7 +144,7 @@ struct WaitForVolumes: NodeRule {
             node.pods.allSatisfy(\.claims.isEmpty)
         else { return nil }
         let (count, limit) = (liveNode.attachedVolumes, DurationFormatter.text(run.spec.timeouts.drain))
-        var wait = node.wait(for: "\(count.counted("volume")) to be detached")
+        var wait = node.wait(for: "\(count, "volume") to be detached")
         wait.deadline = node.failure(
             at: run.drainDeadline(node.progress),
             "drained, but \(count) of its volumes are still attached after \(limit)"
@@ -163,7 +163,7 @@ extension RunStateMachine {
     /// Returns a wait that fails the node when its drain times out, or when an evicted pod takes too long to end.
     ///
     /// - Parameter onTimeout: the cause that the failure names in place of `reason`.
-    func drainWait(of node: NodeInWave, for reason: String, onTimeout: String? = nil) -> Wait {
+    func drainWait(of node: NodeInWave, for reason: LocalizableMessage, onTimeout: LocalizableMessage? = nil) -> Wait {
         let (limit, end) = (spec.timeouts.drain, drainDeadline(node.progress))
         var wait = node.wait(for: reason)
         wait.deadline = node.failure(at: end, "not drained in \(DurationFormatter.text(limit)): \(onTimeout ?? reason)")
@@ -194,7 +194,7 @@ extension NodeInWave {
             .min { ($0.since, $0.pod) < ($1.since, $1.pod) }
     }
 
-    var remainingPodsText: String? {
+    var remainingPodsText: LocalizableMessage? {
         guard let pod = podsToLeave.first?.id else { return nil }
         return podsToLeave.count == 1
             ? "\(pod) is still there" : "\(podsToLeave.count) pods are still there, \(pod) among them"

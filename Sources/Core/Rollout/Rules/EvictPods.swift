@@ -28,7 +28,7 @@ struct EvictPods: NodeRule {
     }
 
     /// Describes the oldest eviction that the API server has accepted, or else the oldest that it has refused.
-    private func oldestRequest(on node: NodeInWave) -> (reason: String, since: Instant)? {
+    private func oldestRequest(on node: NodeInWave) -> (reason: LocalizableMessage, since: Instant)? {
         if let (pod, since) = node.firstLeavingPod { return ("\(pod) is ending", since) }
         let refused = node.podsToLeave.compactMap { pod in
             node.progress.refusedSince[pod.uid].map { (pod: pod, since: $0) }
@@ -44,7 +44,7 @@ struct EvictPods: NodeRule {
         on node: NodeInWave,
         in run: RunStateMachine,
         _ cluster: WatchedClusterCache
-    ) -> (effects: [RunEffect], reason: String?) {
+    ) -> (effects: [RunEffect], reason: LocalizableMessage?) {
         let (progress, wave) = (node.progress, node.wave)
         let due = pods.filter { pod in
             if let retryAt = progress.retryAt[pod.uid], retryAt > run.now { return false }
@@ -88,13 +88,13 @@ struct EvictPods: NodeRule {
         for pods: [Pod],
         on node: NodeInWave,
         in run: RunStateMachine
-    ) -> (effects: [RunEffect], reason: String?) {
+    ) -> (effects: [RunEffect], reason: LocalizableMessage?) {
         let requests = pods.map { RunEffect.evict(node: node.name, pod: $0.id, uid: $0.uid) }
             .filter { !run.session.inFlight.contains($0) }
         let slots = node.wave.evictionSlots ?? run.freeEvictionSlots()
         node.wave.evictionSlots = max(0, slots - requests.count)
         let hasNoSlot = slots == 0 && requests.count == pods.count
-        let reason = pods.first.map {
+        let reason: LocalizableMessage? = pods.first.map {
             hasNoSlot ? "\($0.id): podsAtOnce lets no further pod leave now" : "\($0.id) has to leave"
         }
         return (Array(requests.prefix(slots)), reason)
@@ -123,7 +123,7 @@ struct EvictPods: NodeRule {
         max(node.progress.phaseStartedAt, run.recorded.podStartTracker.lastEviction) + RunStateMachine.schedulingTimeout
     }
 
-    private func jobText(among pods: [Pod], _ progress: NodeProgress, in run: RunStateMachine) -> String? {
+    private func jobText(among pods: [Pod], _ progress: NodeProgress, in run: RunStateMachine) -> LocalizableMessage? {
         guard let pod = pods.first(where: { run.isAwaitedJob($0, progress) }) else { return nil }
         guard let end = run.jobDeadline(for: progress) else {
             return "\(pod.id) belongs to a Job, which is never evicted"
@@ -131,7 +131,7 @@ struct EvictPods: NodeRule {
         return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(run.now)))"
     }
 
-    private func budgetText(of pod: Pod, _ cluster: WatchedClusterCache) -> String? {
+    private func budgetText(of pod: Pod, _ cluster: WatchedClusterCache) -> LocalizableMessage? {
         if let members = pod.workload.flatMap({ cluster.snapshot.dataSystems[$0] }),
             cluster.budgets(of: pod).allSatisfy({ cluster.count(under: $0).allowed(by: $0) > 0 })
         {

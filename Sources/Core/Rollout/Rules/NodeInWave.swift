@@ -19,10 +19,10 @@ struct NodeInWave {
     var isEmpty: Bool { podsToLeave.isEmpty && progress.leaving.isEmpty }
 
     /// Returns a wait without a deadline of its own, because it ends with an action or with another wait.
-    func wait(for reason: String) -> Wait { Wait(reason, since: progress.phaseStartedAt, deadline: nil) }
+    func wait(for reason: LocalizableMessage) -> Wait { Wait(reason, since: progress.phaseStartedAt, deadline: nil) }
 
     /// Returns a deadline after which the node fails.
-    func failure(at time: Instant, _ reason: @autoclosure @escaping () -> String) -> Wait.Deadline {
+    func failure(at time: Instant, _ reason: @autoclosure @escaping () -> LocalizableMessage) -> Wait.Deadline {
         let (name, phase) = (name, progress.phase)
         return Wait.Deadline(time, then: .nodeFailed(node: name, phase: phase, reason: reason()))
     }

@@ -39,7 +39,7 @@ struct WaitForNodeChecks: NodeRule {
 }
 
 struct CompareMachine: NodeRule {
-    static let reason = "its machine is compared with its earlier state"
+    static let reason: LocalizableMessage = "its machine is compared with its earlier state"
 
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
         guard run.recorded.machinesToCompare.contains(node.name) else { return nil }

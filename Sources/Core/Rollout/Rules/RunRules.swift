@@ -47,9 +47,9 @@ struct HaltForFailedNodes: RunRule {
         let needsPerson =
             !run.spec.isUnattended || run.nodes.values.contains { $0.hasFailedAfterDrain || $0.needsUncordon }
         guard let (node, progress) = failed.min(by: { $0.key < $1.key }), needsPerson else { return nil }
-        let reason = "\(node): \(progress.failure?.reason ?? progress.remark ?? "failed")"
+        let reason: LocalizableMessage = "\(node): \(progress.failure?.reason ?? progress.remark ?? "failed")"
         if run.nodes.count == 1 { return .record(.halted(reason: reason)) }
-        let others = failed.count > 1 ? ", and \(failed.count - 1) more nodes failed" : ""
+        let others: LocalizableMessage = failed.count > 1 ? ", and \(failed.count - 1) more nodes failed" : ""
         return .record(.halted(reason: "all other nodes are done, but \(reason)\(others)"))
     }
 }
@@ -73,8 +73,8 @@ struct PrepareNodes: RunRule {
         let next = waiting.filter { run.session.inFlight.effects(on: $0).isEmpty }.prefix(
             Self.maxConcurrentNodes - busy
         )
-        let others = waiting.count > 1 ? " and \((waiting.count - 1).counted("other node"))" : ""
-        let reason = "\(first)\(others): the preparation of the playbook has to end"
+        let others: LocalizableMessage = waiting.count > 1 ? " and \(waiting.count - 1, "other node")" : ""
+        let reason: LocalizableMessage = "\(first)\(others): the preparation of the playbook has to end"
         let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
         return .wait(wait, doing: run.continueStartedNodes(of: wave, cluster) + next.map { .prepare(node: $0) })
     }
@@ -102,7 +102,8 @@ struct WatchCanary: RunRule {
         }
         run.session.canaryProblemSince = nil
         if run.now >= end { return nil }
-        let reason = "the canary is watched for \(DurationFormatter.text(run.spec.soak)) before the others start"
+        let reason: LocalizableMessage =
+            "the canary is watched for \(DurationFormatter.text(run.spec.soak)) before the others start"
         return run.haltInSoak(until: end, wave) ?? run.pauseStarts(until: end, because: reason)
     }
 }
@@ -113,7 +114,7 @@ struct HaltAfterLastWave: RunRule {
         guard let last = run.spec.lastWave, let wave = run.currentWave, wave.number > last, run.cluster != nil,
             !run.recorded.isAdmitted, !run.recorded.hasBegun(wave)
         else { return nil }
-        let end = "wave \(last) is done, and the run was to end there"
+        let end: LocalizableMessage = "wave \(last) is done, and the run was to end there"
         guard let failed = run.nodes.filter({ $0.value.phase == .failed }).min(by: { $0.key < $1.key }) else {
             return .record(.halted(reason: end, code: .lastWave))
         }
@@ -141,7 +142,7 @@ struct RunNextTask: RunRule {
         // Interrupted work might be half done, and a failed machine might be out of service. So both continue as a
         // node in maintenance does.
         if progress.startedAt != nil, task.machine != nil || !progress.hasFailed {
-            return run.isPausedByWindow(at: run.now) ? run.awaitNextWindow(for: task.title, mayHalt: true) : start
+            return run.isPausedByWindow(at: run.now) ? run.awaitNextWindow(for: "\(task.title)", mayHalt: true) : start
         }
         if let node = run.recorded.unfinishedNodes(before: task).first {
             return .record(.halted(reason: "\(task.title) cannot start, because \(node) is not done"))

@@ -4,7 +4,7 @@ import Planning
 /// A wave or a task that is about to start. The same rules guard both.
 struct UpcomingWork {
     /// Names the work in messages, for example "wave 3".
-    var title: String
+    var title: LocalizableMessage
     var nodes: [String]
     /// The time for which the maintenance window must stay open.
     var duration: Duration
@@ -26,7 +26,7 @@ extension RunStateMachine {
 
     func upcomingWork(_ task: BetweenWavesTask) -> UpcomingWork {
         let duration = task.machine == nil ? Self.expectedOnceStepDuration : spec.expected.maintenance
-        return UpcomingWork(title: task.title, nodes: [], duration: duration, gatePoint: .task(task.name))
+        return UpcomingWork(title: "\(task.title)", nodes: [], duration: duration, gatePoint: .task(task.name))
     }
 }
 
@@ -45,7 +45,8 @@ struct WaitForWindow: StartRule {
         if start <= run.now { return nil }
         (run.session.waitingSince, run.session.awaitedWindowStart) = (nil, start)
         run.forgetAnswersOfWaveGates()
-        let reason = "\(work.title) waits for the maintenance window that opens at \(run.spec.windows.text(start))"
+        let reason: LocalizableMessage =
+            "\(work.title) waits for the maintenance window that opens at \(run.spec.windows.text(start))"
         return run.spec.isUnattended
             ? run.haltUntilWindow(work.nodes, reason) : run.pauseStarts(until: start, because: reason)
     }
@@ -57,7 +58,7 @@ struct RecordBaseline: StartRule {
         guard run.spec.podCheck?.recordsBaseline == true, !run.session.hasBaseline, run.currentWave != nil,
             !run.recorded.hasBegunWave
         else { return nil }
-        let reason = "the run records what works before the maintenance"
+        let reason: LocalizableMessage = "the run records what works before the maintenance"
         return .wait(Wait(reason, since: run.startOfWait(for: reason), deadline: nil), doing: [.recordBaseline])
     }
 }
@@ -71,7 +72,7 @@ struct WaitForStartGates: StartRule {
             run.nodes[node].map { $0.isCordoned && ($0.isDrained || !$0.isUntouched) } == true && !run.isFinished(node)
         }
         guard let node = inMaintenance, !run.spec.gates.waves.isEmpty else { return gates }
-        let reason = "\(node) has to return before the gates are asked"
+        let reason: LocalizableMessage = "\(node) has to return before the gates are asked"
         return .wait(Wait(reason, since: run.startOfWait(for: reason), deadline: nil))
     }
 }

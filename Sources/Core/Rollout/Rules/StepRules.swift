@@ -31,7 +31,8 @@ struct RunNextStep: NodeRule {
         let (steps, progress) = (run.spec.steps[node.name, default: []], node.progress)
         // Nothing has changed a node without steps, so there is nothing to check.
         guard progress.stepsDone < steps.count else { return .record(.verified(node: node.name)) }
-        let name = "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
+        let name: LocalizableMessage =
+            "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
         let step = RunEffect.runStep(node: node.name, step: progress.stepsDone, rebootedFrom: progress.rebootedFrom)
         let wait = node.wait(for: progress.rebootedFrom == nil ? name : "\(name): the machine reboots")
         return .wait(wait, doing: run.isPerforming(on: node.name) ? [] : [step])

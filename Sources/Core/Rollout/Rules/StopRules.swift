@@ -79,7 +79,7 @@ extension RunStateMachine {
     /// Returns a wait that is named after the node's present action. Nil if the node has none.
     fileprivate func waitForCleanup(of node: NodeInWave, doing effects: [RunEffect]) -> Decision? {
         guard let effect = effects.first ?? session.inFlight.effects(on: node.name).first else { return nil }
-        let reason =
+        let reason: LocalizableMessage =
             switch effect {
             case .undoStep: "its steps are taken back"
             case .runProbePod: probeBlocker(of: node.name).text()

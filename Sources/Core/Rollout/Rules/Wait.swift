@@ -13,14 +13,14 @@ struct Wait {
         init(before end: Instant, then event: RunEvent) { self.init(end + .milliseconds(-1), then: event) }
     }
 
-    var reason: String
+    var reason: LocalizableMessage
     var since: Instant
     /// Nil only for a wait that ends with a running action, with another wait, or at a time in `recheckAt`.
     var deadline: Deadline?
     /// The times at which the rule might answer differently, although nothing has happened.
     var recheckAt: [Instant]
 
-    init(_ reason: String, since: Instant, deadline: Deadline?, recheckAt: [Instant] = []) {
+    init(_ reason: LocalizableMessage, since: Instant, deadline: Deadline?, recheckAt: [Instant] = []) {
         (self.reason, self.since, self.deadline, self.recheckAt) = (reason, since, deadline, recheckAt)
     }
 
@@ -64,12 +64,12 @@ struct Decision {
 
 /// Describes what a run or one of its nodes is waiting for.
 package struct WaitDescription: Hashable, Sendable, Codable {
-    package var reason: String
+    package var reason: LocalizableMessage
     package var since: Instant
     /// The time when the run stops waiting. Nil if there is no timeout.
     package var until: Instant?
 
-    package init(_ reason: String, since: Instant, until: Instant? = nil) {
+    package init(_ reason: LocalizableMessage, since: Instant, until: Instant? = nil) {
         (self.reason, self.since, self.until) = (reason, since, until)
     }
 }

@@ -23,7 +23,9 @@ struct StartWave: RunRule {
             run.session.validationCooldownEnd,
             run.reopeningDeadline(cluster) ?? run.now
         )
-        let reason = run.session.validationFailure.map { "wave \(wave.number) cannot start yet: \($0)" }
+        let reason: LocalizableMessage? = run.session.validationFailure.map {
+            "wave \(wave.number) cannot start yet: \($0)"
+        }
         let timeout = run.session.inFlight.isEmpty ? run.postponeOrHalt(wave) : nil
         let wait = Wait(
             reason ?? "wave \(wave.number) is checked on the live cluster",
@@ -89,20 +91,22 @@ extension RunStateMachine {
     /// Postpones a wave whose safety check did not pass in time. The wave goes after the other waves of the same
     /// version. If it cannot be postponed, the run halts.
     fileprivate func postponeOrHalt(_ wave: Wave) -> RunEvent {
-        let reason = "wave \(wave.number) could not be proven safe in \(DurationFormatter.text(spec.timeouts.recover))"
-        let why = session.validationFailure.map { ": \($0)" } ?? ""
+        let reason: LocalizableMessage =
+            "wave \(wave.number) could not be proven safe in \(DurationFormatter.text(spec.timeouts.recover))"
+        let why = session.validationFailure
         let later = spec.waves.dropFirst(waveIndex + 1)
         // Only waves with the same target version may overtake the postponed wave. For example, all waves for 1.35 must
         // finish before 1.36 starts.
         let others = later.prefix { $0.version == wave.version }
         let isFree = !wave.isCanary && !recorded.hasBegun(wave) && !upgradesControlPlane(wave)
         guard isFree, !others.isEmpty, !spec.haltsOnDrift, recorded.replanCount < Self.maxPostponements else {
-            return .halted(reason: reason + why, code: spec.haltsOnDrift ? .other : .notProven)
+            return .halted(reason: reason.with(detail: why), code: spec.haltsOnDrift ? .other : .notProven)
         }
         let rest = Array(later.dropFirst(others.count))
-        let position = rest.isEmpty ? "comes last now" : "comes after the others that go to the same version now"
+        let position: LocalizableMessage =
+            rest.isEmpty ? "comes last now" : "comes after the others that go to the same version now"
         return .replanned(
-            reason: "\(reason), and \(position)\(why)",
+            reason: "\(reason), and \(position.with(detail: why))",
             waves: (Array(others) + [wave] + rest).map(PlannedWave.init)
         )
     }

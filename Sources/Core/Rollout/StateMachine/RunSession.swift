@@ -6,7 +6,7 @@ struct RunSession: Sendable {
     /// A probe pod that has not passed yet. A probe pod is a small test pod that checks whether a node can start pods.
     struct AwaitedTestPod: Sendable {
         var since: Instant
-        var reason: String
+        var reason: LocalizableMessage
         var hasStarted = false
     }
 
@@ -26,7 +26,7 @@ struct RunSession: Sendable {
     /// Since when the cluster has been less healthy than before the canary wave.
     var canaryProblemSince: Instant?
     /// The reason why the next wave failed its last validation against the live cluster.
-    var validationFailure: String?
+    var validationFailure: LocalizableMessage?
     /// The earliest time to validate the wave again, after a failed validation.
     var nextValidationAt = Instant(milliseconds: 0)
     /// When the run last requested a check that nodes are safe to drain.

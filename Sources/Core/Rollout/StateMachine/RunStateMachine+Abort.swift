@@ -13,7 +13,7 @@ extension RunStateMachine {
             return [.runProbePod(node: node)]
         }
         if progress.hasFailedInService, progress.podStartCheck != .proven {
-            let reason = "no pod has started there since its maintenance"
+            let reason: LocalizableMessage = "no pod has started there since its maintenance"
             return [progress.isCordoned ? .record(.leftCordoned(node: node, reason: reason)) : .cordon(node: node)]
         }
         if progress.isMaintained || progress.isUntouched, recorded.machinesToCompare.contains(node),
@@ -28,7 +28,11 @@ extension RunStateMachine {
 
     /// Returns why an abort of the run must leave the node cordoned. Nil if the node can be uncordoned, possibly after
     /// its playbook steps are undone.
-    func reasonToStayCordoned(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> String? {
+    func reasonToStayCordoned(
+        _ node: String,
+        _ progress: NodeProgress,
+        _ cluster: WatchedClusterCache
+    ) -> LocalizableMessage? {
         if !spec.returnsNodes, progress.isMaintained { return "it has left service for good" }
         guard let liveNode = cluster.node(node) else { return nil }
         if let reason = pendingSkips[node] { return reason.text }
@@ -43,7 +47,7 @@ extension RunStateMachine {
         let steps = spec.steps[node, default: []]
         let stuck = progress.stepsToUndo.filter { !spec.undoableSteps[node, default: []].contains($0) }
         if let step = stuck.last, step < steps.count {
-            let state = step == progress.stepsDone ? "may be half done" : "is done"
+            let state: LocalizableMessage = step == progress.stepsDone ? "may be half done" : "is done"
             return "step \(step + 1) of \(steps.count), \u{201C}\(steps[step])\u{201D}, \(state) and has no undo"
         }
         return liveNode.ready ? nil : "it is not Ready"

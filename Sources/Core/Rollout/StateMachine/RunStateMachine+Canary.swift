@@ -26,15 +26,17 @@ extension RunStateMachine {
         for index in coming.indices { waves[index].nodes.removeAll(where: canary.contains) }
         let version = wave.version.map { "\($0)" }
         let first = PlannedWave(rounds: source.rounds, nodes: canary, version: version, isCanary: true)
-        let reason = "the canary lacks \(missing.counted("maintained node")), so \(canary.joined(separator: ", ")) go"
+        let names = canary.joined(separator: ", ")
+        let next: LocalizableMessage = canary.count == 1 ? "\(names) goes first" : "\(names) go first"
+        let reason: LocalizableMessage = "the canary lacks \(missing, "maintained node"), so \(next)"
         let rest = waves.filter { !$0.nodes.isEmpty }.map(PlannedWave.init)
-        return [.record(.replanned(reason: "\(reason)\(canary.count == 1 ? "es" : "") first", waves: [first] + rest))]
+        return [.record(.replanned(reason: reason, waves: [first] + rest))]
     }
 
     /// The maintained nodes of the canary, while it is watched.
     var canaryNodes: [String] { spec.waves[..<waveIndex].last.map(recorded.maintainedNodes) ?? [] }
 
-    func canaryProblem(in cluster: WatchedClusterCache) -> String? {
+    func canaryProblem(in cluster: WatchedClusterCache) -> LocalizableMessage? {
         if spec.returnsNodes, let node = canaryNodes.first(where: { cluster.node($0)?.ready != true }) {
             return "\(node) is not Ready"
         }

@@ -42,7 +42,7 @@ extension RunStateMachine {
     private func awaitGates(_ gates: [TriggeredHealthGate], since: Instant? = nil) -> Decision? {
         let closed = gates.filter { !session.openGates.contains($0) }
         guard let first = closed.first else { return nil }
-        let reason = "gate \u{201C}\(first.gate)\u{201D}"
+        let reason: LocalizableMessage = "gate \u{201C}\(first.gate)\u{201D}"
         let answer = closed.compactMap { session.closedGates[$0] }.first
         let wait = Wait(following: answer ?? WaitDescription(reason, since: since ?? startOfWait(for: reason)))
         return .wait(wait, doing: closed.map { .checkGate(gate: $0.gate, point: $0.point) })

@@ -70,7 +70,7 @@ extension RunStateMachine {
     }
 
     /// Returns when the run began to wait for this reason.
-    func startOfWait(for reason: String) -> Instant {
+    func startOfWait(for reason: LocalizableMessage) -> Instant {
         session.runWait.flatMap { $0.reason == reason ? $0.since : nil } ?? now
     }
 

@@ -71,7 +71,8 @@ extension RunStateMachine {
 
     private func awaitReplacementPod(of relocation: PodMoveForRebalancing) -> Decision {
         let (limit, since) = (max(spec.timeouts.drain, spec.timeouts.recover), recorded.rebalanceProgress.moveStartedAt)
-        let failure = "\(relocation.pod) was to move to an emptier node, and \(relocation.workload) is not whole again"
+        let failure: LocalizableMessage =
+            "\(relocation.pod) was to move to an emptier node, and \(relocation.workload) is not whole again"
         let halt = RunEvent.halted(reason: "\(failure) after \(DurationFormatter.text(limit))")
         let deadline = Wait.Deadline(session.watchGaps.deadline(for: limit, since: since), then: halt)
         return .wait(Wait("\(relocation.pod) moves to an emptier node", since: since, deadline: deadline))

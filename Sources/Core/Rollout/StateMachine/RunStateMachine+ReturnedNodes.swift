@@ -30,12 +30,13 @@ extension RunStateMachine {
 
     private var waitForBrokenNode: Wait? {
         if let (node, since) = session.notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
-            let message = cluster?.node(node)?.notReadyMessage.map { ": \($0)" } ?? ""
-            let failure = "was back in service, and has not been Ready for \(DurationFormatter.text(now.since(since)))"
+            let message = cluster?.node(node)?.notReadyMessage
+            let failure: LocalizableMessage =
+                "was back in service, and has not been Ready for \(DurationFormatter.text(now.since(since)))"
             let end = session.watchGaps.deadline(for: Self.notReadyTimeout, since: since)
             let deadline = Wait.Deadline(
                 before: end,
-                then: .nodeFailed(node: node, phase: .returned, reason: failure + message)
+                then: .nodeFailed(node: node, phase: .returned, reason: failure.with(detail: message))
             )
             return Wait("\(node) was back in service, and is not Ready now", since: since, deadline: deadline)
         }

@@ -37,8 +37,11 @@ extension RunStateMachine {
     }
 
     /// Describes why the node's drain cannot continue. Nil if one of its pods may be evicted.
-    func sharedServiceWaitText(on node: String, _ progress: NodeProgress, _ servers: inout ServerPodsInWave?) -> String?
-    {
+    func sharedServiceWaitText(
+        on node: String,
+        _ progress: NodeProgress,
+        _ servers: inout ServerPodsInWave?
+    ) -> LocalizableMessage? {
         guard let cluster, cluster.snapshot.sharedServices.ordersEvictions else { return nil }
         var waits: [(pod: Pod, wait: SharedServiceWait)] = []
         for pod in cluster.pods(on: node) where !pod.isFinished {
@@ -54,7 +57,7 @@ extension RunStateMachine {
         switch wait {
         case .serverIsDown(let service):
             let server = service.servers.min().map { "\($0)" } ?? service.address
-            let need = service.kind == .storage ? "its volume" : "its image"
+            let need: LocalizableMessage = service.kind == .storage ? "its volume" : "its image"
             return "\(pod.id) stays while \(server), which has \(need), is down"
         case .userHasToLeave(let user): return "\(pod.id) stays until \(user), which needs it, has left"
         case .userHasToStart(let user):

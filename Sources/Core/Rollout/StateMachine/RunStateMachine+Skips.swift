@@ -40,8 +40,8 @@ extension RunStateMachine {
             return [progress.needsUncordon ? .uncordon(node: node) : .record(.skipped(node: node, because: reason))]
         }
         let steps = spec.steps[node, default: []].count
-        let reason =
-            "\(NodeSkipReason.requested(by: who).text), with \(progress.stepsDone) of \(steps.counted("step")) done"
+        let reason: LocalizableMessage =
+            "\(NodeSkipReason.requested(by: who).text), with \(progress.stepsDone) of \(steps, "step") done"
         return [.record(.nodeFailed(node: node, phase: progress.phase, reason: reason))]
     }
 }

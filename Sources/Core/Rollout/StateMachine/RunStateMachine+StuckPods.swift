@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Planning
 
 /// Handles pods that cannot start: keeps the last healthy pod of their workload, and names the reason.
@@ -42,7 +42,7 @@ extension RunStateMachine {
             let since =
                 node.progress.leavingSince[pod.uid]
                 ?? max(node.progress.phaseStartedAt, recorded.podStartTracker.lastEviction)
-            let reason =
+            let reason: LocalizableMessage =
                 "\(pod.id) stays, because \(sibling.id) cannot get its image on \(sibling.node ?? ""): \(problem.text)"
             let end = session.watchGaps.deadline(for: Self.failedPullTimeout, since: since)
             return Wait(reason, since: since, deadline: node.failure(at: end, "not drained: \(reason)"))
@@ -59,17 +59,18 @@ extension RunStateMachine {
     }
 
     /// Describes missing replicas. Names a pod that does not start, with the reason and the way out.
-    func text(_ short: MissingReplicas) -> String {
-        let count = "\(short.workload) has only \(short.healthy) of \(short.wanted) pods healthy"
+    func text(_ short: MissingReplicas) -> LocalizableMessage {
+        let count: LocalizableMessage = "\(short.workload) has only \(short.healthy) of \(short.wanted) pods healthy"
         if let failure = cluster?.workloads[short.workload]?.failure, !failure.isEmpty { return "\(count): \(failure)" }
         guard let cluster, let pod = cluster.stuckPods(of: short.workload).first,
             let problem = pod.startProblem
         else { return count }
-        let place = pod.node.map { "does not start on \($0)" } ?? "gets no node"
+        let place: LocalizableMessage = pod.node.map { "does not start on \($0)" } ?? "gets no node"
         return "\(count): \(pod.id) \(place): \(problem.text); \(wayOut(for: pod, problem, cluster))"
     }
 
-    private func wayOut(for pod: Pod, _ problem: PodStartProblem, _ cluster: WatchedClusterCache) -> String {
+    private func wayOut(for pod: Pod, _ problem: PodStartProblem, _ cluster: WatchedClusterCache) -> LocalizableMessage
+    {
         let kubectl = "kubectl -n \(pod.id.namespace)"
         if problem.code == PodStartProblem.unschedulable { return "make room for it, or uncordon a node that fits" }
         if problem.code == PodStartProblem.crashLoop {
@@ -79,16 +80,17 @@ extension RunStateMachine {
             return "see more with `\(kubectl) describe pod \(pod.id.name)`"
         }
         if image.pullPolicy == .always { return "repair the pull, or set its imagePullPolicy to IfNotPresent" }
-        let home = cluster.nodes.first { $0.has(image) == true }?.name ?? "its former node"
+        let home: LocalizableMessage =
+            cluster.nodes.first { $0.has(image) == true }.map { "\($0.name)" } ?? "its former node"
         return
-            "copy the image \(image.name) to \(pod.node ?? "its node"), or cordon the nodes without it, so that only "
+            "copy the image \(image.name) to \(pod.node.map { LocalizableMessage("\($0)") } ?? "its node"), or cordon the nodes without it, so that only "
             + "\(home) can take the pod, and run `\(kubectl) delete pod \(pod.id.name)`"
     }
 }
 
 extension NodeSkipReason {
     /// The node has the last healthy pod of a workload, whose successor might not get its image.
-    package static func imageUnavailable(_ reason: String) -> NodeSkipReason {
+    package static func imageUnavailable(_ reason: LocalizableMessage) -> NodeSkipReason {
         NodeSkipReason(code: .imageUnavailable, text: "stays in service: \(reason)")
     }
 }

@@ -5,7 +5,7 @@ import Planning
 extension RunStateMachine {
     /// Halts an automatically started run until the next maintenance window. The process exits instead of sleeping.
     /// Nodes in maintenance are finished first.
-    func haltUntilWindow(_ waveNodes: [String], _ reason: String) -> Decision {
+    func haltUntilWindow(_ waveNodes: [String], _ reason: LocalizableMessage) -> Decision {
         let isFinishing = waveNodes.contains { node in
             (nodes[node]?.needsUncordon == true || nodes[node]?.phase == .admitted) && !isFinished(node)
         }
@@ -74,16 +74,16 @@ extension RunStateMachine {
     }
 
     /// Lets the rest of a wave or a task wait, because its maintenance window has closed.
-    func awaitNextWindow(for title: String, mayHalt: Bool) -> Decision {
+    func awaitNextWindow(for title: LocalizableMessage, mayHalt: Bool) -> Decision {
         guard let opening = nextWindowStart(for: .seconds(1)) else { return .idle }
-        let reason =
+        let reason: LocalizableMessage =
             "the maintenance window has closed: what is left of \(title) waits until \(spec.windows.text(opening))"
         guard spec.isUnattended else { return pauseStarts(until: opening, because: reason) }
         return mayHalt ? haltUntilWindow([], reason) : .idle
     }
 
     /// Returns a wait with a known end. The journal gets its reason once.
-    func pauseStarts(until end: Instant, because reason: String) -> Decision {
+    func pauseStarts(until end: Instant, because reason: LocalizableMessage) -> Decision {
         let wait = Wait(reason, since: startOfWait(for: reason), deadline: nil, recheckAt: [end])
         return .wait(wait, doing: recorded.pauseReason == reason ? [] : [.record(.nodeStartsPaused(reason: reason))])
     }

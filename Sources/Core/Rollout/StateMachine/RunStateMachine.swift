@@ -19,7 +19,7 @@ package struct RunStateMachine: Sendable {
     package var nodes: [String: NodeProgress] { recorded.nodes }
     package var waveIndex: Int { recorded.waveIndex }
     package var currentWave: Wave? { recorded.currentWave }
-    package var stopReason: String? { recorded.stopReason }
+    package var stopReason: LocalizableMessage? { recorded.stopReason }
     package var isAborting: Bool { recorded.isAborting }
     package var conclusion: RunFinalStatus? { recorded.conclusion }
 
@@ -27,13 +27,13 @@ package struct RunStateMachine: Sendable {
         /// An event that has been written to the journal.
         case recorded(RunEvent)
         /// A check on the live cluster has found that the wave is not safe to start at the moment. `reason` says why.
-        case validationFailed(wave: Int, reason: String? = nil)
+        case validationFailed(wave: Int, reason: LocalizableMessage? = nil)
         /// A check has found that no node can safely start before its planned wave at the moment.
         case noEarlyStart
         /// The next playbook step starts on the node. From now on, the step might be half done.
         case stepStarted(node: String)
         /// The test pod on the node has not started yet, or lacks a connection. `reason` says why.
-        case probePodPending(node: String, reason: String, hasStarted: Bool = false)
+        case probePodPending(node: String, reason: LocalizableMessage, hasStarted: Bool = false)
         case podsChecked([PodReachability])
         /// A gate is closed, and its check continues.
         case gateClosed(gate: String, point: HealthGateTrigger, WaitDescription)

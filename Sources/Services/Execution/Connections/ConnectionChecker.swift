@@ -5,7 +5,7 @@ import Support
 /// Whether a run compares connections.
 package enum ConnectionChecks: Sendable {
     case made(by: ConnectionChecker)
-    case skipped(reason: String)
+    case skipped(reason: LocalizableMessage)
 
     package static let unsupported = skipped(reason: "only Kubernetes has this check")
 }
@@ -139,7 +139,7 @@ package actor ConnectionChecker {
 }
 
 extension ConnectionChecker.Answer {
-    func failureText(port: Int) -> String {
+    func failureText(port: Int) -> LocalizableMessage {
         result == .refused
             ? "port \(port) refuses connections from \(source)" : "port \(port) does not answer \(source)"
     }

@@ -67,7 +67,7 @@ extension RunExecutor {
     }
 
     /// Says once in a run that a check is not made.
-    func skip(_ check: SkippedCheck, because reason: String) async throws {
+    func skip(_ check: SkippedCheck, because reason: LocalizableMessage) async throws {
         if stateMachine.recorded.skippedChecks.contains(check) { return }
         try await recordEvent(.checkSkipped(check: check, reason: reason))
     }

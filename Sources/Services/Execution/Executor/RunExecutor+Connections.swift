@@ -27,7 +27,7 @@ extension RunExecutor {
     // MARK: The probe pod
 
     /// Describes a connection that the probe pod had before the maintenance, and lacks now.
-    func lostConnection(of pod: PodID, on name: String) async throws -> String? {
+    func lostConnection(of pod: PodID, on name: String) async throws -> LocalizableMessage? {
         guard let connections, let baseline = stateMachine.recorded.baseline else { return nil }
         let before = baseline.connections(on: name)
         var open: Set<SkippedCheck> = before.ports.isEmpty ? [] : [.connectionsToPods]

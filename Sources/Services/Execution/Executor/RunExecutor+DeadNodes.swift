@@ -7,7 +7,8 @@ extension RunExecutor {
     /// Returns the events for the journal, or none if the run cancels the removal.
     func removePodsFromPoweredOffNode(_ node: String) async throws -> [RunEvent] {
         guard let deadNodes else {
-            let reason = "its machine is off, and this cluster's dead nodes cannot be emptied from here"
+            let reason: LocalizableMessage =
+                "its machine is off, and this cluster's dead nodes cannot be emptied from here"
             return [.nodeFailed(node: node, phase: .draining, reason: reason)]
         }
         do {
@@ -18,7 +19,7 @@ extension RunExecutor {
             guard let pods = try await evacuation.run(while: { stateMachine.isEvacuating(node) }) else { return [] }
             return pods.map { .podGone(node: node, pod: $0.id, uid: $0.uid) } + [.evacuated(node: node)]
         } catch ClusterAPIError.unexpected(let reason) {
-            return [.nodeFailed(node: node, phase: .draining, reason: reason)]
+            return [.nodeFailed(node: node, phase: .draining, reason: LocalizableMessage(reason))]
         }
     }
 

@@ -10,7 +10,7 @@ enum EarlierScript: Sendable {
     case running(RunningScriptProcess)
     case unknown
 
-    var text: String? {
+    var text: LocalizableMessage? {
         switch self {
         case .ended: nil
         case .running(let script): "its script still runs there (\(script.text))"

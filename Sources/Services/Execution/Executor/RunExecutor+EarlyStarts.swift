@@ -17,7 +17,7 @@ extension RunExecutor {
     /// Reorders the waves when the current wave is blocked, so that drainable nodes come first.
     ///
     /// - Returns: the journal event with the new waves, or nil if reordering is not possible.
-    func startOtherNodes(insteadOf wave: Wave, _ reason: String) async throws -> [RunEvent]? {
+    func startOtherNodes(insteadOf wave: Wave, _ reason: LocalizableMessage) async throws -> [RunEvent]? {
         let candidates = stateMachine.alternativeNodes(for: wave)
         guard !candidates.isEmpty, let cluster = stateMachine.cluster else { return nil }
         let nodes = try await safeEarlyStarts(among: candidates, in: cluster).map(\.node)

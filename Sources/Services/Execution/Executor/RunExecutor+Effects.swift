@@ -89,27 +89,30 @@ extension RunExecutor {
         }
     }
 
-    private func reportUnproven(_ wave: Int, _ reason: String, fix: String? = nil) -> [RunEvent] {
+    private func reportUnproven(_ wave: Int, _ reason: LocalizableMessage, fix: LocalizableMessage? = nil) -> [RunEvent]
+    {
         validationFailureReason = reason
         reportWait(.unsafeWave(wave: wave, reason: reason, until: stateMachine.validationDeadline, fix: fix))
         return []
     }
 
     /// Describes for the user how the replanned `waves` differ from the run's remaining waves.
-    private func difference(from waves: [PlannedWave]) -> String {
+    private func difference(from waves: [PlannedWave]) -> LocalizableMessage {
         let before = stateMachine.spec.waves[stateMachine.waveIndex...]
-        var parts: [String] = []
+        var parts: [LocalizableMessage] = []
         if before.count != waves.count { parts.append("\(waves.count) waves are left, not \(before.count)") }
         for (old, new) in zip(before, waves) where Set(old.nodes) != Set(new.nodes) {
             let (was, becomes) = (old.nodes.sorted(), new.nodes.sorted())
             parts.append("wave \(old.number) was \(Self.list(was)) and becomes \(Self.list(becomes))")
         }
         if parts.isEmpty { parts.append("the same waves in other rounds") }
-        return parts.prefix(3).joined(separator: "; ") + (parts.count > 3 ? "; and \(parts.count - 3) more" : "")
+        let first = Array(parts.prefix(3)).joined(separator: "; ")
+        return parts.count > 3 ? "\(first); and \(parts.count - 3) more" : first
     }
 
-    static func list(_ names: [String], limit: Int = 6) -> String {
-        names.prefix(limit).joined(separator: ", ") + (names.count > limit ? " and \(names.count - limit) more" : "")
+    static func list(_ names: [String], limit: Int = 6) -> LocalizableMessage {
+        let first = names.prefix(limit).joined(separator: ", ")
+        return names.count > limit ? "\(first) and \(names.count - limit) more" : "\(first)"
     }
 
     /// Runs `body` outside the actor. Validating a large wave takes seconds, and the actor must stay free to renew the
@@ -194,7 +197,7 @@ extension RunExecutor {
     }
 
     private func uncordon(_ node: String) async throws -> [RunEvent] {
-        let reason: String
+        let reason: LocalizableMessage
         do {
             switch try await control.uncordon(node: node, owner: setup.run.id) {
             case .uncordoned:
@@ -202,12 +205,12 @@ extension RunExecutor {
                 return [.uncordoned(node: node)]
             case .nothingToDo: return [.foundUncordoned(node: node), .uncordoned(node: node)]
             case .cordonedByOther(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
-                return [.leftCordoned(node: node, reason: "as before, by \(owner ?? "somebody else")")]
+                return [.leftCordoned(node: node, reason: "as before, by \(NodeSkipReason.name(ofOwner: owner))")]
             case .cordonedByOther(let owner)
             where !stateMachine.isAborting && stateMachine.nodes[node]?.isSafeToUncordon == true:
                 return [.skipped(node: node, because: .cordoned(by: owner))]
             case .cordonedByOther(let owner):
-                reason = "is cordoned by \(owner ?? "somebody else") now and is left as it is"
+                reason = "is cordoned by \(NodeSkipReason.name(ofOwner: owner)) now and is left as it is"
             }
         } catch ClusterAPIError.denied(let message) {
             reason = "may not be uncordoned: \(message)"
@@ -219,17 +222,35 @@ extension RunExecutor {
     private func evict(_ pod: PodID, _ uid: String, from node: String) async throws -> [RunEvent] {
         let admitted = RunEvent.evictionAdmitted(node: node, pod: pod, uid: uid)
         if let reason = try await ownerHealthProblem(beforeEvicting: pod) {
-            return outcome(of: .denied(message: reason), node, pod, uid, ifAdmitted: admitted)
+            return refusal(of: pod, uid, on: node, reason)
         }
         if let reason = try await switchPrimary(pod, uid) {
-            return outcome(of: .denied(message: reason), node, pod, uid, ifAdmitted: admitted)
+            return refusal(of: pod, uid, on: node, reason)
         }
         return outcome(of: try await control.evict(pod: pod, uid: uid), node, pod, uid, ifAdmitted: admitted)
     }
 
-    private func delete(_ pod: PodID, _ uid: String, from node: String, by waiver: String) async throws -> [RunEvent] {
+    private func delete(
+        _ pod: PodID,
+        _ uid: String,
+        from node: String,
+        by waiver: LocalizableMessage
+    ) async throws -> [RunEvent] {
         let admitted = RunEvent.deletionAdmitted(node: node, pod: pod, uid: uid, waiver: waiver)
         return outcome(of: try await control.delete(pod: pod, uid: uid), node, pod, uid, ifAdmitted: admitted)
+    }
+
+    /// - Parameter pause: nil for a delay that grows with the time that the pod has waited.
+    private func refusal(
+        of pod: PodID,
+        _ uid: String,
+        on node: String,
+        _ reason: LocalizableMessage,
+        after pause: Duration? = nil
+    ) -> [RunEvent] {
+        let pause = pause ?? Self.retryDelay(after: refusalDuration(of: uid, on: node))
+        DebugLog.retry("eviction", delay: pause, reason: "the eviction was refused", ["node": node, "pod": "\(pod)"])
+        return [.evictionRefused(node: node, pod: pod, uid: uid, reason: reason, retryAt: time.now + pause)]
     }
 
     private func outcome(
@@ -239,27 +260,27 @@ extension RunExecutor {
         _ uid: String,
         ifAdmitted admitted: RunEvent
     ) -> [RunEvent] {
-        func refused(_ reason: String, after pause: Duration) -> [RunEvent] {
-            DebugLog.retry(
-                "eviction",
-                delay: pause,
-                reason: "the eviction was refused",
-                ["node": node, "pod": "\(pod)"]
-            )
-            return [.evictionRefused(node: node, pod: pod, uid: uid, reason: reason, retryAt: time.now + pause)]
-        }
         switch answer {
         case .admitted, .namespaceTerminating: return [admitted]
         case .gone: return [.podGone(node: node, pod: pod, uid: uid)]
         case .blockedByBudget(let message):
             // The run often sees a Ready pod a moment before the PDB's status counts it, so the first retries come soon.
             let waited = refusalDuration(of: uid, on: node)
-            return refused(message, after: min(max(.milliseconds(500), waited), Self.retryDelay(after: waited)))
+            return refusal(
+                of: pod,
+                uid,
+                on: node,
+                LocalizableMessage(message),
+                after: min(max(.milliseconds(500), waited), Self.retryDelay(after: waited))
+            )
         case .denied(let message):
-            return refused(message, after: Self.retryDelay(after: refusalDuration(of: uid, on: node)))
-        case .budgetNotProcessed(let pause): return refused("its budget has not been counted", after: pause)
-        case .overloaded(let pause): return refused("the API server is overloaded", after: pause)
-        case .impossible(let message) where stateMachine.isRelocating(uid): return refused(message, after: .zero)
+            return refusal(of: pod, uid, on: node, LocalizableMessage(message))
+        case .budgetNotProcessed(let pause):
+            return refusal(of: pod, uid, on: node, "its budget has not been counted", after: pause)
+        case .overloaded(let pause):
+            return refusal(of: pod, uid, on: node, "the API server is overloaded", after: pause)
+        case .impossible(let message) where stateMachine.isRelocating(uid):
+            return refusal(of: pod, uid, on: node, LocalizableMessage(message), after: .zero)
         case .impossible(let message):
             return [.nodeFailed(node: node, phase: .draining, reason: "\(pod) can never be evicted: \(message)")]
         }
@@ -356,7 +377,7 @@ extension RunExecutor {
         let last = lease.fencingToken ?? 0
         let next = max(last + 1, time.now.milliseconds)
         guard next - last > 1000 else {
-            let reason =
+            let reason: LocalizableMessage =
                 "its machine has served a later run, by the record in .evenkeel-locks there: \(SupersededByNewerRunError())"
             return [failure(on: node, reason)]
         }
@@ -366,7 +387,7 @@ extension RunExecutor {
 
     /// Runs the step's undo script. If the step has no undo script, there is nothing to undo.
     private func undo(_ step: Int, on node: String) async throws -> [RunEvent] {
-        func notUndone(_ name: String, _ reason: String) -> [RunEvent] {
+        func notUndone(_ name: String, _ reason: LocalizableMessage) -> [RunEvent] {
             let report = PlaybookStepResult(name: name, outcome: .failed, failure: reason)
             return [.undone(node: node, step: step, report: report), .leftCordoned(node: node, reason: reason)]
         }

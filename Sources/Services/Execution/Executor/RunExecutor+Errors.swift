@@ -13,7 +13,7 @@ extension RunExecutor {
     /// Any other error stops the run in an orderly way, because the API might refuse further requests too.
     func handleError(_ error: ClusterAPIError, of effect: RunEffect) async throws {
         if case .unreachable(let reason) = error {
-            reportWait(.watchLost(reason: reason, since: watchLostAt))
+            reportWait(.watchLost(reason: LocalizableMessage(reason), since: watchLostAt))
             DebugLog.retry("run-action", delay: Self.pause, error: error)
             try await time.sleep(until: time.now + Self.pause)
         } else {

@@ -53,25 +53,27 @@ extension RunExecutor {
 
     /// When a run ends early, reports the nodes that are uncordoned but do not accept pods yet.
     func reportMissingNodes() async throws {
-        if let reason = try await awaitReturns() { report(.notice(reason)) }
+        if let reason = try await awaitReturns() { report(.notice("\(reason)")) }
     }
 
     /// Waits until the uncordoned nodes accept pods again, or until Ctrl-C. The run must not end earlier, because no
     /// other process would finish returning these nodes to service.
     ///
     /// - Returns: a message about the nodes that still accept no pods, or nil.
-    private func awaitReturns() async throws -> String? {
+    private func awaitReturns() async throws -> LocalizableMessage? {
         guard lease.state == .held else { return nil }
         do {
             if try await waitForReturnsOrStop() { return nil }
         } catch ClusterAPIError.unexpected(let reason) {
-            return reason
+            return LocalizableMessage(reason)
         }
         try Task.checkCancellation()
         let nodes = try await control.returningNodes()
         guard let first = nodes.first else { return nil }
-        let verb = nodes.count == 1 ? "is" : "are"
-        return "\(nodes.joined(separator: ", ")) \(verb) not back in service yet: the next run sees to that, "
+        let state: LocalizableMessage =
+            nodes.count == 1
+            ? "\(first) is not back in service yet" : "\(nodes.joined(separator: ", ")) are not back in service yet"
+        return "\(state): the next run sees to that, "
             + "or `evenkeel uncordon \(first)`"
     }
 

@@ -21,7 +21,7 @@ extension RunExecutor {
                 of: gate,
                 variables: variables(at: position),
                 in: stateMachine.cluster?.snapshot
-            )
+            ).map { LocalizableMessage($0) }
         }
     }
 
@@ -30,7 +30,7 @@ extension RunExecutor {
         _ position: HealthGateTrigger,
         timeout: Duration,
         stableFor: Duration,
-        failureReason: () async throws -> String?
+        failureReason: () async throws -> LocalizableMessage?
     ) async throws -> [RunEvent] {
         let (start, deadline) = (time.now, time.now + timeout)
         var openSince: Instant?

@@ -47,7 +47,7 @@ extension RunExecutor {
     ///
     /// - Returns: what is lost at the timeout, or nil.
     /// - Throws: `PlaybookStepRefusedError` if the run no longer waits for the answer.
-    func lossOfMachine(_ name: String, while isWanted: () -> Bool) async throws -> String? {
+    func lossOfMachine(_ name: String, while isWanted: () -> Bool) async throws -> LocalizableMessage? {
         guard stateMachine.recorded.machinesToCompare.contains(name) else { return nil }
         let start = time.now
         let deadline = start + min(Self.lossTimeout, stateMachine.spec.timeouts.nodeReady)
@@ -66,7 +66,7 @@ extension RunExecutor {
         }
     }
 
-    private func compareOnce(_ name: String) async throws -> (changes: [MachineChange], problem: String?) {
+    private func compareOnce(_ name: String) async throws -> (changes: [MachineChange], problem: LocalizableMessage?) {
         guard let machines, let job = setup.jobs[name] else {
             return ([], "its machine cannot be compared: it has no login")
         }
@@ -74,7 +74,7 @@ extension RunExecutor {
             if let comparison = try await machines.compareMachine(of: job, node: stateMachine.cluster?.node(name)) {
                 let losses = comparison.losses.filter { !isWaived($0.code, on: name) }
                 if let first = losses.first {
-                    let fix = "restore it, or waive `machine-check \(first.code)` in policy.waivers"
+                    let fix: LocalizableMessage = "restore it, or waive `machine-check \(first.code)` in policy.waivers"
                     return (
                         comparison.changes, "its machine has lost: \(Self.list(losses.map(\.text), limit: 20)); \(fix)"
                     )

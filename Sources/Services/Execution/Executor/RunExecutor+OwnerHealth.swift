@@ -7,16 +7,16 @@ import Support
 ///
 /// A database pod is often Ready long before its data is in sync. Its PDB then allows the next eviction too early.
 extension RunExecutor {
-    static let ownerHealthFix =
+    static let ownerHealthFix: LocalizableMessage =
         "wait, with a longer timeouts.recover if it needs more time; if this state is normal now, abort and plan again"
 
     /// Returns why nodes must not start yet, by node. It first records the health of owners that the run has not seen.
-    func ownerHealthProblems(on nodes: [String], in cluster: Cluster) async throws -> [String: String] {
+    func ownerHealthProblems(on nodes: [String], in cluster: Cluster) async throws -> [String: LocalizableMessage] {
         guard let api = control.ownerHealth else { return [:] }
         var reader = OwnerHealthReader(api)
         let nodesByOwner = cluster.nodesByDataOwner
         try await recordHealth(ofNewOwners: nodesByOwner.keys.sorted(), in: cluster, &reader)
-        var problems: [String: String] = [:]
+        var problems: [String: LocalizableMessage] = [:]
         for (owner, ownerNodes) in nodesByOwner.sorted(by: { $0.key < $1.key }) {
             let waiting = ownerNodes.intersection(nodes)
             // The copies on a dead node are lost already, and its removal is the repair.
@@ -32,7 +32,7 @@ extension RunExecutor {
     ///
     /// While some of these pods are missing, their PDB decides. Waiting for the owner could then block the drain that
     /// the missing pods wait for.
-    func ownerHealthProblem(beforeEvicting id: PodID) async throws -> String? {
+    func ownerHealthProblem(beforeEvicting id: PodID) async throws -> LocalizableMessage? {
         guard let api = control.ownerHealth, let cluster = stateMachine.cluster, let pod = cluster.pod(id),
             pod.isHealthy, let owner = cluster.snapshot.dataOwner(of: pod),
             stateMachine.recorded.ownerHealthBefore.has(owner)
@@ -45,7 +45,7 @@ extension RunExecutor {
     }
 
     /// Returns which owner is not as healthy as before the run. An owner whose pods are all gone does not count.
-    func ownerHealthProblemAtEnd() async throws -> String? {
+    func ownerHealthProblemAtEnd() async throws -> LocalizableMessage? {
         guard let api = control.ownerHealth else { return nil }
         guard let cluster = stateMachine.cluster else { return "the cluster cannot be read now" }
         var reader = OwnerHealthReader(api)
@@ -69,7 +69,7 @@ extension RunExecutor {
         of owner: DataOwner,
         _ reader: inout OwnerHealthReader,
         losesCopies: Bool = false
-    ) async throws -> String? {
+    ) async throws -> LocalizableMessage? {
         guard stateMachine.recorded.ownerHealthBefore.has(owner) else { return nil }
         let cells: [HealthCell]
         do { cells = try await reader.cells(of: owner) } catch let error as ClusterAPIError {

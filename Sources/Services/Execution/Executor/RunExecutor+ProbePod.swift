@@ -5,9 +5,9 @@ import Support
 
 enum ProbePodOutcome: Hashable, Sendable {
     case passed
-    case failed(reason: String, hasStarted: Bool)
+    case failed(reason: LocalizableMessage, hasStarted: Bool)
     /// The reason is nil if the orchestrator has no probe pods.
-    case unavailable(reason: String?)
+    case unavailable(reason: LocalizableMessage?)
 }
 
 /// Checks that a node can run pods, by starting a test pod (the probe pod) on it.
@@ -77,13 +77,13 @@ extension RunExecutor {
         on node: String,
         timeout: @autoclosure () -> Duration?,
         while isWanted: () -> Bool,
-        check: (PodID) async throws -> String?
+        check: (PodID) async throws -> LocalizableMessage?
     ) async throws -> ProbePodOutcome? {
         guard let probePods else { return .unavailable(reason: nil) }
         guard isWanted() else { return nil }
         let pod: PodID
         switch try await probePods.createProbePod(on: node) {
-        case .refused(let reason): return .unavailable(reason: reason)
+        case .refused(let reason): return .unavailable(reason: LocalizableMessage(reason))
         case .created(let created): pod = created
         }
         let start = time.now
@@ -92,8 +92,8 @@ extension RunExecutor {
             let waited = time.now.since(start)
             switch try await probePods.status(ofProbePod: pod, explain: waited >= Self.explanationDelay) {
             case .started: outcome = try await check(pod).map { .failed(reason: $0, hasStarted: true) } ?? .passed
-            case .removed(let reason): outcome = .unavailable(reason: reason)
-            case .waiting(let reason): outcome = .failed(reason: reason, hasStarted: false)
+            case .removed(let reason): outcome = .unavailable(reason: LocalizableMessage(reason))
+            case .waiting(let reason): outcome = .failed(reason: LocalizableMessage(reason), hasStarted: false)
             }
             guard case .failed(let reason, let hasStarted) = outcome, timeout().map({ waited < $0 }) ?? true else {
                 break

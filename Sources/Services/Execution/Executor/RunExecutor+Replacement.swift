@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 import Rollout
 
 /// Handles nodes that are replaced or removed permanently.
@@ -9,7 +10,7 @@ extension RunExecutor {
             let gained = try await nodeReplacement.copyNodeMetadata(from: node, to: replacementNode)
             return [.metadataCopied(node: node, replacementNode: replacementNode, added: gained)]
         } catch ClusterAPIError.unexpected(let reason) {
-            return [.nodeFailed(node: node, phase: .admitted, reason: reason)]
+            return [.nodeFailed(node: node, phase: .admitted, reason: LocalizableMessage(reason))]
         }
     }
 
@@ -18,7 +19,7 @@ extension RunExecutor {
     func delete(_ node: String) async throws -> [RunEvent] {
         guard let nodeReplacement else { return [Self.unsupportedFailure(node, .returning)] }
         if try await nodeReplacement.deleteNode(node, cordonedBy: setup.run.id) { return [.deleted(node: node)] }
-        let reason = "is not cordoned by this run any more, so its Node object is not deleted"
+        let reason: LocalizableMessage = "is not cordoned by this run any more, so its Node object is not deleted"
         return [.nodeFailed(node: node, phase: .returning, reason: reason)]
     }
 

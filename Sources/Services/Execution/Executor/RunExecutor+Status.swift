@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Planning
 import Rollout
 import Support
@@ -48,7 +48,7 @@ extension RunExecutor {
     }
 
     /// The failure message of each failed node.
-    package var failures: [String: String] { stateMachine.nodes.compactMapValues { $0.failure?.reason } }
+    package var failures: [String: LocalizableMessage] { stateMachine.nodes.compactMapValues { $0.failure?.reason } }
 
     /// The output so far of each playbook step that is running, by the name of its node or task.
     package nonisolated var runningStepOutputs: [String: RunningStepOutput] { steps.outputs }

@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 import Rollout
 
 /// Adds and removes `PreferNoSchedule` taints on the nodes that still await maintenance, so that evicted pods go to
@@ -32,16 +33,16 @@ extension RunExecutor {
     /// - Returns: the error messages that `body` has returned, in the order of the nodes.
     private func forEachNode(
         _ nodes: [String],
-        _ body: @escaping @Sendable (String) async throws -> String?
-    ) async throws -> [String] {
-        try await withThrowingTaskGroup(of: (Int, String?).self) { group in
+        _ body: @escaping @Sendable (String) async throws -> LocalizableMessage?
+    ) async throws -> [LocalizableMessage] {
+        try await withThrowingTaskGroup(of: (Int, LocalizableMessage?).self) { group in
             var waiting = nodes.enumerated().makeIterator()
             func add() {
                 guard let (index, node) = waiting.next() else { return }
                 group.addTask { (index, try await body(node)) }
             }
             for _ in 0..<Self.maxConcurrentTaintRequests { add() }
-            var failures: [(Int, String)] = []
+            var failures: [(Int, LocalizableMessage)] = []
             while let (index, failure) = try await group.next() {
                 if let failure { failures.append((index, failure)) }
                 add()

@@ -85,7 +85,7 @@ extension RunExecutor {
     }
 
     /// Returns why a playbook step must not start yet, such as a risk to the quorum. Nil if it may start.
-    private func reasonToDelayStep(on node: String) async throws -> String? {
+    private func reasonToDelayStep(on node: String) async throws -> LocalizableMessage? {
         guard let cluster = stateMachine.cluster, livenessCheck == nil || !watchFreshness.isStale(at: time.now) else {
             return "the cluster cannot be seen"
         }
@@ -121,7 +121,8 @@ extension RunExecutor {
         switch try await control.cordon(node: node, owner: setup.run.id) {
         case .alreadyOurs, .gone: return nil
         case .cordonedByOther(let owner):
-            let reason = "was given back meanwhile, and is cordoned by \(owner ?? "somebody else") now"
+            let reason: LocalizableMessage =
+                "was given back meanwhile, and is cordoned by \(NodeSkipReason.name(ofOwner: owner)) now"
             return [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)]
         case .cordoned:
             report(.notice("\(node) was uncordoned before its maintenance had ended: it is drained again first"))
@@ -134,7 +135,7 @@ extension RunExecutor {
     /// Reports why a playbook step cannot start yet, and sleeps briefly.
     ///
     /// - Throws: `PlaybookStepRefusedError` to give up waiting, for example after the deadline.
-    func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
+    func wait(on node: String, because reason: LocalizableMessage, until deadline: Instant?) async throws {
         let isTaskUntouched = stateMachine.runningTask(named: node).map {
             stateMachine.recorded.progress(of: $0).startedAt == nil
         }

@@ -11,7 +11,7 @@ extension RunExecutor {
     /// faster than a failover.
     ///
     /// - Returns: the reason for a failure, or nil.
-    func switchPrimary(_ pod: PodID, _ uid: String) async throws -> String? {
+    func switchPrimary(_ pod: PodID, _ uid: String) async throws -> LocalizableMessage? {
         guard let switchOver, !formerPrimaries.contains(uid) else { return nil }
         guard let primary = stateMachine.cluster?.snapshot.pod(pod), primary.uid == uid, primary.isPrimary else {
             return nil

@@ -69,7 +69,7 @@ extension RunExecutor {
         let tasksOfMachine = stateMachine.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
         let isFirstWork = tasksOfMachine.allSatisfy { stateMachine.recorded.progress(of: $0).startedAt == nil }
         if task.machine != nil, isFirstWork, let reason = setup.unreachableNodes[task.name] {
-            return [.taskFailed(task: task, reason: reason)]
+            return [.taskFailed(task: task, reason: LocalizableMessage(reason))]
         }
         if let script = job.needed {
             let answer = try await shell.checkNeeded(script: script, on: job.target, variables: job.variables)
@@ -139,13 +139,13 @@ extension RunExecutor {
         }
     }
 
-    private func reasonNotRejoined(of machine: String) async throws -> String? {
+    private func reasonNotRejoined(of machine: String) async throws -> LocalizableMessage? {
         guard let cluster = stateMachine.cluster else { return "the cluster cannot be seen" }
         return try await quorum?.reasonNotRejoined(of: machine, in: cluster.snapshot)
     }
 
     /// Returns a failure event: `.taskFailed` if `name` is a running task, otherwise `.nodeFailed`.
-    func failure(on name: String, _ reason: String) -> RunEvent {
+    func failure(on name: String, _ reason: LocalizableMessage) -> RunEvent {
         stateMachine.runningTask(named: name).map { .taskFailed(task: $0, reason: reason) }
             ?? .nodeFailed(node: name, phase: .inMaintenance, reason: reason)
     }

@@ -50,7 +50,7 @@ extension RunExecutor {
         report(.status(status))
     }
 
-    private func text(ofDelayed step: RunningStepStatus?, on name: String, isRequired: Bool) -> String? {
+    private func text(ofDelayed step: RunningStepStatus?, on name: String, isRequired: Bool) -> LocalizableMessage? {
         guard let step, step.isDelayed(at: time.now) else { return nil }
         guard step.mayHang(at: time.now), !isRequired else { return step.text(at: time.now) }
         return

@@ -27,7 +27,7 @@ extension RunExecutor {
                 case .interrupted(let reason, let since):
                     let since = since ?? time.now
                     try await recordSamples(healthSampler.beginGap(at: since))
-                    enqueue(.watchLost(reason: reason, since: since))
+                    enqueue(.watchLost(reason: LocalizableMessage(reason), since: since))
                 case .upToDate(let requestedAt):
                     if watchFreshness.recordResponse(sentAt: requestedAt, receivedAt: time.now) { enqueue(.upToDate) }
                 }

@@ -1,5 +1,5 @@
 package import BackendAPI
-import ClusterModel
+package import ClusterModel
 import Planning
 package import Rollout
 package import Support
@@ -53,7 +53,7 @@ package actor RunExecutor {
     /// The last failed validation of the next wave. Kept only in memory.
     var lastFailedValidation: LastFailedWaveSafetyCheck?
     /// Why the next wave failed its validation. Kept only in memory.
-    var validationFailureReason: String?
+    var validationFailureReason: LocalizableMessage?
     var hasReportedPreparation = false
     /// The tasks whose preparation steps this process has run.
     var preparedTasks: Set<BetweenWavesTask> = []
@@ -231,7 +231,7 @@ package actor RunExecutor {
     }
 
     /// The nodes that an abort left cordoned, each with the reason.
-    package var nodesLeftCordoned: [(node: String, reason: String)] {
+    package var nodesLeftCordoned: [(node: String, reason: LocalizableMessage)] {
         stateMachine.nodes.sorted { $0.key < $1.key }.compactMap { name, progress in
             progress.isCordoned ? progress.remark.map { (name, $0) } : nil
         }
@@ -239,7 +239,7 @@ package actor RunExecutor {
 
     /// The name of the gate (a configured health check) that stopped the run, with the reason. Nil if no gate stopped
     /// the run.
-    package var failedGate: String? { stateMachine.recorded.failedGate }
+    package var failedGate: LocalizableMessage? { stateMachine.recorded.failedGate }
 
     /// True if the run has halted as planned. Either the user asked to stop after a certain wave, or the run waits for
     /// the next maintenance window.

@@ -9,7 +9,7 @@ import Planning
 struct SuccessorImageCheck: Sendable {
     struct Answer: Sendable {
         /// Why the node must stay in service. Nil if nothing speaks against its drain.
-        var obstacle: String?
+        var obstacle: LocalizableMessage?
         /// The pulls without a result.
         var missingPulls: [ImagePullQueue.Job] = []
     }
@@ -66,14 +66,15 @@ struct SuccessorImageCheck: Sendable {
         if next.images.allSatisfy({ $0.pullPolicy == .never }) { return }
         let risks = finder.risks(of: pod, isLast: true)
         if let ownRegistry = risks.first(where: { $0.cause == .ownRegistry && $0.isCertain }) {
-            let why = "it is the registry of its own image \(ownRegistry.image.name), with imagePullPolicy Always"
+            let why: LocalizableMessage =
+                "it is the registry of its own image \(ownRegistry.image.name), with imagePullPolicy Always"
             answer.obstacle = obstacle(pod, why, fix: "set IfNotPresent")
             return
         }
         let pullsFromItself = !pod.startsFirst && next.images.contains { finder.isServed($0, by: pod) }
         for node in nodesToTry(for: pod, risks, drainedWith: wave, isEachNeeded: pullsFromItself) {
             let request = ImagePullRequest(for: next, on: node.name)
-            let why: String?
+            let why: LocalizableMessage?
             switch outcome(of: request, mayExpire: pullsFromItself) {
             case .pulled, .present: why = nil
             case .failed(let image, let reason): why = "\(node.name) cannot pull its image \(image): \(reason)"
@@ -83,7 +84,8 @@ struct SuccessorImageCheck: Sendable {
             case .unknown, nil: why = risks.first { $0.nodesThatMustPull.contains(node.name) }?.text(on: node.name)
             }
             guard let why else { continue }
-            let fix = next.canRestartWithoutRegistry ? "copy the image to the other nodes" : "repair the pull"
+            let fix: LocalizableMessage =
+                next.canRestartWithoutRegistry ? "copy the image to the other nodes" : "repair the pull"
             answer.obstacle = obstacle(pod, why, fix: fix)
             return
         }
@@ -134,10 +136,11 @@ struct SuccessorImageCheck: Sendable {
         return result.endedAt + lifetime >= moment ? result.outcome : nil
     }
 
-    private func obstacle(_ pod: Pod, _ why: String, fix: String) -> String {
-        var advice = "\(fix), and try again"
+    private func obstacle(_ pod: Pod, _ why: LocalizableMessage, fix: LocalizableMessage) -> LocalizableMessage {
+        var advice: LocalizableMessage = "\(fix), and try again"
         if keptSubjects != nil, pod.canRestartWithoutRegistry, let subject = pod.waiverSubjects.first {
-            advice += "; or let the pod wait on its node: plan with a waiver of image-unavailable for \(subject)"
+            advice =
+                "\(advice); or let the pod wait on its node: plan with a waiver of image-unavailable for \(subject)"
         }
         return "\(pod.id) is the last pod that serves, and its successor might not start: \(why); \(advice)"
     }
@@ -147,7 +150,7 @@ extension ImagePullRisk {
     fileprivate var failedNode: String? { if case .failedPull(_, let node, _) = cause { node } else { nil } }
 
     /// Describes the risk for a node on which no pull could be tried.
-    fileprivate func text(on node: String) -> String {
+    fileprivate func text(on node: String) -> LocalizableMessage {
         switch cause {
         case .failedPull(let pod, let failedNode, let code):
             "\(node) needs its image \(image.name), which \(pod) cannot pull on \(failedNode) (\(code))"

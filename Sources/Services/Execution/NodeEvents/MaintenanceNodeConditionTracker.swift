@@ -91,7 +91,7 @@ struct MaintenanceNodeConditionTracker {
         }
     }
 
-    private func failed(while phase: NodePhase, _ reason: String) -> [MaintenanceNodeCondition] {
+    private func failed(while phase: NodePhase, _ reason: LocalizableMessage) -> [MaintenanceNodeCondition] {
         let isEmpty = [.inMaintenance, .verifying, .returning].contains(phase)
         return [condition(.inMaintenance, "the node stays cordoned: \(reason)")] + (isEmpty ? [drained] : [])
     }

@@ -1,3 +1,4 @@
+package import ClusterModel
 package import Config
 import Foundation
 import Support
@@ -24,7 +25,7 @@ package struct OrderUploadRules: Sendable {
     }
 
     /// Says why this file must not be uploaded. Nil if it may.
-    package func refusal(of path: String) -> String? {
+    package func refusal(of path: String) -> LocalizableMessage? {
         let isCarried = UploadDirectoryScanner.realPath(of: path)
             .hasPrefix(UploadDirectoryScanner.realPath(of: "\(state)/agent") + "/files-")
         if isCarried || orders.allowedFiles.contains(where: { Self.isSameFile(path, $0) }) { return nil }

@@ -1,3 +1,4 @@
+package import ClusterModel
 package import Config
 package import Rollout
 
@@ -55,7 +56,7 @@ package struct RunningScriptProcess: Hashable, Sendable {
     package init(process: Int?) { self.process = process }
 
     /// A description for messages, for example `process 4242`.
-    package var text: String { process.map { "process \($0)" } ?? "its process is unknown" }
+    package var text: LocalizableMessage { process.map { "process \($0)" } ?? "its process is unknown" }
 }
 
 extension NodeShell {

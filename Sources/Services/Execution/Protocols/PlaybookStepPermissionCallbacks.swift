@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 package import Config
 package import Support
 
@@ -53,7 +53,7 @@ package enum PlaybookStepProgress: Sendable {
     /// A script has printed a message for the user: a line that begins with `evenkeel-notice: `.
     case notice(step: String, text: String)
     /// An attempt has failed, and the next one follows. Attempts count from 1.
-    case retry(step: String, failedAttempt: Int, of: Int, reason: String)
+    case retry(step: String, failedAttempt: Int, of: Int, reason: LocalizableMessage)
     /// A script on the user's own computer has printed this line. Secrets are masked.
     case output(line: String)
 }

@@ -5,10 +5,10 @@ package import ClusterModel
 package protocol QuorumChecker: Sendable {
     /// Returns why `nodes` must not go down, for example because another etcd member is unhealthy. Nil if they may go
     /// down. `nodes` may also name machines without a Node object.
-    func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String?
+    func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> LocalizableMessage?
 
     /// Checks that a machine's etcd member works again after maintenance. The machine is not a Kubernetes node.
     ///
     /// - Returns: what is still wrong. Nil if the member is healthy, or if the machine has no member.
-    func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String?
+    func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> LocalizableMessage?
 }

@@ -23,7 +23,7 @@ package struct MaintenanceStateFiles: Sendable {
     /// - Throws: if the file is damaged.
     package func readRecord() throws -> UnattendedMaintenanceState? {
         try FileManager.default.contents(atPath: record).map {
-            try JSONDecoder().decode(UnattendedMaintenanceState.self, from: $0)
+            try JSONDecoder().decode(WithStoredMessages<UnattendedMaintenanceState>.self, from: $0).value
         }
     }
 

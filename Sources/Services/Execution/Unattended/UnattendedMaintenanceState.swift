@@ -13,11 +13,13 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
         /// True if the maintenance has failed or is only partly done, so that a user should investigate.
         package var needsAttention: Bool { self == .partlyDone || self == .failed }
 
-        package var text: String {
+        package var text: LocalizableMessage {
             switch self {
             case .nothingNeeded: "nothing needed"
             case .partlyDone: "partly done"
-            case .done, .skipped, .failed: rawValue
+            case .done: "done"
+            case .skipped: "skipped"
+            case .failed: "failed"
             }
         }
     }
@@ -30,7 +32,7 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
     package var at: Instant
     package var result: CompletionStatus
     /// A description of the outcome for users.
-    package var text: String
+    package var text: LocalizableMessage
     package var nodesDone: Int
     /// The number of nodes that needed maintenance and did not get it, as far as known.
     package var nodesLeft: Int
@@ -40,7 +42,7 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
         closing: Instant,
         at: Instant,
         result: CompletionStatus,
-        text: String,
+        text: LocalizableMessage,
         nodesDone: Int = 0,
         nodesLeft: Int = 0
     ) {
@@ -86,13 +88,13 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         /// this maintenance window.
         package var skippedNodes: Set<String> = []
         /// The reasons why runs could not maintain nodes.
-        package var skipReasons: [String] = []
+        package var skipReasons: [LocalizableMessage] = []
         /// The problems that kept nodes out of the last plan, each with advice.
-        package var obstacles: [String] = []
+        package var obstacles: [LocalizableMessage] = []
         /// The nodes that still need maintenance.
         package var nodesLeft: Set<String> = []
         /// The reason why no maintenance could be done when the scheduler last checked this maintenance window.
-        package var problem: String?
+        package var problem: LocalizableMessage?
         /// True if a user has paused this scheduled maintenance or its run.
         package var isPaused = false
         /// The ID of the unfinished run of this scheduled maintenance. If a user aborts that run, the scheduler does no

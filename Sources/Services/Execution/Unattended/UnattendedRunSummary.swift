@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Planning
 package import Rollout
 
@@ -26,7 +26,7 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     package var id: String
     package var state: State
     /// The reason why the run has stopped, for users.
-    package var reason = ""
+    package var reason: LocalizableMessage = ""
     /// The settings from the start of the run, such as its maintenance windows. Nil for a run of an older release.
     package var startSettings: RunStartSettings?
     /// The number of processes that have started or resumed the run.
@@ -39,7 +39,7 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     /// the cordon.
     package var cordonedNodes: [String] = []
     /// The nodes that the run could not maintain, each with the reason.
-    package var skippedNodes: [String: String] = [:]
+    package var skippedNodes: [String: LocalizableMessage] = [:]
     /// True if an abort of the run has begun.
     package var isAborting = false
     /// True if the run is known only from the cluster, not from a journal on this computer. Commands then need
@@ -108,10 +108,10 @@ extension UnattendedRunSummary {
 
     /// The stop requests that the run's last process received, and its reason for halting.
     private struct RunStopCauses {
-        var halt: (reason: String, code: HaltReasonCode?)?
+        var halt: (reason: LocalizableMessage, code: HaltReasonCode?)?
         var requests: [(source: StopRequester, who: String?, at: Instant)] = []
         var isInterrupted = false
-        var taskFailure: String?
+        var taskFailure: LocalizableMessage?
 
         mutating func add(_ entry: TimestampedRunEvent) {
             switch entry.event {
@@ -137,7 +137,10 @@ extension UnattendedRunSummary {
     }
 
     /// Determines why the run has stopped. A failure or a user's stop request takes precedence over a later crash.
-    private static func stopCause(of process: RunStopCauses, _ stateMachine: RunStateMachine) -> (StopCause, String) {
+    private static func stopCause(
+        of process: RunStopCauses,
+        _ stateMachine: RunStateMachine
+    ) -> (StopCause, LocalizableMessage) {
         if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, stateMachine) { return (.failure, failure) }
         if let who = process.requestingUser { return (.person, "it was paused by \(who)") }
@@ -151,7 +154,7 @@ extension UnattendedRunSummary {
     }
 
     /// Returns the failure that a user must check. Nil if there is none.
-    private static func failure(of process: RunStopCauses, _ stateMachine: RunStateMachine) -> String? {
+    private static func failure(of process: RunStopCauses, _ stateMachine: RunStateMachine) -> LocalizableMessage? {
         if let (name, node) = stateMachine.nodes.filter(\.value.hasFailedAfterDrain).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }

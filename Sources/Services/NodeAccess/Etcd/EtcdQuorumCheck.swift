@@ -46,7 +46,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
         (self.shell, self.isWaived, self.time, self.note) = (shell, isWaived, time, note)
     }
 
-    package func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
+    package func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> LocalizableMessage? {
         let leaving = targets.filter { nodes.contains($0.key) }
         guard !leaving.isEmpty else { return nil }
         let others = try await answers(of: targets(besides: nodes, in: cluster))
@@ -68,7 +68,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
         return nil
     }
 
-    package func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String? {
+    package func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> LocalizableMessage? {
         guard let target = targets[machine] else { return nil }
         cache.withLock { $0.answers = [:] }
         let own = try await answer(of: target)
@@ -104,7 +104,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
 
     /// Reports a failed etcd query on a machine without a Node object. The failed query is the only sign that such a
     /// machine is down.
-    private func machineFailure(in answers: [String: EtcdQueryResult]) -> String? {
+    private func machineFailure(in answers: [String: EtcdQueryResult]) -> LocalizableMessage? {
         Self.failures(answers).first { machines.contains($0.node) }
             .map { "the machine \($0.node) could not be asked about its etcd: \($0.why)" }
     }
@@ -117,7 +117,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
         besides leaving: [String: NodeSSHTarget],
         _ others: [String: EtcdQueryResult],
         in cluster: Cluster
-    ) async throws -> String? {
+    ) async throws -> LocalizableMessage? {
         let names = leaving.values.reduce(into: Set<String>()) { names, target in
             names.formUnion([target.node, target.ssh.host])
             names.formUnion(cluster.node(target.node)?.namesAndAddresses ?? [])
@@ -141,7 +141,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
     private func firstSilent(
         of members: [EtcdStatusReport.Member],
         askedFrom answers: [String: EtcdQueryResult]
-    ) async throws -> String? {
+    ) async throws -> LocalizableMessage? {
         guard let node = answers.filter({ $0.value.report != nil }).keys.min(), let target = targets[node] else {
             return nil
         }
@@ -228,7 +228,7 @@ extension EtcdQuorumCheck {
     static func reasonToStayUp(
         leaving own: [String: EtcdQueryResult],
         staying answers: [String: EtcdQueryResult]
-    ) -> String? {
+    ) -> LocalizableMessage? {
         let sorted = answers.sorted { $0.key < $1.key }
         for case (let node, .down(let reason)) in sorted { return "etcd does not answer on \(node): \(reason)" }
         if isHealthUnknown(answers) {

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Execution
 import Support
@@ -12,7 +13,7 @@ extension SSHNodeShell {
     }
 
     struct BootAnswer {
-        var failure: String?
+        var failure: LocalizableMessage?
         /// True if the coming boot is the trial of a new kernel.
         var isTrial = false
         /// True if an earlier attempt has reported this failure.

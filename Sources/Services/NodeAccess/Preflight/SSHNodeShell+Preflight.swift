@@ -1,3 +1,4 @@
+import ClusterModel
 package import Config
 package import Execution
 import Rollout
@@ -142,7 +143,7 @@ extension SSHNodeShell {
             takesLock: false
         )
         result.observation.needsMaintenance = answer.outcome != .alreadyDone
-        if answer.outcome == .failed { result.add(.neededFailed(answer.cause)) }
+        if answer.outcome == .failed { result.add(.neededFailed(answer.cause.description)) }
     }
 
     private func runChecks(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {

@@ -1,16 +1,16 @@
-import ClusterModel
+package import ClusterModel
 import Planning
 import Reporting
 
 extension PastRunDurations {
     /// A sentence for the user. It lists the durations that Evenkeel has assumed for the plan's time estimate.
-    package var assumptions: String {
+    package var assumptions: LocalizableMessage {
         let steps = estimates()
-        let source =
+        let source: LocalizableMessage =
             switch maintenanceCount {
             case 0: ""
             case 1..<Self.minSamples:
-                "; earlier runs measured \(maintenanceCount.counted("node")), and \(Self.minSamples) are needed"
+                "; earlier runs measured \(maintenanceCount, "node"), and \(Self.minSamples) are needed"
             default: "; measured on \(maintenanceCount) nodes in earlier runs"
             }
         return

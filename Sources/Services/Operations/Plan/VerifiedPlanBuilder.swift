@@ -93,7 +93,7 @@ struct VerifiedPlanBuilder: Sendable {
         notes.estimateBasis = length?.basis(
             measuredNodes: plan.nodes.count { estimator.measuredMaintenance[$0] != nil }
         )
-        notes.estimateDetails = length?.details ?? measured.assumptions
+        notes.estimateDetails = length?.details ?? measured.assumptions.description
         notes.machinesChecked = checked != nil
         let unchecked = UncheckedTopic.allCases.filter { $0.applies(to: plan, in: cluster) }
         notes.notChecked = unchecked.isEmpty ? nil : unchecked.map(\.rawValue)

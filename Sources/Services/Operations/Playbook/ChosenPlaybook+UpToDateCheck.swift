@@ -84,7 +84,8 @@ extension ChosenPlaybook {
         for (target, outcome) in answers {
             switch outcome {
             case .success(let answer) where answer.outcome == .alreadyDone: result.upToDate.append(target.node)
-            case .success(let answer) where answer.outcome == .failed: failures.append((target.node, answer.cause))
+            case .success(let answer) where answer.outcome == .failed:
+                failures.append((target.node, answer.cause.description))
             case .success: break
             case .failure(let error): failures.append((target.node, "\(error)"))
             }

@@ -111,7 +111,7 @@ package struct RunHistory: Sendable {
     }
 
     /// The reason why the run has stopped, is stopping or is waiting. Nil if the run continues as planned.
-    package var reason: String? {
+    package var reason: LocalizableMessage? {
         switch stateMachine.conclusion {
         case .halted(let reason): return reason
         case .finished, .aborted: return nil

@@ -16,7 +16,9 @@ package struct RunStatusFile: Codable {
     /// Reads the status file next to the journal. Nil unless the process with the PID `process` has written it.
     package static func read(beside journal: String, of process: Int) -> RunStatus? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
-        let live = data.flatMap { data in tryOrLog { try JSONDecoder().decode(RunStatusFile.self, from: data) } }
+        let live = data.flatMap { data in
+            tryOrLog { try JSONDecoder().decode(WithStoredMessages<Self>.self, from: data).value }
+        }
         return live?.process == process ? live?.status : nil
     }
 
@@ -25,7 +27,9 @@ package struct RunStatusFile: Codable {
     package static func publish(_ statuses: AsyncStream<RunStatus>, beside journal: String, time: any WallClock) async {
         let process = Int(ProcessInfo.processInfo.processIdentifier)
         for await status in statuses {
-            if let data = tryOrLog({ try JSONEncoder().encode(RunStatusFile(process: process, status: status)) }) {
+            if let data = tryOrLog({
+                try JSONEncoder().encode(WithStoredMessages(Self(process: process, status: status)))
+            }) {
                 tryOrLog { try StateFolder.write(data, as: name, beside: journal) }
             }
             try? await time.sleep(until: time.now + writeInterval)

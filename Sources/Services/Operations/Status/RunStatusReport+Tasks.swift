@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Execution
 import Planning
 package import Reporting
@@ -8,7 +8,7 @@ extension RunStatusReport {
     /// The status of a run-once playbook step, or of the maintenance of a machine that is no Node.
     package struct TaskEntry: Encodable {
         package var summary: BetweenWavesTaskSummary
-        package var explanation: String
+        package var explanation: LocalizableMessage
         /// What the task is waiting for. Set only while a process is executing the run.
         package var wait: WaitEntry?
         package var runningStep: RunningStepEntry?
@@ -55,7 +55,10 @@ extension RunStatusReport {
         }
     }
 
-    private static func explanation(of timeline: BetweenWavesTaskExecutionHistory, in history: RunHistory) -> String {
+    private static func explanation(
+        of timeline: BetweenWavesTaskExecutionHistory,
+        in history: RunHistory
+    ) -> LocalizableMessage {
         let summary = timeline.summary
         let progress = history.stateMachine.recorded.progress(of: timeline.task)
         if let user = progress.skippedBy, !progress.hasEnded { return "\(user) wants the run to continue without it" }

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 package import Execution
 import Planning
 package import Reporting
@@ -14,15 +14,15 @@ package struct RunStatusReport: Encodable {
         package var steps: Int
         package var cordoned: Bool
         package var since: String?
-        package var explanation: String
+        package var explanation: LocalizableMessage
         /// The reason why the node is still cordoned although the run has finished with it. Otherwise nil.
-        package var leftCordoned: String?
+        package var leftCordoned: LocalizableMessage?
         /// What the node is waiting for. Set only while a process is executing the run.
         package var wait: WaitEntry?
         /// The playbook step that is running on the node.
         package var runningStep: RunningStepEntry?
         /// The reason why the node failed.
-        package var failure: String?
+        package var failure: LocalizableMessage?
         /// The last output lines of the node's failed step.
         package var output: [String]?
         /// The command for the user, if the node has failed, may hang, or stays cordoned after a skip.
@@ -40,7 +40,7 @@ package struct RunStatusReport: Encodable {
     }
 
     package struct WaitEntry: Encodable {
-        package var reason: String
+        package var reason: LocalizableMessage
         package var since: String
         /// When the run will stop waiting.
         package var until: String?
@@ -95,7 +95,7 @@ package struct RunStatusReport: Encodable {
     package var run: String
     package var cluster: String
     package var state: RunHistory.RunLifecycleState
-    package var reason: String?
+    package var reason: LocalizableMessage?
     /// What the whole run is waiting for. Nil if some nodes are in maintenance, or if no process is executing the run.
     package var wait: WaitEntry?
     /// The ID of the local process that is executing the run.
@@ -135,7 +135,7 @@ package struct RunStatusReport: Encodable {
     package let isDelayed: Bool
 
     /// The failure message of each failed node.
-    package var failures: [String: String] {
+    package var failures: [String: LocalizableMessage] {
         Dictionary(nodes.compactMap { node in node.failure.map { (node.node, $0) } }) { first, _ in first }
     }
 
@@ -277,7 +277,7 @@ package struct RunStatusReport: Encodable {
 
     /// Returns why each node stays cordoned. Includes nodes that were cordoned before the run, because a run does not
     /// uncordon those.
-    private static func leftCordoned(_ events: [TimestampedRunEvent]) -> [String: String] {
+    private static func leftCordoned(_ events: [TimestampedRunEvent]) -> [String: LocalizableMessage] {
         events.reduce(into: [:]) { left, entry in
             switch entry.event {
             case .leftCordoned(let node, let reason): left[node] = reason

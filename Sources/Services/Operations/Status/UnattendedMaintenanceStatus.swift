@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 package import Execution
 
 /// The status of unattended maintenance, for `evenkeel status`.
@@ -6,7 +6,7 @@ package struct UnattendedMaintenanceStatus: Encodable {
     package struct Entry: Encodable {
         package var name: String
         package var outcome: MaintenanceWindowOutcome.CompletionStatus
-        package var text: String
+        package var text: LocalizableMessage
         /// When the outcome of the maintenance window was recorded.
         package var at: String
         package var nodesDone: Int
@@ -22,7 +22,7 @@ package struct UnattendedMaintenanceStatus: Encodable {
     package let entries: [Entry]
     /// Why nothing could be done in each open maintenance window. The key is the name of the `maintenance` entry in the
     /// settings.
-    package let problems: [String: String]
+    package let problems: [String: LocalizableMessage]
     package let undeliveredNotices: Int
     /// The user who has paused unattended maintenance. No run starts until a user runs `evenkeel resume` or `evenkeel
     /// abort`.

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Execution
 import Support
@@ -31,7 +32,9 @@ extension MaintenanceScheduler {
         if plan.nodes.isEmpty, startsOver {
             return record.maintainedNodes.set(window.nodesDone.sorted(), for: entry.name)
         }
-        if plan.isUnknown, window.nodesDone.isEmpty { throw UserError(plan.blockingFindings.joined(separator: "; ")) }
+        if plan.isUnknown, window.nodesDone.isEmpty {
+            throw UserError(plan.blockingFindings.joined(separator: "; ").description)
+        }
         recordPlan(plan, of: entry.name)
         if !plan.blockingFindings.isEmpty, entry.entry.onObstacle == .halt { return endWindow(ofFinished: entry.name) }
         if plan.nodes.isEmpty {
@@ -40,7 +43,7 @@ extension MaintenanceScheduler {
             {
                 return finishWork(of: entry.name)
             }
-            let selector = entry.entry.selector.map { " by the selector \($0)" } ?? ""
+            let selector: LocalizableMessage = entry.entry.selector.map { " by the selector \($0)" } ?? ""
             return endWindow(of: entry.name, .failed, "no node is chosen\(selector): correct the entry", notifies: true)
         }
         await saveAndDeliver()
@@ -78,15 +81,17 @@ extension MaintenanceScheduler {
         _ window: UnattendedMaintenanceState.CurrentWindowProgress
     ) async throws {
         let plan = try await actions.plan(entry, excluding: window.skippedNodes.sorted())
-        let reason = "it still needs the maintenance after its turn: look at what the playbook's `needed` finds there"
+        let reason: LocalizableMessage =
+            "it still needs the maintenance after its turn: look at what the playbook's `needed` finds there"
         recordSkippedNodes(window.nodesDone.intersection(plan.nodes).map { ($0, reason) }, of: entry.name)
         endWindow(ofFinished: entry.name)
     }
 
-    mutating func recordSkippedNodes(_ nodes: [(node: String, reason: String)], of name: String) {
-        let texts = nodes.map { "\($0.node) was not done: \($0.reason)".truncatedForRecord }.sorted().prefix(
-            Self.maxReportedBlockers
-        )
+    mutating func recordSkippedNodes(_ nodes: [(node: String, reason: LocalizableMessage)], of name: String) {
+        let texts = nodes.map { LocalizableMessage("\($0.node) was not done: \($0.reason)").truncatedForRecord }
+            .sorted().prefix(
+                Self.maxReportedBlockers
+            )
         for text in texts { notifyBlocked(text, of: name) }
         record.open?[name]?.skipReasons += texts
         record.open?[name]?.nodesLeft.formUnion(nodes.map(\.node))

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Execution
 import Rollout
@@ -95,8 +96,10 @@ extension MaintenanceScheduler {
     ) async throws -> UnfinishedRunDecision {
         if stop == .window, entry == nil, !areEntriesStale { return waitForPerson(run, stop) }
         guard stop != .window || entry.map(isDue) == true, record.retry.allowsRetry(at: time.now) else {
-            let text =
-                "\(run.id) waits \(stop == .window ? "for its next window" : "for another try")\(run.outOfServiceSuffix)"
+            let text: LocalizableMessage =
+                stop == .window
+                ? "\(run.id) waits for its next window\(run.outOfServiceSuffix)"
+                : "\(run.id) waits for another try\(run.outOfServiceSuffix)"
             notifyBlocked(text, of: name, once: "out \(run.id) \(run.sessionCount)")
             return blockDueEntries(because: text)
         }
@@ -109,7 +112,7 @@ extension MaintenanceScheduler {
 
     private mutating func tryDiscard(
         _ run: UnattendedRunSummary,
-        as reason: String
+        as reason: LocalizableMessage
     ) async throws -> UnfinishedRunDecision {
         guard record.retry.allowsRetry(at: time.now) else {
             return blockDueEntries(because: "\(run.id) cannot be given up")
@@ -120,7 +123,7 @@ extension MaintenanceScheduler {
 
     /// Aborts a run that has no node out of service. Only the run's plan is lost: the scheduler later makes a new plan
     /// for the remaining nodes.
-    mutating func discard(_ run: UnattendedRunSummary, as reason: String) async throws {
+    mutating func discard(_ run: UnattendedRunSummary, as reason: LocalizableMessage) async throws {
         let name = run.startSettings?.maintenance ?? Self.generalNoticeName
         actions.log("\(name): \(run.id) is given up, as \(reason)")
         // Remove the run from the window's saved state before the abort. Otherwise the scheduler would think that a
@@ -140,7 +143,7 @@ extension MaintenanceScheduler {
     ) -> UnfinishedRunDecision {
         let reason = record.pause.map { "it was paused by \($0.who)" } ?? run.reason
         let option = run.isOnlyInCluster ? " --from-cluster" : ""
-        let text =
+        let text: LocalizableMessage =
             "nothing starts while the last run waits for a person: \(run.id): \(reason)\(run.outOfServiceSuffix); "
             + "continue it with `evenkeel resume\(option)`, or give it up with `evenkeel abort\(option)`"
         let isPause = stop != .failure && (stop == .person || record.pause != nil)
@@ -153,7 +156,7 @@ extension MaintenanceScheduler {
     /// Records why the due maintenances cannot start. The maintenances stay due. If the cause goes away, they start
     /// later in the same maintenance window.
     @discardableResult
-    mutating func blockDueEntries(because text: String, isPause: Bool = false) -> UnfinishedRunDecision {
+    mutating func blockDueEntries(because text: LocalizableMessage, isPause: Bool = false) -> UnfinishedRunDecision {
         for entry in entries where isDue(entry) {
             record.open?[entry.name]?.problem = text
             record.open?[entry.name]?.isPaused = isPause
@@ -193,7 +196,7 @@ extension MaintenanceScheduler {
 
 extension UnattendedRunSummary {
     /// Text to append to a notification. It lists the nodes that are out of service, and is empty if there are none.
-    var outOfServiceSuffix: String {
+    var outOfServiceSuffix: LocalizableMessage {
         cordonedNodes.isEmpty ? "" : "; out of service: \(cordonedNodes.joined(separator: ", "))"
     }
 }

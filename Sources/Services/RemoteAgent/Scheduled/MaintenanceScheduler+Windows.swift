@@ -104,7 +104,8 @@ extension MaintenanceScheduler {
         record.accountedUntil.set(cursor, for: entry.name)
         for (opening, closing) in missed.suffix(Self.maxOutcomes) {
             let isSkipped = entry.entry.isPaused || entry.skippedDay(at: opening) != nil
-            let text = "the window of \(entry.schedule.text(opening)) has passed while the service was down or busy"
+            let text: LocalizableMessage =
+                "the window of \(entry.schedule.text(opening)) has passed while the service was down or busy"
             if !isSkipped { notifyBlocked(text, of: entry.name, once: "missed \(now)") }
             let result: MaintenanceWindowOutcome.CompletionStatus = isSkipped ? .skipped : .failed
             add(
@@ -125,10 +126,10 @@ extension MaintenanceScheduler {
     /// Records the result of a maintenance window after the scheduler has maintained all nodes that it could.
     mutating func endWindow(ofFinished name: String) {
         guard let window = record.open?[name] else { return }
-        let done = "\(window.nodesDone.count.counted("node")) done"
+        let done: LocalizableMessage = "\(window.nodesDone.count, "node") done"
         let obstacles = window.skipReasons + window.obstacles
         if let first = obstacles.first {
-            let more = obstacles.count > 1 ? " (and \(obstacles.count - 1) more)" : ""
+            let more: LocalizableMessage = obstacles.count > 1 ? " (and \(obstacles.count - 1) more)" : ""
             return endWindow(of: name, .failed, "\(done); \(first)\(more)")
         }
         record.open?[name]?.nodesLeft = []
@@ -145,7 +146,7 @@ extension MaintenanceScheduler {
     mutating func endWindow(
         of name: String,
         _ result: MaintenanceWindowOutcome.CompletionStatus,
-        _ text: String,
+        _ text: LocalizableMessage,
         notifies: Bool = false,
         isFinal: Bool = false
     ) {

@@ -29,7 +29,7 @@ package struct MaintenanceScheduler: Sendable {
     /// When the next maintenance window of any scheduled maintenance opens.
     package internal(set) var nextOpening: Instant?
     /// The reason why the scheduler's last poll could not do all maintenance that was due. Nil after a successful poll.
-    package private(set) var failure: String?
+    package private(set) var failure: LocalizableMessage?
 
     /// Creates the scheduler.
     ///
@@ -90,7 +90,8 @@ package struct MaintenanceScheduler: Sendable {
             try Task.checkCancellation()
             updateWindows()
             if record.mayHaveNodesOut == true {
-                let text = "the last run cannot be read, and its nodes may be out of service: \(error)"
+                let text: LocalizableMessage =
+                    "the last run cannot be read, and its nodes may be out of service: \(error)"
                 notifyBlocked(
                     text,
                     of: Self.generalNoticeName,
@@ -103,7 +104,11 @@ package struct MaintenanceScheduler: Sendable {
         // end.
         recordProgress(for: last)
         updateWindows()
-        if let readError { recordFailure(readError) } else { record.sentNotifications[Self.generalNoticeName] = nil }
+        if let readError {
+            recordFailure(LocalizableMessage(readError))
+        } else {
+            record.sentNotifications[Self.generalNoticeName] = nil
+        }
         let run = last?.isOver == false && record.lastRun != record.discardedRun ? last : nil
         if let run, let name = run.startSettings?.maintenance { record.open?[name]?.run = run.id }
         try await recordPauseRequest(of: run)
@@ -120,7 +125,8 @@ package struct MaintenanceScheduler: Sendable {
             (record, isLoaded) = (stored, true)
         } catch {
             try Task.checkCancellation()
-            let text = "nothing starts, as its record cannot be read; nodes of its last run may be out of service"
+            let text: LocalizableMessage =
+                "nothing starts, as its record cannot be read; nodes of its last run may be out of service"
             notifyBlocked(
                 "\(text): \(error)",
                 of: Self.generalNoticeName,
@@ -153,7 +159,7 @@ package struct MaintenanceScheduler: Sendable {
     // MARK: Failures and notices
 
     /// Records a failure for every scheduled maintenance that is due now. If none is due, only logs the failure.
-    private mutating func recordFailure(_ text: String) {
+    private mutating func recordFailure(_ text: LocalizableMessage) {
         failure = text
         let due = entries.filter(isDue)
         if due.isEmpty { actions.log("\(text); tries again") }
@@ -176,7 +182,7 @@ package struct MaintenanceScheduler: Sendable {
     mutating func recordFailure(_ error: any Error, of run: UnattendedRunSummary) throws {
         try Task.checkCancellation()
         failure = "\(error)"
-        let text = "\(run.id) cannot be brought to an end: \(error)\(run.outOfServiceSuffix)"
+        let text: LocalizableMessage = "\(run.id) cannot be brought to an end: \(error)\(run.outOfServiceSuffix)"
         notifyBlocked(
             text,
             of: run.startSettings?.maintenance ?? Self.generalNoticeName,
@@ -185,7 +191,7 @@ package struct MaintenanceScheduler: Sendable {
         record.retry.postpone(from: time.now)
     }
 
-    private mutating func recordStartFailure(_ text: String, of name: String) {
+    private mutating func recordStartFailure(_ text: LocalizableMessage, of name: String) {
         notifyBlocked("nothing could be started: \(text)", of: name, once: "failure")
         record.open?[name]?.problem = text
     }
@@ -193,8 +199,9 @@ package struct MaintenanceScheduler: Sendable {
     /// Sends a `blocked` notification to the hooks. The same text is sent only once per maintenance window.
     ///
     /// - Parameter key: compared instead of the text. Use it if the text varies, for example by a port number.
-    mutating func notifyBlocked(_ text: String, of name: String, once key: String? = nil) {
-        guard record.sentNotifications[name, default: []].insert(key ?? text.truncatedForRecord).inserted else {
+    mutating func notifyBlocked(_ text: LocalizableMessage, of name: String, once key: String? = nil) {
+        guard record.sentNotifications[name, default: []].insert(key ?? text.truncatedForRecord.description).inserted
+        else {
             return
         }
         let event = HookSettings.Trigger.blocked.rawValue
@@ -221,7 +228,7 @@ package struct MaintenanceScheduler: Sendable {
         // Do not save if the stored state could not be read. Saving would overwrite it with an empty state.
         guard isLoaded else { return }
         do { try await actions.save(record) } catch  where !Task.isCancelled {
-            let text = "its record cannot be written: \(error)"
+            let text: LocalizableMessage = "its record cannot be written: \(error)"
             failure = text
             for entry in entries where isDue(entry) { notifyBlocked(text, of: entry.name, once: "record") }
         } catch {

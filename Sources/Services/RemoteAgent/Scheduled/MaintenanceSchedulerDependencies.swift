@@ -49,7 +49,7 @@ package struct ScheduledMaintenance: Hashable, Sendable {
 package struct MaintenancePlanSummary: Hashable, Sendable {
     package var nodes: [String]
     /// The findings that keep nodes from being drained, each as a text with advice on how to solve it.
-    package var blockingFindings: [String]
+    package var blockingFindings: [LocalizableMessage]
     /// The nodes that cannot be drained because of `blockingFindings`.
     package var blockedNodes: [String] = []
     /// The nodes that need no maintenance.
@@ -61,7 +61,7 @@ package struct MaintenancePlanSummary: Hashable, Sendable {
     /// True if the playbook's `needed` script decided which nodes need maintenance.
     package var usesNeededScript = false
 
-    package init(nodes: [String], blockingFindings: [String]) {
+    package init(nodes: [String], blockingFindings: [LocalizableMessage]) {
         (self.nodes, self.blockingFindings) = (nodes, blockingFindings)
     }
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 package import Execution
 
 /// A queue of notifications. A notification stays in the queue until it is delivered to every hook (webhook or command)
@@ -12,7 +13,7 @@ extension [PendingHookNotification] {
     package mutating func post(_ notice: PendingHookNotification, through channel: some HookNotificationSender) {
         channel.log(notice.text)
         var notice = notice
-        notice.text = notice.text.truncatedForRecord
+        notice.text = LocalizableMessage(notice.text).truncatedForRecord.description
         notice.waitingHooks = channel.hooks(for: notice.event)
         if !notice.waitingHooks.isEmpty { self = Array((self + [notice]).suffix(Self.maxCount)) }
     }
@@ -38,8 +39,8 @@ extension [PendingHookNotification] {
     }
 }
 
-extension String {
+extension LocalizableMessage {
     /// The first 2,000 characters of the text. The limit is needed because the text is saved in a ConfigMap, which has
     /// a size limit.
-    var truncatedForRecord: String { utf8.count <= 2_000 ? self : String(prefix(2_000)) }
+    var truncatedForRecord: LocalizableMessage { mapText { String($0.prefix(2_000)) } }
 }

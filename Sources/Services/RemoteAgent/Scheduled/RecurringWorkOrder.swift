@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Execution
 import Foundation

@@ -54,7 +54,10 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         guard let text = try await context.readStateFile(named: Self.recordName) else {
             return UnattendedMaintenanceState()
         }
-        do { return try JSONDecoder().decode(UnattendedMaintenanceState.self, from: Data(text.utf8)) } catch {
+        do {
+            return try JSONDecoder().decode(WithStoredMessages<UnattendedMaintenanceState>.self, from: Data(text.utf8))
+                .value
+        } catch {
             DebugLog.dropped(error)
             log("\(files.record) is damaged, so the outcomes of earlier windows are lost")
             return UnattendedMaintenanceState()
@@ -65,7 +68,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
         try await context.writeStateFile(
-            String(decoding: try encoder.encode(record), as: UTF8.self),
+            String(decoding: try encoder.encode(WithStoredMessages(record)), as: UTF8.self),
             named: Self.recordName
         )
     }
@@ -216,9 +219,9 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
     private static func summary(of document: PlanFileContent) -> MaintenancePlanSummary {
         let plan = document.plan
         let unknown = plan.findings.filter { $0.rule == .machineUnknown && $0.severity == .obstacle }
-        let texts = plan.obstacles.map { obstacle in
+        let texts = plan.obstacles.map { obstacle -> LocalizableMessage in
             let node = obstacle.node.flatMap { obstacle.message.contains($0) ? nil : "\($0): " } ?? ""
-            return "\(node)\(obstacle.message). Fix: \(obstacle.fix)"
+            return "\(node)\(obstacle.problem). Fix: \(obstacle.advice)"
         }
         var planned = MaintenancePlanSummary(
             nodes: plan.request.machines.map(\.name) + plan.nodes,

@@ -123,12 +123,15 @@ package enum CSVReportRenderer {
         init(_ task: BetweenWavesTaskSummary) {
             self.init([
                 "from": task.startedAt ?? "", "to": task.endedAt ?? "", "state": task.state.label.lowercased(),
-                "seconds_out_of_service": number(task.role == nil ? nil : task.seconds), "reason": task.reason,
+                "seconds_out_of_service": number(task.role == nil ? nil : task.seconds),
+                "reason": task.reason?.description,
             ])
         }
 
         init(_ run: AvailabilityReport.Run, _ writer: ReportTextWriter) {
-            let remarks = [run.reason, run.unfinishedText.map(writer.write), run.skippedEntries.summaryText]
+            let remarks = [
+                run.reason?.description, run.unfinishedText.map(writer.write), run.skippedEntries.summaryText,
+            ]
             self.init([
                 "from": run.startedAt, "to": run.endedAt ?? "", "state": run.stateLabel,
                 "nodes_done": "\(run.returned)",

@@ -122,12 +122,12 @@ private struct CSVTableBuilder {
 
     private var runs: [[String]] {
         let columns: [Column<AvailabilityReport.Run>] = [
-            ("run", { $0.id }), ("work", { $0.title }), ("started_by", { $0.startedBy }),
+            ("run", { $0.id }), ("work", { $0.title.description }), ("started_by", { $0.startedBy }),
             ("from", { time($0.startedAt) }), ("to", { time($0.endedAt) }), ("seconds", { seconds($0.seconds) }),
             ("state", { $0.stateLabel }), ("nodes", { String($0.totalNodeCount) }),
             ("nodes_done", { String($0.returned) }), ("nodes_failed", { String($0.failed) }),
             ("left_out", { list($0.skippedEntries.map(\.node)) }), ("pods_moved", { String($0.evictions) }),
-            ("reason", { $0.reason }),
+            ("reason", { $0.reason?.description }),
         ]
         return table(columns, report.runs)
     }
@@ -137,7 +137,7 @@ private struct CSVTableBuilder {
             ("run", { $0.run }), ("task", { $0.task.name }), ("version", { $0.task.version }),
             ("state", { $0.task.state.label.lowercased() }), ("from", { time($0.task.startedAt) }),
             ("to", { time($0.task.endedAt) }), ("seconds", { seconds($0.task.seconds) }),
-            ("reason", { $0.task.reason }),
+            ("reason", { $0.task.reason?.description }),
         ]
         return table(columns, report.runs.flatMap { run in (run.tasks ?? []).map { (run: run.id, task: $0) } })
     }

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// A sentence or a table cell of a report, before it has a language and a format.
 ///
 /// A string literal is fixed text, which is translated. Names, numbers and times are interpolated as parts.
@@ -8,10 +10,10 @@ indirect enum ReportText: Sendable {
     case name(String)
     /// Text that is the same in every language, such as a person's note.
     case verbatim(String)
-    /// A stored English message. It is translated if its wording is known.
-    case message(String)
-    /// A stored English message in parentheses, after a name. Another language omits it if it has no translation.
-    case explanation(String)
+    /// A message of a run.
+    case message(LocalizableMessage)
+    /// A message of a run in parentheses, after a name. Another language omits it if it has no translation.
+    case explanation(LocalizableMessage)
     /// A number, and its path in the report's JSON.
     case number(ReportNumberWithFormat, at: String)
     /// An RFC 3339 timestamp, which is shown in the report's time zone.

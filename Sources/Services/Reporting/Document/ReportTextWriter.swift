@@ -22,7 +22,7 @@ struct ReportTextWriter {
         case .words(let english, let parts): wording.text(english, parts.map(write), escape: escaped)
         case .name(let name): format == .html ? htmlName(name) : escaped(name)
         case .verbatim(let text): untranslated(text)
-        case .message(let text): untranslated(wording.language.translate(text))
+        case .message(let text): untranslated(wording.language.text(text))
         case .explanation(let text): explanation(text)
         case .number(let number, let path):
             format == .html ? page.figure(number, at: path).text : escaped(wording.text(of: number))
@@ -45,9 +45,9 @@ struct ReportTextWriter {
         format == .html ? "<span translate=\"no\">\(escaped(text))</span>" : escaped(text)
     }
 
-    private func explanation(_ english: String) -> String {
-        let text = wording.language.translate(english)
-        return wording.language != .en && text == english ? "" : " (\(untranslated(text)))"
+    private func explanation(_ english: LocalizableMessage) -> String {
+        let text = wording.language.text(english)
+        return wording.language != .en && text == "\(english)" ? "" : " (\(untranslated(text)))"
     }
 
     private func htmlName(_ name: String) -> String {

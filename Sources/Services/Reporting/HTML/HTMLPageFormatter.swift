@@ -1,5 +1,5 @@
 package import Availability
-import ClusterModel
+package import ClusterModel
 package import Foundation
 
 /// The language and time zone of an HTML page, with helpers that format figures and build common elements.
@@ -39,7 +39,7 @@ package struct HTMLPageFormatter: Sendable {
     }
 
     /// Translates a message from a run or from another program into the page's language, if a translation is known.
-    package func translate(_ text: String) -> String { language.translate(text) }
+    package func translate(_ message: LocalizableMessage) -> String { language.text(message) }
 
     func duration(_ seconds: Double) -> String { language.duration(ReportNumberFormatter.duration(seconds)) }
     func timeText(_ instant: Instant) -> String { localTime.text(instant) }

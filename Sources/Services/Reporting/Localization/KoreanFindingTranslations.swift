@@ -404,12 +404,9 @@ enum KoreanFindingTranslations {
         "its claim … is not bound to a volume": "$1 클레임에 바인딩된 볼륨이 없습니다",
         "its claim … is for one pod only, and another pod uses it": "$1 클레임은 한 파드만 쓸 수 있는데 다른 파드가 쓰고 있습니다",
         "… … lies on … itself, and none of … reaches it": "$1 $2: $3 노드에만 있어서 $4에서 접근할 수 없습니다",
-        "its StorageClass makes the new volume for claim … on none of 1 other node it may run on":
-            "StorageClass가 $1 클레임의 새 볼륨을 만들 수 있는 노드가 없습니다(실행할 수 있는 다른 노드 1대)",
-        "… … can be reached from none of 1 other node it may run on": "$1 $2: 접근할 수 있는 노드가 없습니다(실행할 수 있는 다른 노드 1대)",
-        "its StorageClass makes the new volume for claim … on none of … other nodes it may run on":
-            "StorageClass가 $1 클레임의 새 볼륨을 만들 수 있는 노드가 없습니다(실행할 수 있는 다른 노드 $2대)",
-        "… … can be reached from none of … other nodes it may run on": "$1 $2: 접근할 수 있는 노드가 없습니다(실행할 수 있는 다른 노드 $3대)",
+        "its StorageClass makes the new volume for claim … on none of … it may run on":
+            "StorageClass가 $1 클레임의 새 볼륨을 만들 수 있는 노드가 없습니다(실행할 수 있는 $2)",
+        "… … can be reached from none of … it may run on": "$1 $2: 접근할 수 있는 노드가 없습니다(실행할 수 있는 $3)",
         "the data of its volume … lies on this machine only, and the next pod may start on another one, with an empty folder":
             "볼륨 $1의 데이터는 이 머신에만 있습니다. 다음 파드는 다른 머신에서 빈 폴더로 시작할 수 있습니다",
         """
@@ -899,7 +896,7 @@ enum KoreanFindingTranslations {
         "copy the data to a new claim, and let the next pod use that": "데이터를 새 클레임으로 복사하고, 다음 파드가 그 클레임을 쓰게 하세요",
         "copy the data to a new claim, and keep the volume until then: …": "데이터를 새 클레임으로 복사하고, 그때까지 볼륨을 보존하세요: $1",
         "plan again once it has ended, or delete it": "끝난 뒤에 다시 계획하거나, 삭제하세요",
-        "plan again once it has ended, or …": "끝난 뒤에 다시 계획하세요. 또는 $1", "delete it": "삭제하세요",
+        "delete it": "삭제하세요",
         "use --jobs wait:DURATION": "--jobs wait:DURATION을 쓰세요",
         "ask its owner to take the annotation away, or waive it": "담당자에게 애너테이션을 지워 달라고 하거나, --waive로 예외를 승인하세요",
         "wait until it has ended, ask its owner to take the annotation away, or waive it":
@@ -1076,7 +1073,6 @@ enum KoreanFindingTranslations {
         "`kubeadm reset` on it": "그 노드에서 `kubeadm reset`",
         "add --remove-etcd-member to `evenkeel run`, or --delete-node to this plan":
             "`evenkeel run`에 --remove-etcd-member를 추가하거나, 이 계획에 --delete-node를 추가하세요",
-        "nothing, if these machines are no nodes of this cluster": "이 머신들이 이 클러스터의 노드가 아니라면 할 일이 없습니다",
         "if these machines are no nodes of this cluster, add them to the settings: …":
             "이 머신들이 이 클러스터의 노드가 아니라면 설정에 추가하세요: $1",
         "maintain them by other means, or give the playbook a stage with `roles: […]`":

@@ -106,7 +106,7 @@ package enum KoreanHTMLTranslations {
         "Every wave is checked against the live cluster before it starts. A node that fails stops the run.":
             "웨이브마다 시작하기 전에 실제 클러스터에서 다시 확인합니다. 노드 하나라도 실패하면 실행을 멈춥니다.",
         "No workload, as far as the plan can tell.": "계획으로 알 수 있는 한, 영향을 받는 사람이 없습니다.",
-        "…. Fix: …": "$1. 해결 방법: $2", "fix": "해결 방법", "down …": "$1 중단", "wave …": "웨이브 $1", "likewise": "같은 경우:",
+        "fix": "해결 방법", "down …": "$1 중단", "wave …": "웨이브 $1", "likewise": "같은 경우:",
         "and … more (--verbose)": "그 밖에 $1개 (--verbose)",
         "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks":
             "문제가 없다면 조치하지 않아도 됩니다. 그렇지 않으면 --verbose로 각각 무엇이 부족한지 확인하세요",

@@ -5,29 +5,27 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     case en, ko
 
     /// Translates a fixed text of a page from the English in the source code.
-    package func localize(_ english: String) -> String {
-        self == .en ? english : KoreanHTMLTranslations.translations[english] ?? translate(english)
-    }
+    package func localize(_ english: String) -> String { text(LocalizableMessage(english)) }
 
     /// Translates a message, and keeps its names and numbers unchanged.
     package func text(_ message: LocalizableMessage) -> String {
-        guard let korean = translation(of: message) else { return "\(message)" }
-        return message.parts.enumerated().reduce(korean) { result, part in
-            result.replacing("$\(part.offset + 1)", with: text(part.element))
-        }
+        if self == .en { return "\(message)" }
+        if let korean = translation(of: message) { return MessageTemplate.fill(korean, with: message.parts.map(text)) }
+        if message.hasWords { return KoreanOlderRecords.translation(of: "\(message)") ?? "\(message)" }
+        return zip(message.parts, message.literals.dropFirst()).reduce(message.literals[0]) { $0 + text($1.0) + $1.1 }
     }
 
     private func translation(of message: LocalizableMessage) -> String? {
         self == .en
             ? nil
             : KoreanHTMLTranslations.translations[message.id] ?? KoreanFindingTranslations.translations[message.id]
+                ?? KoreanRunMessages.translations[message.id]
     }
 
     /// Returns the IDs of the messages that have no translation. Checks `message` and all messages nested in it. Names
     /// and commands need no translation, so they are ignored.
     package func untranslatedIDs(in message: LocalizableMessage) -> [String] {
-        let hasWords = message.literals.contains { $0.contains(where: \.isLetter) }
-        let own = self != .en && hasWords && translation(of: message) == nil ? [message.id] : []
+        let own = self != .en && message.hasWords && translation(of: message) == nil ? [message.id] : []
         return message.parts.reduce(own) { found, part in
             if case .message(let inner) = part { found + untranslatedIDs(in: inner) } else { found }
         }
@@ -42,14 +40,13 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     }
 
     /// Translates a formatted duration, such as `1 h 20 min` or `< 1 s`.
-    func duration(_ text: String) -> String {
+    package func duration(_ text: String) -> String {
         if self == .en { return text }
         let bound = text.hasPrefix("< ") ? "< " : ""
         return KoreanHTMLTranslations.duration(String(text.dropFirst(bound.count))).map { bound + $0 } ?? text
     }
+}
 
-    /// Translates a message from a run or from another program into this language, if a translation is known.
-    package func translate(_ text: String) -> String {
-        self == .en ? text : KoreanProgressTranslations.translation(of: text) ?? text
-    }
+extension LocalizableMessage {
+    fileprivate var hasWords: Bool { literals.contains { $0.contains(where: \.isLetter) } }
 }

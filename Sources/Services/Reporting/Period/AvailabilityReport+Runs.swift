@@ -1,5 +1,5 @@
 import Availability
-import ClusterModel
+package import ClusterModel
 import Planning
 package import Rollout
 
@@ -10,13 +10,13 @@ extension AvailabilityReport {
         package var purpose: String
         /// The display name, if the run is a rollback or a reversible control-plane upgrade. `purpose` is "service" for
         /// both, so it does not help.
-        package var label: String?
+        package var label: LocalizableMessage?
         package var startedBy: String
         package var startedAt: String
         /// The time when the run ended. Nil while the run is in progress.
         package var endedAt: String?
         package var state: SingleRunReport.Run.State
-        package var reason: String?
+        package var reason: LocalizableMessage?
         package var seconds: Double
         package var nodes: Int
         package var returned: Int

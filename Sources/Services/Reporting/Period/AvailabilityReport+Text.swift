@@ -1,4 +1,5 @@
 import Availability
+import ClusterModel
 import Foundation
 import Rollout
 
@@ -59,7 +60,7 @@ extension AvailabilityReport.Outage {
 
 extension AvailabilityReport.Run {
     /// The run's title, such as `Upgrade to v1.36.2`.
-    var title: String { label ?? purposeTitle }
+    var title: LocalizableMessage { label ?? LocalizableMessage(purposeTitle) }
 
     /// The run's title in CSV output. Do not change these texts, because users' scripts select rows by them.
     var purposeTitle: String {

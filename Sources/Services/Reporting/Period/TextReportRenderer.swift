@@ -142,7 +142,7 @@ package struct TextReportRenderer {
         var table = TextTable(columns, in: writer.wording)
         for run in report.runs {
             table.add([
-                .init(run.title), .init(writer.write(.time(run.startedAt, hasSeconds: true))),
+                .init(run.title.description), .init(writer.write(.time(run.startedAt, hasSeconds: true))),
                 .init(run.stateLabel, run.state == .finished ? .good : .warning),
                 .init("\(run.returned) of \(run.totalNodeCount)"),
                 .init("\(run.evictions)"), .init(length(run.seconds)), .init(run.id, .dim),

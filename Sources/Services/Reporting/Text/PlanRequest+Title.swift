@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 package import Planning
 
 extension PlanRequest {
@@ -13,7 +13,7 @@ extension PlanRequest {
     }
 
     /// The title of the run, such as `Upgrade to v1.36.2`.
-    package var title: String {
+    package var title: LocalizableMessage {
         switch trialPhase?.kind {
         case .trial?: return "Trial of \(trialPhase?.to.description ?? "") on the control plane"
         case .back?: return "Way back to \(trialPhase?.to.description ?? "")"

@@ -174,7 +174,7 @@ extension PlanSimulator {
 /// A change that might improve the plan, such as adding a node to the cluster. Includes the results of the simulated
 /// runs with this change.
 package struct SimulatedWhatIfScenario: Sendable {
-    package var change: String
+    package var change: LocalizableMessage
     package var runs: [SimulatedRun]
 }
 

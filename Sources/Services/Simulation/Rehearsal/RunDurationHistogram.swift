@@ -26,8 +26,8 @@ struct RunDurationHistogram {
         let width = (Self.right - Self.left) / Double(count)
         let name = page.localize(
             "Runs by the time that they take, from … to …",
-            "\(page.translate(SimulationTextRenderer.duration(durations[0])))",
-            "\(page.translate(SimulationTextRenderer.duration(last)))"
+            "\(page.language.duration(SimulationTextRenderer.duration(durations[0])))",
+            "\(page.language.duration(SimulationTextRenderer.duration(last)))"
         )
         return """
             <figure class="card">\(page.drawing(name, height: 280, """
@@ -46,7 +46,7 @@ struct RunDurationHistogram {
         return """
             <rect class="\(isLate ? "over" : "spent")" x="\(Self.left + Double(index) * width + 1)" \
             y="\(Self.bottom - height)" width="\(max(1, width - 2))" height="\(height)" rx="2">\
-            <title>\(page.translate("\(from) to \(to)")): \(runCount)</title></rect>
+            <title>\(page.language.duration("\(from) to \(to)")): \(runCount)</title></rect>
             """
     }
 
@@ -61,7 +61,7 @@ struct RunDurationHistogram {
 
     private func labels(_ count: Int, _ step: Double, _ width: Double) -> HTMLMarkup {
         stride(from: 0, through: count, by: max(1, (count + 7) / 8)).map { index -> HTMLMarkup in
-            let name = index == 0 ? "0" : page.translate(SimulationTextRenderer.duration(Double(index) * step))
+            let name = index == 0 ? "0" : page.language.duration(SimulationTextRenderer.duration(Double(index) * step))
             return
                 "<text class=\"mid\" x=\"\(Self.left + Double(index) * width)\" y=\"\(Self.bottom + 20)\">\(name)</text>"
         }.joined

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Rollout
 
 /// The result of one simulated run.
@@ -7,7 +7,7 @@ package struct SimulatedRun: Sendable {
         /// All nodes have completed their maintenance.
         case done
         /// The run stopped by itself, and waits for the user.
-        case halted(reason: String)
+        case halted(reason: LocalizableMessage)
         /// The run would have waited forever.
         case stuck
     }

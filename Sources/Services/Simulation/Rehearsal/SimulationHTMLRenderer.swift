@@ -39,37 +39,28 @@ package struct SimulationHTMLRenderer {
     }
 
     package var text: String {
-        let title = page.translate("Rehearsal of \(report.nodes.counted("node"))")
+        let title = page.translate("Rehearsal of \(report.nodes, "node")")
         return page.document(
             title: title,
             heading: "\(title)",
             header: """
-                <p class="soft">\(page.untranslated(textReport.planPath)) · \(page.translate(report.runs.counted("simulated run")))</p>
+                <p class="soft">\(page.untranslated(textReport.planPath)) · \(page.translate("\(report.runs, "simulated run")"))</p>
                 """,
             main: """
                 \(tiles)\(page.section("When the last node is back", RunDurationHistogram(durations, report.window, page).markup))\
                 \(page.section("The worst run", worstRun))\(page.section("Who notices", affectedWorkloads))\
-                \(page.section("If another node fails", paragraphs(from: textReport.nodeFailures)))\
-                \(page.section("If the update is bad for every node", paragraphs(from: textReport.badUpdate)))\
+                \(page.section("If another node fails", paragraphs(textReport.nodeFailureResults + textReport.outagesByNodeFailures)))\
+                \(page.section("If the update is bad for every node", paragraphs([textReport.badUpdateResult])))\
                 \(page.section("What would help", changes))
                 """,
-            footer: "\(page.localize("This is a simulation.")) \(assumptions)"
+            footer: "\(page.localize("This is a simulation.")) \(page.translate(textReport.assumptions))"
         )
-    }
-
-    /// The durations and fault rates that the simulation assumed.
-    private var assumptions: HTMLMarkup {
-        let halves = textReport.assumptions.components(separatedBy: " Faults: ")
-        guard halves.count == 2 else { return "\(page.translate(textReport.assumptions))" }
-        let faults = halves[1].dropLast().components(separatedBy: ", ").map(page.translate)
-        return
-            "\(page.translate(halves[0])) \(page.localize("Faults")): \(page.untranslated(faults.joined(separator: ", ")))"
     }
 
     private func share(_ share: Double) -> HTMLMarkup { "\(page.translate(SimulationTextRenderer.percent(share)))" }
 
     private func length(_ seconds: Double?) -> HTMLMarkup {
-        "\(seconds.map { page.translate(SimulationTextRenderer.duration($0)) } ?? "—")"
+        "\(seconds.map { page.language.duration(SimulationTextRenderer.duration($0)) } ?? "—")"
     }
 
     private var tiles: HTMLMarkup {
@@ -107,10 +98,8 @@ package struct SimulationHTMLRenderer {
             """
     }
 
-    /// Renders lines of the text report as paragraphs, without their headline.
-    private func paragraphs(from lines: [String]) -> HTMLMarkup {
-        lines.dropFirst().map { "<p>\(page.translate($0.trimmingCharacters(in: .whitespaces)))</p>" as HTMLMarkup }
-            .joined
+    private func paragraphs(_ messages: [LocalizableMessage?]) -> HTMLMarkup {
+        messages.compactMap(\.self).map { "<p>\(page.translate($0))</p>" as HTMLMarkup }.joined
     }
 
     private var affectedWorkloads: HTMLMarkup {

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Foundation
 package import Planning
 import Support
@@ -59,7 +59,7 @@ package enum SimulatedFault: String, CaseIterable, Sendable {
     case deadNode = "dead-node"
 
     /// What the fault's rate is a percentage of, such as "nodes" or "runs".
-    package var rateUnit: String {
+    package var rateUnit: LocalizableMessage {
         switch self {
         case .slowNode, .failingStep, .lostNode: "nodes"
         case .slowPod: "moves"
@@ -110,8 +110,8 @@ extension FaultProbabilities {
     }
 
     /// The fault rates as one sentence, for the list of assumptions in the simulation report.
-    package var summaryText: String {
-        let rates = SimulatedFault.allCases.map { fault in
+    package var summaryText: LocalizableMessage {
+        let rates = SimulatedFault.allCases.map { fault -> LocalizableMessage in
             let percent = (self[fault] * 1000).rounded() / 10
             let number = percent == percent.rounded() ? "\(Int(percent))" : "\(percent)"
             return "\(fault.rawValue) \(number) % of \(fault.rateUnit)"

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Planning
 
 /// The statistics of many simulated runs of a plan, as `evenkeel rehearse` reports them.
@@ -18,7 +19,7 @@ package struct SimulationReport: Sendable, Encodable {
     }
 
     package struct SuggestedChange: Hashable, Sendable, Encodable {
-        package var change: String
+        package var change: LocalizableMessage
         package var finishRate: Double
         package var median: Double?
         package var p90: Double?
@@ -45,7 +46,7 @@ package struct SimulationReport: Sendable, Encodable {
     package var p90: Double?
     /// The fraction of simulated runs that stop and wait for the user. The property `reason` has the most common cause.
     package var halted: Double
-    package var reason: String?
+    package var reason: LocalizableMessage?
     /// The number of nodes that are done within the maintenance window in at least 95 % of the simulated runs.
     package var nodesReliablyDone: Int
     /// The workloads that had downtime, the worst first.
@@ -96,7 +97,7 @@ package struct SimulationReport: Sendable, Encodable {
         halted = Double(runs.count { $0.end != .done }) / Double(max(runs.count, 1))
         // Group the stop reasons by their text before the first colon. The rest names pods, which differ from run to
         // run.
-        let byReason = Dictionary(grouping: stopped) { $0.prefix { $0 != ":" } }
+        let byReason = Dictionary(grouping: stopped) { $0.description.prefix { $0 != ":" } }
         reason = byReason.max { ($0.value.count, $1.key) < ($1.value.count, $0.key) }?.value.first
         let done = runs.map { simulatedRun in simulatedRun.returnTimes.count { $0 <= window ?? .infinity } }.sorted()
         nodesReliablyDone = done.isEmpty ? 0 : done[done.count / 20]
@@ -161,7 +162,7 @@ package struct SimulationReport: Sendable, Encodable {
 }
 
 extension SimulationReport.SuggestedChange {
-    fileprivate init(_ change: String, _ simulatedRuns: [SimulatedRun], _ window: Double?) {
+    fileprivate init(_ change: LocalizableMessage, _ simulatedRuns: [SimulatedRun], _ window: Double?) {
         self.init(
             change: change,
             finishRate: SimulationReport.fits(simulatedRuns, window),

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Reporting
 
 /// Renders the results of `evenkeel rehearse` as text: whether the plan fits in the maintenance window, which workloads
@@ -9,7 +9,7 @@ package struct SimulationTextRenderer {
     package let planPath: String
     let command: String
     /// The durations and fault rates that the simulation assumed.
-    package let assumptions: String
+    package let assumptions: LocalizableMessage
     package let width: Int
     package let usesColor: Bool
 
@@ -24,7 +24,7 @@ package struct SimulationTextRenderer {
         _ report: SimulationReport,
         planPath: String,
         command: String,
-        assumptions: String,
+        assumptions: LocalizableMessage,
         width: Int,
         usesColor: Bool
     ) {
@@ -74,15 +74,17 @@ package struct SimulationTextRenderer {
         ]
     }
 
-    var badUpdate: [String] {
-        guard let bad = report.badUpdate else { return [] }
-        let nodes = bad.median == 1 ? "1 node is" : "\(bad.median) nodes are"
-        let lines = ["If the update is bad for every node:"]
-        if bad.unnoticed > 0 {
-            return lines + ["  The run does not notice it in \(bad.unnoticed) of \(bad.runs) runs."]
-        }
-        let worst = bad.worst > bad.median ? ", at most \(bad.worst)" : ""
-        return lines + ["  The run stops by itself. By then \(nodes) out of service\(worst)."]
+    private var badUpdate: [String] {
+        badUpdateResult.map { ["If the update is bad for every node:", "  \($0)"] } ?? []
+    }
+
+    var badUpdateResult: LocalizableMessage? {
+        guard let bad = report.badUpdate else { return nil }
+        if bad.unnoticed > 0 { return "The run does not notice it in \(bad.unnoticed) of \(bad.runs) runs." }
+        let nodes: LocalizableMessage = bad.median == 1 ? "1 node is" : "\(bad.median) nodes are"
+        return bad.worst > bad.median
+            ? "The run stops by itself. By then \(nodes) out of service, at most \(bad.worst)."
+            : "The run stops by itself. By then \(nodes) out of service."
     }
 
     var affectedWorkloads: [String] {
@@ -101,24 +103,29 @@ package struct SimulationTextRenderer {
         return ["Who notices:"] + lines(table) + end
     }
 
-    var nodeFailures: [String] {
+    private var nodeFailures: [String] {
         guard let deaths = report.nodeFailures, deaths.cases > 0 else { return [] }
         let scope =
             deaths.cases == deaths.possible
             ? "every node at every stage, \(deaths.cases) cases" : "\(deaths.cases) of \(deaths.possible) cases"
-        var lines = ["If another node fails during the run (\(scope)):"]
-        lines.append(
-            "  The run finishes in \(deaths.cases - deaths.halted) cases, and stops safely in \(deaths.halted)."
-        )
-        if deaths.causedOutages.isEmpty { return lines + ["  No workload with several pods goes down."] }
-        lines.append("  Workloads with several pods go down in \(deaths.casesWithOutage) cases:")
-        for harm in deaths.causedOutages.prefix(5) {
-            lines += wrap(
-                "\(harm.workload) for \(Self.duration(harm.seconds)), if \(harm.node) fails when \(harm.after) has just left",
-                indent: "    "
-            )
+        return ["If another node fails during the run (\(scope)):"] + nodeFailureResults.map { "  \($0)" }
+            + outagesByNodeFailures.flatMap { wrap("\($0)", indent: "    ") }
+    }
+
+    var nodeFailureResults: [LocalizableMessage] {
+        guard let deaths = report.nodeFailures, deaths.cases > 0 else { return [] }
+        return [
+            "The run finishes in \(deaths.cases - deaths.halted) cases, and stops safely in \(deaths.halted).",
+            deaths.causedOutages.isEmpty
+                ? "No workload with several pods goes down."
+                : "Workloads with several pods go down in \(deaths.casesWithOutage) cases:",
+        ]
+    }
+
+    var outagesByNodeFailures: [LocalizableMessage] {
+        (report.nodeFailures?.causedOutages ?? []).prefix(5).map { harm in
+            "\(harm.workload) for \(Self.duration(harm.seconds)), if \(harm.node) fails when \(harm.after) has just left"
         }
-        return lines
     }
 
     var changes: [String] {
@@ -126,7 +133,7 @@ package struct SimulationTextRenderer {
         var table = TextTable([.left("WITH", mayShrink: true), .right("FINISHED"), .right("NINE IN TEN")])
         for change in changesWithBaseline {
             table.add([
-                .init(change.change), .init("\(Self.percent(change.finishRate)) of runs"),
+                .init(change.change.description), .init("\(Self.percent(change.finishRate)) of runs"),
                 .init(change.p90.map { "up to \(Self.duration($0))" } ?? "-"),
             ])
         }
@@ -165,7 +172,7 @@ package struct SimulationTextRenderer {
     }
 
     /// Formats a fraction as a percentage. Rounds down, so that 100 % means every run.
-    static func percent(_ share: Double) -> String {
+    static func percent(_ share: Double) -> LocalizableMessage {
         // Add a tiny value before rounding down. In floating point, `0.57 * 100` is slightly below 57, and would
         // otherwise become 56.
         let hundredths = share * 100 + 1e-6

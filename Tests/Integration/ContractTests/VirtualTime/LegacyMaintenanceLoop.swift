@@ -61,7 +61,7 @@ struct LegacyMaintenanceLoop {
             }
             let planned = try await tool.plan(scheduled, excluding: record.maintainedNodes?[entry.name] ?? [])
             if planned.isUnknown { throw UserError("no machine answers") }
-            try await notify(planned.blockingFindings, of: entry)
+            try await notify(planned.blockingFindings.map(\.description), of: entry)
             if !planned.nodes.isEmpty, planned.blockingFindings.isEmpty || entry.onObstacle == .skip {
                 try await carryOut { [tool] in try await tool.run(scheduled, terms: RunStartSettings()) }
                 if planned.hasMoreParts {

@@ -160,7 +160,7 @@ struct MaintenanceSchedulerTests {
 
     @Test func `an abort ends its window, and the next one starts anew`() {
         let site = MaintenanceScenario([(.minutes(1), .pause), (.minutes(10), .abort)]).play(weeks: 2)
-        #expect(site.results == [.partlyDone, .done] && site.outcomes[0].text.hasSuffix("was aborted"))
+        #expect(site.results == [.partlyDone, .done] && site.outcomes[0].text.description.hasSuffix("was aborted"))
     }
 
     @Test(arguments: [(true, 5), (false, 1)])

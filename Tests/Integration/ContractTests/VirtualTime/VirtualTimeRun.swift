@@ -131,7 +131,7 @@ struct VirtualTimeRun {
             if let conclusion = machine.conclusion {
                 switch conclusion {
                 case .finished: return .finished
-                case .halted(let reason): return .halted(reason)
+                case .halted(let reason): return .halted(reason.description)
                 case .aborted: return .halted("aborted")
                 }
             }

@@ -69,7 +69,7 @@ struct NodesThatNeedTheUserTests {
         for node in names.prefix(failed) {
             events += [
                 .stepFinished(node: node, step: 0, report: result),
-                .nodeFailed(node: node, phase: .inMaintenance, reason: reason),
+                .nodeFailed(node: node, phase: .inMaintenance, reason: "\(reason)"),
             ]
         }
         let nodes = names.enumerated().map { index, node in
@@ -231,16 +231,28 @@ struct NodesThatNeedTheUserTests {
         #expect(text == "  halted  safely:\n  continue with\n  `evenkeel resume`")
     }
 
-    @Test(arguments: [
-        "“설치” has run for 1 min 49 s (3.9 s on other nodes), and fails in 8 min 11 s; it says: 대기",
-        "노드: FAILED while in maintenance: step “설치”: exit status 100: 오류",
-        "failed while in maintenance: step “설치”: ran out of time after 10 min; stays cordoned for you to look at",
-        "failed while verifying: not Ready 1 min after its service; stays cordoned for you to look at",
-        "노드: skipped: 김 asked for it; left cordoned, with 1 of 2 steps done",
-        "halted: all other nodes are done, but 노드 has failed",
-    ])
-    func `the board's Korean text about such a node has no English words`(text: String) throws {
-        let korean = try #require(KoreanProgressTranslations.translation(of: text)).replacing("Ready", with: "")
-        #expect(!korean.contains { $0.isASCII && $0.isLetter }, "\(korean)")
+    @Test func `the board's Korean text about such a node has no English words`() {
+        var step = RunningStepStatus(
+            name: "설치",
+            since: Self.start,
+            until: Self.now + .seconds(491),
+            medianDuration: .seconds(4),
+            output: ["대기"],
+            isBlocked: false
+        )
+        step.lastOutputAt = Self.start
+        let result = PlaybookStepResult(name: "설치", outcome: .failed, output: "오류", failure: "exit status \(100)")
+        let events: [RunEvent] = [
+            .cordoned(node: "노드"), .drained(node: "노드"),
+            .nodeFailed(node: "노드", phase: .inMaintenance, reason: result.failureMessage),
+        ]
+        let report = RunStatusReport(Self.history([Wave(number: 1, rounds: 1, nodes: ["노드"], moves: [])], events))
+        let halt: LocalizableMessage = "\("노드"): \(result.failureMessage)"
+        let messages =
+            [step.text(at: Self.now), report.nodes[0].explanation, halt.shortened(failures: report.failures)]
+            + events.flatMap(RunLogFormatter().texts)
+        for message in messages {
+            #expect(BilingualText(message).ko?.contains { $0.isASCII && $0.isLetter } == false, "\(message)")
+        }
     }
 }

@@ -17,7 +17,7 @@ struct RemainingTimeEstimatorTests {
             expected: (0...3).map { ExpectedProgress(nodes: $0 + 1, seconds: Double(600 + 120 * $0)) },
             start: start
         )
-        return estimator.text(at: Self.start + .seconds(now), done: maintained + skipped, of: 4)
+        return estimator.text(at: Self.start + .seconds(now), done: maintained + skipped, of: 4)?.description
     }
 
     @Test func `before the first node, the plan's range is shown`() {

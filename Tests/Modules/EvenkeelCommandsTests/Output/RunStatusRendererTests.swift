@@ -40,7 +40,10 @@ struct RunStatusRendererTests {
         case "running": events += third
         case "halted":
             events +=
-                third + [.nodeFailed(node: "worker-3", phase: .inMaintenance, reason: reason), .halted(reason: reason)]
+                third + [
+                    .nodeFailed(node: "worker-3", phase: .inMaintenance, reason: "\(reason)"),
+                    .halted(reason: "\(reason)"),
+                ]
         case "early":
             events = [.waveAdmitted(wave: 1, healthy: []), .startedEarly(node: "worker-2", healthy: [])]
             events += [.startedEarly(node: "worker-3", healthy: []), .waveFinished(wave: 1)]

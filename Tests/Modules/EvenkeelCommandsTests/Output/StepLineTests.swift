@@ -1,3 +1,4 @@
+import ClusterModel
 import Rollout
 import Testing
 
@@ -20,7 +21,7 @@ struct StepLineTests {
         ),
     ])
     func `the log says what a step did`(event: RunEvent, line: String) {
-        #expect(RunLogFormatter(scope: .nodes).shortTexts(for: event) == [line])
+        #expect(RunLogFormatter(scope: .nodes).shortTexts(for: event) == ["\(line)"])
     }
 
     @Test func `the end of a rollback is named so`() {

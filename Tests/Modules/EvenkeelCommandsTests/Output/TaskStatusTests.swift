@@ -60,7 +60,9 @@ struct TaskStatusTests {
             "etcd-1 (v1.36.2): starts", "etcd-1: reboots", "etcd-1: install: done", "etcd-1 (v1.36.2): done",
             "“the network”: FAILED: exit status 1", "“the network”: skipped: why",
         ]
-        #expect(events.flatMap { RunLogFormatter(scope: .nodesInTable).shortTexts(for: $0) } == expected)
+        #expect(
+            events.flatMap { RunLogFormatter(scope: .nodesInTable).shortTexts(for: $0) }.map(\.description) == expected
+        )
     }
 
     @Test func `the status of a failed step has its output, and the command to continue without it`() {

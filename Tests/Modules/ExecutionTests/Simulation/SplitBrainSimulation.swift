@@ -154,7 +154,7 @@ private struct FakeEtcdQuorum: QuorumChecker {
     let names: Set<String>
     let shared: CrashableBackend.SharedSimulationState
 
-    func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> String? {
+    func reasonToStayUp(leaving nodes: [String], in cluster: Cluster) async throws -> LocalizableMessage? {
         if names.isDisjoint(with: nodes) { return nil }
         let down = shared.state.withLock { state in
             names.subtracting(nodes).filter { state.nodes[$0]?.ready != true }.sorted()
@@ -162,7 +162,7 @@ private struct FakeEtcdQuorum: QuorumChecker {
         return down.first.map { "etcd does not answer on \($0)" }
     }
 
-    func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> String? { nil }
+    func reasonNotRejoined(of machine: String, in cluster: Cluster) async throws -> LocalizableMessage? { nil }
 }
 
 /// A gate that is closed for 20 seconds of each minute.

@@ -1,3 +1,4 @@
+import ClusterModel
 import Testing
 
 @testable import NodeAccess
@@ -43,8 +44,8 @@ struct EtcdQuorumCheckTests {
         let silent: [String: EtcdQueryResult] = ["cp-b": .failed("curl is not installed"), "cp-c": .none]
         for own in [answer("a"), .failed("no route")] {
             let obstacle = EtcdQuorumCheck.reasonToStayUp(leaving: ["cp-a": own], staying: silent)
-            #expect(obstacle?.contains("(cp-b: curl is not installed)") == true)
-            #expect(obstacle?.contains(#"--waive "control-plane-quorum cp-a until DATE: REASON""#) == true)
+            #expect(obstacle?.description.contains("(cp-b: curl is not installed)") == true)
+            #expect(obstacle?.description.contains(#"--waive "control-plane-quorum cp-a until DATE: REASON""#) == true)
         }
     }
 
@@ -68,7 +69,7 @@ struct EtcdQuorumCheckTests {
     @Test func `a member that is down, has a wrong leader, is a learner or has an alarm blocks a drain`() {
         let healthy = answer("b")
         func obstacle(_ other: EtcdQueryResult) -> String? {
-            EtcdQuorumCheck.reasonToStayUp(leaving: [:], staying: ["cp-b": healthy, "cp-c": other])
+            EtcdQuorumCheck.reasonToStayUp(leaving: [:], staying: ["cp-b": healthy, "cp-c": other])?.description
         }
         #expect(obstacle(.none) == "etcd does not answer on cp-c")
         #expect(obstacle(.down("nothing answers")) == "etcd does not answer on cp-c: nothing answers")

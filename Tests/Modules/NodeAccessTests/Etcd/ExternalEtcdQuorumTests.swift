@@ -69,7 +69,7 @@ struct ExternalEtcdQuorumTests {
     @Test func `a machine that cannot be asked is a reason to wait`() async throws {
         try await withMembers { machine in
             let reason = try await check(machine, unreachable: true).reasonToStayUp(leaving: ["own"], in: cluster)
-            #expect(reason?.hasPrefix("the machine far could not be asked about its etcd: ") == true)
+            #expect(reason?.description.hasPrefix("the machine far could not be asked about its etcd: ") == true)
         }
     }
 

@@ -169,7 +169,7 @@ struct PlanSimulatorTests {
         let rehearsal = ShopCluster.rehearsal(rates: rates)
         let report = SimulationReport(rehearsal, await rehearsal.simulateRuns(4), window: nil)
         #expect(report.fits == 0 && report.halted == 1)
-        #expect(report.reason?.contains("exit status 1") == true, "\(report.reason ?? "")")
+        #expect(report.reason?.description.contains("exit status 1") == true, "\(report.reason ?? "")")
     }
 
     @Test func `a short API server outage and a slow image only delay the run`() async {

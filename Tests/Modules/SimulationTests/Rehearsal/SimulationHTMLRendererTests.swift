@@ -1,3 +1,4 @@
+import ClusterModel
 import Reporting
 import TestSupport
 import Testing

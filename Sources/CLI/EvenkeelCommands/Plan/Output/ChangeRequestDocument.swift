@@ -56,7 +56,7 @@ struct ChangeRequestDocument {
     private var terms: PlatformSpecificTerminology { notes.terms ?? PlatformSpecificTerminology() }
 
     private var title: String {
-        let (purpose, count) = (language.translate(plan.request.title), plan.nodes.count)
+        let (purpose, count) = (language.text(plan.request.title), plan.nodes.count)
         let work =
             plan.request.machines.isEmpty
             ? language.text(count == 1 ? "\(purpose) of 1 node" : "\(purpose) of \(count) nodes")

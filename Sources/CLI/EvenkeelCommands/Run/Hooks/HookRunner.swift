@@ -118,14 +118,14 @@ struct HookRunner: Sendable {
             run: run.id,
             cluster: run.cluster,
             at: "\(instant)",
-            text: RunLogFormatter().texts(for: event).first ?? moment.rawValue
+            text: RunLogFormatter().texts(for: event).first?.description ?? moment.rawValue
         )
         message.node = event.node
         switch event {
         case .waveFinished(let wave) where waves.hasFailedNode(inWave: wave):
             (message.wave, message.text) = (wave, "wave \(wave): has ended with a failed node")
         case .waveAdmitted(let wave, _), .waveFinished(let wave): message.wave = wave
-        case .halted(let reason, _), .nodeFailed(_, _, let reason): message.reason = reason
+        case .halted(let reason, _), .nodeFailed(_, _, let reason): message.reason = reason.description
         default: break
         }
         for (moments, box) in outboxes where moments.contains(moment) { box.put(message) }

@@ -9,6 +9,6 @@ struct EvictionErrorDeduplicator: Sendable {
     /// True if the event repeats an earlier eviction refusal: the same pod, and the same reason as last time.
     mutating func repeats(_ event: RunEvent) -> Bool {
         guard case .evictionRefused(_, _, let uid, let reason, _) = event else { return false }
-        return lastReasonByPodUID.updateValue(reason, forKey: uid) == reason
+        return lastReasonByPodUID.updateValue("\(reason)", forKey: uid) == "\(reason)"
     }
 }

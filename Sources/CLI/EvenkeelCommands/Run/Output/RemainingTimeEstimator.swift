@@ -28,7 +28,7 @@ struct RemainingTimeEstimator: Hashable, Sendable {
 
     /// Returns a text such as `5 min to 40 min left`. Nil if there is no estimate, if no node remains, or if the
     /// nodes in maintenance take far longer than expected.
-    func text(at now: Instant, done: Int, of total: Int) -> String? {
+    func text(at now: Instant, done: Int, of total: Int) -> LocalizableMessage? {
         let done = versionStep?.maintenancesDone ?? done
         let total = versionStep.map { $0.count * $0.nodesTotal } ?? total
         let left = total - done
@@ -49,7 +49,7 @@ struct RemainingTimeEstimator: Hashable, Sendable {
     }
 
     /// The corrected estimate at the moment of `status`, in seconds and as text. Nil before the first node is done.
-    func corrected(in status: RunStatus) -> (seconds: Double, text: String)? {
+    func corrected(in status: RunStatus) -> (seconds: Double, text: LocalizableMessage)? {
         let done = versionStep?.maintenancesDone ?? status.done
         let total = versionStep.map { $0.count * $0.nodesTotal } ?? status.total
         guard total > done, let seconds = correction(left: total - done, of: total)?.secondsLeft(at: status.at) else {

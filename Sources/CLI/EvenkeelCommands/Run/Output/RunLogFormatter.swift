@@ -9,7 +9,7 @@ import Rollout
 struct RunLogFormatter {
     private let isVerbose: Bool
     private let scope: DetailLevel
-    private let clock: ZonedTimeFormatter
+    let clock: ZonedTimeFormatter
     /// "trial" for a reversible upgrade (`--trial`), "rollback" for its rollback, and otherwise nil.
     private let trialLabel: String?
     /// The run so far, and the nodes of each planned wave. Nil unless the formatter follows a run.
@@ -45,7 +45,7 @@ struct RunLogFormatter {
     func lines(for update: RunProgressUpdate) -> [String] {
         switch update {
         case .event(let event, _) where !isVerbose && isDetail(event): return []
-        case .event(let event, let instant): return texts(for: event).map { timestamped($0, instant) }
+        case .event(let event, let instant): return texts(for: event).map { timestamped("\($0)", instant) }
         case .waiting(.node, _) where scope == .nodesInTable && !isVerbose: return []
         case .waiting(let wait, let instant): return [timestamped(line(for: wait, at: instant), instant)]
         case .notice(let text): return [TerminalText.sanitized(text)]
@@ -54,10 +54,10 @@ struct RunLogFormatter {
     }
 
     /// Returns the event's texts without a timestamp. Empty for events that only `--verbose` shows.
-    func shortTexts(for event: RunEvent) -> [String] { isDetail(event) ? [] : texts(for: event) }
+    func shortTexts(for event: RunEvent) -> [LocalizableMessage] { isDetail(event) ? [] : texts(for: event) }
 
     /// Returns the event's texts without a timestamp.
-    func texts(for event: RunEvent) -> [String] {
+    func texts(for event: RunEvent) -> [LocalizableMessage] {
         [line(for: event)].compactMap { $0 } + (isVerbose ? details(of: event) : [])
     }
 
@@ -74,22 +74,26 @@ struct RunLogFormatter {
         }
     }
 
-    private func named(_ outcome: String) -> String { trialLabel.map { "\($0) \(outcome)" } ?? outcome }
+    private func named(_ outcome: LocalizableMessage) -> LocalizableMessage {
+        trialLabel.map { "\(LocalizableMessage($0)) \(outcome)" } ?? outcome
+    }
 
     func timestamped(_ text: String, _ instant: Instant) -> String {
         "\(clock.time(instant))  \(TerminalText.sanitized(text))"
     }
 
-    private func line(for event: RunEvent) -> String? {
+    private func line(for event: RunEvent) -> LocalizableMessage? {
         switch event {
         case .waveAdmitted(let wave, _): "wave \(wave): checked on the live cluster, starts now"
         case .replanned(let reason, let waves):
-            "new plan for the last \(Set(waves.flatMap(\.nodes)).count.counted("node")) (this is normal): \(reason)"
+            "new plan for the last \(Set(waves.flatMap(\.nodes)).count, "node") (this is normal): \(reason)"
         case .startedEarly(let node, _): "\(node): checked on the live cluster, starts beside the others"
         case .prepared(let node, let steps):
             steps.contains(where: { $0.isNeededScript && $0.outcome == .done })
-                ? "\(node): needs the maintenance, and is prepared" + steps.filter { !$0.isNeededScript }.namesOfDone
-                : "\(node): prepared" + steps.namesOfDone
+                ? LocalizableMessage("\(node): needs the maintenance, and is prepared").with(
+                    detail: steps.filter { !$0.isNeededScript }.namesOfDone
+                )
+                : LocalizableMessage("\(node): prepared").with(detail: steps.namesOfDone)
         case .cordoned(let node): "\(node): cordoned"
         case .evictionAdmitted(let node, let pod, _): "\(node): \(pod) leaves"
         case .deletionAdmitted(let node, let pod, _, let waiver):
@@ -99,7 +103,7 @@ struct RunLogFormatter {
         case .rebooting(let node, _, _): "\(node): reboots"
         case .stepFinished(let node, _, let report): step(report, on: node)
         case .podStarted(let node, let pod):
-            "\(node): starts pods: \(pod.map { "\($0)" } ?? "the probe pod") has started"
+            pod.map { "\(node): starts pods: \($0) has started" } ?? "\(node): starts pods: the probe pod has started"
         case .probeUnavailable(let node, let reason):
             reason.map { "\(node): no probe pod, so the first pod that starts there is the proof: \($0)" }
         case .baselineRecorded(let baseline):
@@ -121,17 +125,18 @@ struct RunLogFormatter {
         case .retired(let node): "\(node): left service for good, and stays cordoned"
         case .deleted(let node): "\(node): left service for good, and its Node object is deleted"
         case .metadataCopied(let node, let replacementNode, let gained):
-            "\(node): \(replacementNode) has its labels, taints and annotations"
-                + (gained.isEmpty ? " already" : " now: \(gained.joined(separator: ", "))")
+            gained.isEmpty
+                ? "\(node): \(replacementNode) has its labels, taints and annotations already"
+                : "\(node): \(replacementNode) has its labels, taints and annotations now: \(gained.joined(separator: ", "))"
         case .declaredPoweredOff(let node, let proof): "\(node): its machine is off, \(proof)"
         case .etcdMemberRemoved(let node, let member): "\(node): its member of etcd is removed: \(member)"
         case .evacuated(let node): "\(node): its pods are removed without its machine"
         case .waveFinished(let wave): endText(ofWave: wave)
         case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.text): \(reason)"
         case .nodeNotReady(let node, let message, inMaintenance: true):
-            "\(node): NotReady during its maintenance: \(message ?? "no reason is given")"
+            "\(node): NotReady during its maintenance: \(LocalizableMessage(message ?? "no reason is given"))"
         case .nodeNotReady(let node, let message, inMaintenance: false):
-            "\(node): turned NotReady: \(message ?? "no reason is given")"
+            "\(node): turned NotReady: \(LocalizableMessage(message ?? "no reason is given"))"
         case .nodeReadyAgain(let node): "\(node): Ready again"
         case .skipRequested(let node, let user, _): "\(node): \(user) wants the run to continue without it"
         case .stopRequested(.service, _): "its service asks the run to stop"
@@ -142,7 +147,7 @@ struct RunLogFormatter {
         case .finished: named("finished")
         case .steered(let nodes, let problem):
             problem.map {
-                "the scheduler is asked to avoid \(nodes.count.counted("node")) that still wait for maintenance, but \($0)"
+                "the scheduler is asked to avoid \(nodes.count, "node") that still wait for maintenance, but \($0)"
             }
         case .sessionStarted(let session):
             "started by \(session.user) (local user and computer, process \(session.process))"
@@ -153,9 +158,9 @@ struct RunLogFormatter {
         case .aborted: "aborted: the run is over"
         case .skipped(let node, let reason, _): "\(node): skipped: \(reason)"
         case .drifted(let reason): reason
-        case .gatePassed(let gate, let position): "gate \u{201C}\(gate)\u{201D} is open \(Self.gateText(position))"
+        case .gatePassed(let gate, let position): Self.text("gate \u{201C}\(gate)\u{201D} is open", at: position)
         case .gateFailed(let gate, let position, let reason):
-            "gate \u{201C}\(gate)\u{201D} stays closed \(Self.gateText(position)): \(reason)"
+            Self.text("gate \u{201C}\(gate)\u{201D} stays closed", at: position).with(detail: reason)
         case .relocating(let relocation, _): "\(relocation.node): \(relocation.pod) moves to an emptier node"
         case .rebalanced(let sum): sum.text
         default: event.task.flatMap { line(for: event, of: $0) }
@@ -167,8 +172,8 @@ struct RunLogFormatter {
     }
 
     /// A wave is called done only if it had the planned nodes, and none is left over. Otherwise the line counts nodes.
-    private func endText(ofWave number: Int) -> String {
-        let asPlanned = "wave \(number): done, all workloads are healthy"
+    private func endText(ofWave number: Int) -> LocalizableMessage {
+        let asPlanned: LocalizableMessage = "wave \(number): done, all workloads are healthy"
         guard let (run, planned) = followed, let wave = run.spec.waves.prefix(run.waveIndex).last else {
             return asPlanned
         }
@@ -190,7 +195,7 @@ struct RunLogFormatter {
         }
     }
 
-    private func line(for event: RunEvent, of task: BetweenWavesTask) -> String? {
+    private func line(for event: RunEvent, of task: BetweenWavesTask) -> LocalizableMessage? {
         let subject = task.titleWithVersion
         return switch event {
         case .taskStarted: "\(subject): starts"
@@ -204,17 +209,17 @@ struct RunLogFormatter {
         }
     }
 
-    private static func gateText(_ position: HealthGateTrigger) -> String {
+    private static func text(_ state: LocalizableMessage, at position: HealthGateTrigger) -> LocalizableMessage {
         switch position {
-        case .start: "before the campaign"
-        case .wave(let number): "before wave \(number)"
-        case .node(let node): "for \(node)"
-        case .task(let name): "for \u{201C}\(name)\u{201D}"
-        case .end: "at the end"
+        case .start: "\(state) before the campaign"
+        case .wave(let number): "\(state) before wave \(number)"
+        case .node(let node): "\(state) for \(node)"
+        case .task(let name): "\(state) for \u{201C}\(name)\u{201D}"
+        case .end: "\(state) at the end"
         }
     }
 
-    private func step(_ report: PlaybookStepResult, on node: String) -> String {
+    private func step(_ report: PlaybookStepResult, on node: String) -> LocalizableMessage {
         switch report.outcome {
         case .done: "\(node): \(report.name): done"
         case .alreadyDone: "\(node): \(report.name): nothing to do"
@@ -222,7 +227,7 @@ struct RunLogFormatter {
         }
     }
 
-    private func details(of event: RunEvent) -> [String] {
+    private func details(of event: RunEvent) -> [LocalizableMessage] {
         switch event {
         case .machineCompared(let node, let changes, _):
             changes.map { "\(node): \($0.text)" }
@@ -236,36 +241,10 @@ struct RunLogFormatter {
         }
     }
 
-    private func output(of report: PlaybookStepResult, on node: String) -> [String] {
+    private func output(of report: PlaybookStepResult, on node: String) -> [LocalizableMessage] {
         report.output.split(separator: "\n").map { "\(node): \(report.name) | \($0)" }
     }
 
-    /// Describes what the run waits for, and until when.
-    func line(for wait: RunWaitReason, at instant: Instant) -> String {
-        switch wait {
-        case .unsafeWave(let wave, let reason, let deadline, let fix):
-            return "wave \(wave): cannot start yet: \(reason)\(deadlineText(deadline, at: instant))"
-                + (fix.map { "; fix: \($0)" } ?? "")
-        case .gate(let name, let reason, let deadline):
-            let left = DurationFormatter.text(deadline.since(instant))
-            return "gate \u{201C}\(name)\u{201D} is closed: \(reason); waits another \(left), then halts safely"
-        case .watchLost(let reason, let since):
-            let seconds = since.map { instant.since($0).components.seconds } ?? 0
-            let time = seconds > 0 ? " (for \(DurationFormatter.text(.seconds(seconds))))" : ""
-            return "cannot reach the API: \(reason)\(time); no new node starts until it answers"
-        case .window(let reason): return reason
-        case .run(let reason, let deadline): return "waits: \(reason)\(deadlineText(deadline, at: instant))"
-        case .node(let node, let reason, _): return "\(node): waits: \(reason)"
-        case .leaseHeld(let holder): return "another run is active: \(holder); this one continues when it ends"
-        case .step(let node, let reason): return "\(node): the next step waits: \(reason)"
-        }
-    }
-
-    private func deadlineText(_ deadline: Instant?, at instant: Instant) -> String {
-        guard let deadline, deadline > instant else { return "" }
-        let left = DurationFormatter.text(deadline.since(instant))
-        return "; waits until \(clock.time(deadline)) (another \(left)), then halts safely"
-    }
 }
 
 extension BetweenWavesTask {
@@ -278,10 +257,10 @@ extension PlaybookStepResult {
 }
 
 extension [PlaybookStepResult] {
-    /// The names of the successful steps without duplicates, as a suffix for a log line: `: fetch, check`.
-    fileprivate var namesOfDone: String {
+    /// The names of the successful steps without duplicates. Nil if there are none.
+    fileprivate var namesOfDone: String? {
         var seen: Set<String> = []
         let names = filter { $0.outcome == .done && seen.insert($0.name).inserted }.map(\.name)
-        return names.isEmpty ? "" : ": \(names.joined(separator: ", "))"
+        return names.isEmpty ? nil : names.joined(separator: ", ")
     }
 }

@@ -120,7 +120,11 @@ actor RunProgressDisplay {
         case .waiting(let wait, let instant): tracker.record(wait, formatter.line(for: wait, at: instant), at: instant)
         case .status(let status):
             tracker.record(status)
-            progressTable = RunProgressTable(status: status, title: plan?.request.title, estimate: plan?.estimate)
+            progressTable = RunProgressTable(
+                status: status,
+                title: plan?.request.title.description,
+                estimate: plan?.estimate
+            )
             progressTable?.expectedProgress = plan?.expectedProgress ?? []
         case .notice, .evicting, .conditions: break
         }

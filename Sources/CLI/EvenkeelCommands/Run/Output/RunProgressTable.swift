@@ -64,18 +64,20 @@ struct RunProgressTable: Hashable, Sendable {
         var items = status.nodes.filter { $0.mayHang(at: now) }.map { node in
             let activity = node.runningStep?.text(at: now) ?? node.wait?.reason ?? ""
             let command = commands.forSlowWork(on: node.node, maySkip: node.isRequired != true)
-            return UserActionItem.hanging(node.node, activity: activity, output: [], command: command)
+            return UserActionItem.hanging(node.node, activity: activity.description, output: [], command: command)
         }
         if let running = status.task, let step = running.runningStep, step.mayHang(at: now) {
             let command = commands.forSlowWork(on: running.task.name, maySkip: !running.task.upgradesAPIServer)
-            items.append(.hanging(running.task.title, activity: step.text(at: now), output: [], command: command))
+            items.append(
+                .hanging(running.task.title, activity: step.text(at: now).description, output: [], command: command)
+            )
         }
         return items
             + status.nodes.filter { $0.phase == .failed }.map { node -> UserActionItem in
                 let cause = tracker.failures[node.node] ?? ""
                 return UserActionItem(
                     summary: "\(node.node) failed",
-                    cause: cause,
+                    cause: cause.description,
                     text: "\(node.node) failed: \(cause)",
                     commands: [UserActionItem.Command(purpose: "read more", text: commands.logs(of: node.node))]
                 )
@@ -88,7 +90,9 @@ struct RunProgressTable: Hashable, Sendable {
         let elapsed = DurationFormatter.text(.seconds(now.since(status.startedAt).components.seconds))
         let done: String? = status.total > 0 ? "\(status.done) of \(status.total) nodes done" : nil
         let state: String? = status.isStopping == true ? "STOPPING" : nil
-        let parts: [String?] = [state, title, status.versionStep?.text ?? done, left, "started \(elapsed) ago"]
+        let parts: [String?] = [
+            state, title, status.versionStep?.text ?? done, left?.description, "started \(elapsed) ago",
+        ]
         return parts.compactMap(\.self).joined(separator: "   ")
     }
 
@@ -103,7 +107,7 @@ struct RunProgressTable: Hashable, Sendable {
         guard let running = status.task, let activity = running.activity(at: now) else { return [] }
         // The text of a running step already has its name.
         let hasName = running.task.machine == nil && running.runningStep != nil
-        return [TerminalText.sanitized(hasName ? activity : "\(running.task.title): \(activity)")]
+        return [TerminalText.sanitized(hasName ? "\(activity)" : "\(running.task.title): \(activity)")]
     }
 
     private func cells(_ node: NodeRunStatus, _ now: Instant) -> [TextTable.Cell] {

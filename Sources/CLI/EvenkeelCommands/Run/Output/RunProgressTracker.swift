@@ -18,7 +18,7 @@ struct RunProgressTracker: Hashable, Sendable {
     /// For each node: the highest number of pods that were waiting for eviction at the same time.
     private(set) var maxPodsByNode: [String: Int] = [:]
     /// The last failure message of each node.
-    private(set) var failures: [String: String] = [:]
+    private(set) var failures: [String: LocalizableMessage] = [:]
     /// The number of the last wave that has started.
     private var lastWave: Int?
     /// When each node was cordoned, by node name.

@@ -1,0 +1,31 @@
+import ClusterModel
+import Execution
+
+extension RunLogFormatter {
+    /// Describes what the run waits for, and until when.
+    func line(for wait: RunWaitReason, at instant: Instant) -> String {
+        switch wait {
+        case .unsafeWave(let wave, let reason, let deadline, let fix):
+            return "wave \(wave): cannot start yet: \(reason)\(deadlineText(deadline, at: instant))"
+                + (fix.map { "; fix: \($0)" } ?? "")
+        case .gate(let name, let reason, let deadline):
+            let left = DurationFormatter.text(deadline.since(instant))
+            return "gate \u{201C}\(name)\u{201D} is closed: \(reason); waits another \(left), then halts safely"
+        case .watchLost(let reason, let since):
+            let seconds = since.map { instant.since($0).components.seconds } ?? 0
+            let time = seconds > 0 ? " (for \(DurationFormatter.text(.seconds(seconds))))" : ""
+            return "cannot reach the API: \(reason)\(time); no new node starts until it answers"
+        case .window(let reason): return "\(reason)"
+        case .run(let reason, let deadline): return "waits: \(reason)\(deadlineText(deadline, at: instant))"
+        case .node(let node, let reason, _): return "\(node): waits: \(reason)"
+        case .leaseHeld(let holder): return "another run is active: \(holder); this one continues when it ends"
+        case .step(let node, let reason): return "\(node): the next step waits: \(reason)"
+        }
+    }
+
+    private func deadlineText(_ deadline: Instant?, at instant: Instant) -> String {
+        guard let deadline, deadline > instant else { return "" }
+        let left = DurationFormatter.text(deadline.since(instant))
+        return "; waits until \(clock.time(deadline)) (another \(left)), then halts safely"
+    }
+}

@@ -1,0 +1,129 @@
+import ClusterModel
+import Foundation
+import Rollout
+import TestSupport
+import Testing
+
+@testable import Reporting
+
+/// Keeps the messages in the source code and their Korean in step.
+struct KoreanMessageTests {
+    /// Each sentence in these files is a message, unless one of the two lists below says otherwise.
+    private static let messageSources = [
+        "Core/Rollout/", "Execution/Executor/", "/NodeStatusText", "/RunningStepTracker", "/SuccessorImageCheck",
+        "/ConnectionChecker", "/LiveWaveValidator", "/UnattendedRunSummary", "/EtcdQuorumCheck", "/RemoteScriptResult",
+        "/SSHNodeShell+Steps",
+        "/RunStatusReport", "/RunLogFormatter.swift", "/RemoteSiteStatus+", "/MaintenanceScheduler+Windows",
+        "/MaintenanceScheduler+Plans",
+    ]
+    /// The text of these calls goes only to a terminal or a log, which are always in English.
+    private static let englishCalls: Set = ["UserError", "notice", "noteOnce", "log", "retry", "takenOver"]
+    /// Names, search words, and parts of English notices.
+    private static let otherTexts: Set = [
+        "gone with its machine", "undo of …", "health of the data", "a signal", "step …", "exit 1", "missed …",
+        "kubectl -n …",
+        "e: ", "could not", "no such", "not found", "no space", "timed out", ", as before", " but …", " with kubelet …",
+        "… has", "… and … more have", ", for … at most", "…: waits until … ended…", "…: the window has ended, …: …",
+        "the machine at … is not ……, by its boot id: correct the address of … in the settings or in ~/.ssh/config",
+    ]
+
+    private static let tables = [
+        KoreanRunMessages.translations, KoreanFindingTranslations.translations, KoreanHTMLTranslations.translations,
+        KoreanReportTranslations.translations,
+    ]
+
+    private static func sources() throws -> [(path: String, text: String)] {
+        try FileManager.default.subpathsOfDirectory(atPath: Project.file("Sources").path)
+            .filter { $0.hasSuffix(".swift") && !$0.contains("/Korean") }
+            .map { ($0, try Project.text(of: "Sources/\($0)")) }
+    }
+
+    private static func untranslated(in source: String) -> [String] {
+        func lacksKorean(_ id: String) -> Bool {
+            !ReportLanguage.ko.untranslatedIDs(in: LocalizableMessage(id)).isEmpty
+        }
+        return StringLiteralScanner(source).literals.filter { englishCalls.isDisjoint(with: $0.calls) }.map(\.id)
+            .filter { $0.contains(" ") && $0.contains(where: \.isLowercase) && !otherTexts.contains($0) }
+            .filter { lacksKorean($0) && lacksKorean("1 \($0)") }
+    }
+
+    @Test func `every message of a run has Korean`() throws {
+        let sources = try Self.sources()
+        for part in Self.messageSources {
+            let files = sources.filter { $0.path.contains(part) }
+            #expect(!files.isEmpty, "\(part)")
+            for file in files { #expect(Self.untranslated(in: file.text) == [], "\(file.path)") }
+        }
+    }
+
+    @Test func `a reworded message is found, and a notice is not`() {
+        let source =
+            #"Wait("\(pod.id) is " + "ending"); Wait("\(name(of: pod)) is stopping"); report(.notice("it is late"))"#
+        #expect(Self.untranslated(in: source) == ["… is stopping"])
+    }
+
+    @Test func `all Korean is used`() throws {
+        let sources = try Self.sources()
+        let literals = Set(sources.flatMap { StringLiteralScanner($0.text).literals.map(\.id) })
+        let dashboard = sources.filter { $0.path.contains("/DashboardPage") }.map(\.text).joined()
+        let enumCases = sources.flatMap { $0.text.utf8.split(separator: 10).map(Substring.init) }.filter {
+            $0.drop(while: \.isWhitespace).hasPrefix("case ")
+        }
+        let rawValues = Set(enumCases.flatMap { $0.split { !$0.isLetter } }.map(String.init))
+        // A finding can be put together from several literals.
+        func isJoined(_ id: Substring, of count: Int) -> Bool {
+            literals.contains(String(id))
+                || count > 1
+                    && id.indices.dropFirst().contains {
+                        literals.contains(String(id[..<$0])) && isJoined(id[$0...], of: count - 1)
+                    }
+        }
+        func isUsed(_ id: String) -> Bool {
+            if let count = id.wholeMatch(of: /1 (.*)|… (.*)s/), literals.contains(String(count.1 ?? count.2 ?? "")) {
+                return true
+            }
+            return isJoined(id[...], of: 4) || rawValues.contains(id) || dashboard.contains(id)
+                || Self.computedPrefixes.contains(where: id.hasPrefix)
+        }
+        #expect(Self.tables.flatMap(\.keys).filter { !isUsed($0) }.sorted() == [])
+        #expect(!isUsed("the node has melted"))
+    }
+
+    /// The code puts a word into these IDs.
+    private static let computedPrefixes = [
+        "verdict ", "1 unready ", "NotReady during their", "NotReady outside their", "… …: … of ",
+    ]
+
+    @Test func `a translation has each value of its message`() {
+        for (id, korean) in KoreanRunMessages.translations {
+            let used = Set(korean.matches(of: /\$(\d)/).compactMap { Int($0.1) })
+            #expect(used == Set((0..<id.count { $0 == "…" }).map { $0 + 1 }), "\(id)")
+        }
+    }
+
+    @Test func `a stored message is translated by its ID, whatever its values look like`() throws {
+        let name = "$2”: exit status 9"
+        let result = PlaybookStepResult(name: name, outcome: .failed, failure: "reboot: exit status \(3)")
+        let event = RunEvent.halted(reason: result.failureMessage)
+        let data = try JSONEncoder().encode(WithStoredMessages(event))
+        guard
+            case .halted(let reason, _) = try JSONDecoder().decode(WithStoredMessages<RunEvent>.self, from: data).value
+        else {
+            Issue.record("another event")
+            return
+        }
+        #expect(ReportLanguage.ko.text(reason) == "단계 “\(name)”: 재부팅: 종료 코드 3")
+        let json = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
+        #expect((json["halted"] as? [String: String])?["reason"] == "step “\(name)”: reboot: exit status 3")
+        #expect(try JSONDecoder().decode(RunEvent.self, from: data) == event, "as an earlier release reads it")
+    }
+
+    @Test(arguments: [
+        ("is at v1.36.2 already", "이미 v1.36.2 버전입니다"),
+        ("w-1: step “patch”: ran out of time after 10 min", "w-1: 단계 “patch”: 10분 안에 끝나지 않았습니다"),
+        ("the disk is full", "the disk is full"),
+    ])
+    func `the English of an older record is still translated, and unknown text stays`(english: String, korean: String) {
+        #expect(ReportLanguage.ko.text(LocalizableMessage(english)) == korean)
+    }
+}
