@@ -126,26 +126,31 @@ extension EndToEndTests {
             }
         }
 
+        /// Starts the run, and calls `act` once `status` shows the output of the hanging step.
+        private func run(on site: SSHClusterFixture, exits code: Int32, act: () async throws -> Void) async throws {
+            try await site.intervene(with: "run plan.json", at: "worker-3: drained", exits: code) { _ in
+                func output() async throws -> [String] {
+                    try await site.status().at("nodes").items.first { $0.at("node") == "worker-3" }?.at("work.output")
+                        .strings ?? []
+                }
+                while try await output() != ["still waiting"] {}
+                try await act()
+            }
+        }
+
         @Test func `skip ends the hanging step of one node, and the other eleven nodes finish`() async throws {
             try await withHangingNode { site in
-                try await site.intervene(with: "run plan.json", at: "`evenkeel skip worker-3`", exits: 0) { line in
-                    #expect(line.contains("worker-3: ") && line.contains("still waiting"), "\(line)")
-                    try await site.run("skip worker-3")
-                }
+                try await run(on: site, exits: 0) { try await site.run("skip worker-3") }
                 #expect(site.maintainedNodes.count == 11)
                 #expect(await site.cordoned() == ["worker-3"])
                 try await site.run("status").prints("DONE", "worker-3 was skipped", "evenkeel uncordon worker-3")
             }
         }
 
-        @Test func `pausing a hanging run prints which step it waits for and how to skip it`() async throws {
+        @Test func `pausing a hanging run prints which step it waits for, and a skip ends that step`() async throws {
             try await withHangingNode { site in
-                var isPaused = false
-                try await site.follow("run plan.json", exits: 130) { line in
-                    guard !isPaused, line.contains("`evenkeel skip worker-3`") else { return }
-                    isPaused = true
-                    try await site.run("pause")
-                        .prints("waits for worker-3: \u{201C}count\u{201D} has run for", "evenkeel skip worker-3\n")
+                try await run(on: site, exits: 130) {
+                    try await site.run("pause").prints("waits for worker-3: \u{201C}count\u{201D} has run for")
                     try await site.run("skip worker-3")
                 }
                 #expect(await site.cordoned() == ["worker-3"])

@@ -231,6 +231,28 @@ struct RunExecutorTests {
         #expect(await rig.control.writes == ["cordon b", "uncordon b", "release"])
     }
 
+    @Test func `the log shows the output of a silent step, and the command that skips its node`() async throws {
+        let shell = FakeShell(hangingOn: "a", endsWhenTold: true) { callbacks in
+            callbacks.onActivity(.script(limit: .seconds(600)) { "still waiting\n" })
+        }
+        let rig = RunExecutorFixture(["a", "b"], shell: shell)
+        let waits = Mutex<[String]>([])
+        let run = rig.makeExecutor {
+            if case .waiting(let wait, _) = $0 { waits.withLock { $0.append("\(wait.text)") } }
+        }
+        async let conclusion = run.run()
+        await rig.shell.waitUntilHanging()
+        var offer: String? { waits.withLock { $0.first { $0.hasSuffix("`evenkeel skip a`") } } }
+        while offer == nil, rig.time.now < RunSimulation.start + .seconds(3600) {
+            await rig.time.advance(.seconds(1), whileWaiting: 2)
+            _ = await run.status()
+        }
+        #expect(offer?.contains("it says: still waiting") == true)
+        #expect(rig.time.now >= RunSimulation.start + .seconds(300))
+        await run.skip("a", by: "ops@desk")
+        #expect(try await conclusion == .finished)
+    }
+
     @Test func `a skip of the node that must go first only ends its step`() async throws {
         var rig = RunExecutorFixture(["a", "b"], shell: FakeShell(hangingOn: "a", endsWhenTold: true))
         rig.outline.leader = "a"
