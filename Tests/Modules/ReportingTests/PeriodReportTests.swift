@@ -8,13 +8,13 @@ import Testing
 /// The figures of the complete `PeriodFixture` are checked in `Golden/period.json`.
 struct PeriodReportTests {
     @Test func `a report about one node has only that node's figures, also for each run`() throws {
-        let report = PeriodFixture.report(about: .node("worker-2"))
+        let report = PeriodFixture.report(about: .nodes(["worker-2"]))
         #expect(report.nodes.map(\.node) == ["worker-2"] && report.workloads.isEmpty && report.objectives.isEmpty)
         #expect(report.totals.secondsDown == 30 && report.changes.maintenances == 1)
         let run = try #require(report.runs.first)
         #expect(run.maintenances.map(\.node) == ["worker-2"])
         #expect(run.evictions == 0 && run.refusals == 0 && run.movesPerPod == nil)
-        let first = PeriodFixture.report(about: .node("worker-1.rack-3.example.internal")).runs.first
+        let first = PeriodFixture.report(about: .nodes(["worker-1.rack-3.example.internal"])).runs.first
         #expect(first?.evictions == 2 && first?.refusals == 1)
     }
 

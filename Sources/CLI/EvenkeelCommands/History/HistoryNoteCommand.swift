@@ -1,6 +1,7 @@
 import ArgumentParser
 import Availability
 import ClusterModel
+import Config
 import Foundation
 import Operations
 import Reporting
@@ -31,8 +32,11 @@ struct HistoryNoteCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("The cause, in your words; '' removes it.", valueName: "text"))
     var cause: String?
 
-    @Option(help: ArgumentHelp("The number of a ticket; '' removes it.", valueName: "text"))
-    var ticket: String?
+    @Option(
+        name: .customLong("ticket"),
+        help: ArgumentHelp("The number of a ticket; '' removes it. May be given several times.", valueName: "text")
+    )
+    var tickets: [String] = []
 
     @Flag(inversion: .prefixedNo, help: "Whether the contract excludes it. Reports show both figures.")
     var excluded: Bool?
@@ -40,8 +44,12 @@ struct HistoryNoteCommand: AsyncParsableCommand {
     @Flag(help: "Take back the whole note.")
     var withdraw = false
 
-    @Option(help: "Only the outages of this workload: NAMESPACE/NAME; * stands for any characters.")
-    var workload: String?
+    @Option(
+        name: .customLong("workload"),
+        help:
+            "Only the outages of this workload: NAMESPACE/NAME; * stands for any characters. May be given several times."
+    )
+    var workloads: [String] = []
 
     @Option(help: ArgumentHelp("Your name; by default USER@HOST.", valueName: "name"))
     var author: String?
@@ -50,6 +58,9 @@ struct HistoryNoteCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Prometheus") var prometheus: PrometheusOptions
 
+    private var ticket: String? {
+        tickets.isEmpty ? nil : tickets.filter { !$0.isEmpty }.withoutRepeats.joined(separator: ", ")
+    }
     private var hasChanges: Bool { cause != nil || ticket != nil || excluded != nil }
 
     mutating func validate() throws {
@@ -63,7 +74,7 @@ struct HistoryNoteCommand: AsyncParsableCommand {
             }
         }
         if author?.allSatisfy(\.isWhitespace) == true { throw ValidationError("--author is empty: give a name") }
-        if let workload, !workload.contains(where: { "/*?".contains($0) }) {
+        if let workload = workloads.last, !workload.contains(where: { "/*?".contains($0) }) {
             throw ValidationError("--workload \(workload): write it as NAMESPACE/NAME, for example shop/\(workload)")
         }
     }
@@ -78,9 +89,13 @@ struct HistoryNoteCommand: AsyncParsableCommand {
             }
             let now = MonotonicWallClock().now
             var named = try await find(id, now: now)
+            for pattern in workloads
+            where !named.incident.affected.contains(where: { GlobPattern(pattern).matches($0) }) {
+                Console.printNote("evenkeel: warning: --workload \(pattern): has no outage in this incident")
+            }
             if hasChanges || withdraw {
                 // The ID can come from a report on some workloads, where it names much less than the whole incident.
-                if workload == nil, named.incident.id != id.description {
+                if workloads.isEmpty, named.incident.id != id.description {
                     throw UserError(
                         "\(id): is a part of incident \(named.incident.id): give that ID for all of it, "
                             + "or add the --workload of your report"
@@ -108,7 +123,7 @@ struct HistoryNoteCommand: AsyncParsableCommand {
             at: at,
             author: author ?? CurrentUser.name,
             on: named.time,
-            workloads: workload == nil ? nil : named.incident.affected
+            workloads: workloads.isEmpty ? nil : named.incident.affected
         )
         entry.cause = cause?.trimmingCharacters(in: .whitespaces)
         entry.ticket = ticket?.trimmingCharacters(in: .whitespaces)
@@ -120,7 +135,7 @@ struct HistoryNoteCommand: AsyncParsableCommand {
     private func find(_ id: IncidentID, now: Instant) async throws -> NamedIncident {
         let series = try prometheus.historyReader(try await source.location.settings())
         let loader = AvailabilityHistoryLoader(source.location, now: now, prometheus: series)
-        let scope = ReportScope(workload: workload)
+        let scope = ReportScope(workloads: workloads)
         var margin = Duration.seconds(86_400)
         while id.time.start < now {
             let time = TimeRange(from: id.time.start + (.zero - margin), to: id.time.end + margin)
@@ -130,7 +145,7 @@ struct HistoryNoteCommand: AsyncParsableCommand {
             if time.start < named.extent.start, named.extent.end < time.end { return named }
             margin *= 8
         }
-        let subject = workload.map { "no outage of \($0)" } ?? "no incident"
+        let subject = workloads.isEmpty ? "no incident" : "no outage of \(workloads.joined(separator: ", "))"
         throw UserError("\(id): \(subject) is recorded at that time: \(listHint)")
     }
 }

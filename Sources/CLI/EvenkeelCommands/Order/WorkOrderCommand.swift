@@ -43,14 +43,20 @@ struct WorkOrderSignCommand: AsyncParsableCommand {
     @Argument(help: "The order.", completion: .file())
     var file: String
 
-    @Option(help: "The file of your SSH key.", completion: .file())
-    var key: String
+    @Option(
+        name: .customLong("key"),
+        help: "The file of your SSH key. May be given several times.",
+        completion: .file()
+    )
+    var keys: [String]
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
             var order = try WorkOrderFile(file)
             _ = try order.order()
-            order.text = try await WorkOrderSignatures.sign(order.text, as: .order, with: key)
+            for key in keys.withoutRepeats {
+                order.text = try await WorkOrderSignatures.sign(order.text, as: .order, with: key)
+            }
             try order.write()
             Console.printResult("\(file): has \(order.text.signatures.count.counted("signature"))")
         }

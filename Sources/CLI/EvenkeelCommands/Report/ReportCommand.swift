@@ -32,11 +32,14 @@ struct ReportCommand: AsyncParsableCommand {
 
     @OptionGroup var period: ReportPeriodOptions
 
-    @Option(help: "Only this workload: NAMESPACE/NAME; * stands for any characters.")
-    var workload: String?
+    @Option(
+        name: .customLong("workload"),
+        help: "Only this workload: NAMESPACE/NAME; * stands for any characters. May be given several times."
+    )
+    var workloads: [String] = []
 
-    @Option(help: "Only this node.")
-    var node: String?
+    @Option(name: .customLong("node"), help: "Only this node. May be given several times.")
+    var nodes: [String] = []
 
     @OptionGroup(title: "Prometheus") var prometheus: PrometheusOptions
 
@@ -60,8 +63,8 @@ struct ReportCommand: AsyncParsableCommand {
             throw ValidationError("--no-appendix needs --output html or --output markdown")
         }
         if let table, output != .csv { throw ValidationError("--table \(table.rawValue) needs --output csv") }
-        if workload != nil, node != nil { throw ValidationError("--workload and --node: give one of them") }
-        if let workload, !workload.contains(where: { "/*?".contains($0) }) {
+        if !workloads.isEmpty, !nodes.isEmpty { throw ValidationError("--workload and --node: give one of them") }
+        if let workload = workloads.last, !workload.contains(where: { "/*?".contains($0) }) {
             throw ValidationError("--workload \(workload): write it as NAMESPACE/NAME, for example shop/\(workload)")
         }
     }
@@ -69,7 +72,7 @@ struct ReportCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let (context, zone) = (OperationContext.terminal, try period.zone())
-            if period.isSet || workload != nil || node != nil || output.needsPeriodReport || prometheus.isSet {
+            if period.isSet || !workloads.isEmpty || !nodes.isEmpty || output.needsPeriodReport || prometheus.isSet {
                 let report = try await periodReport(in: zone, context)
                 Console.writeOutput(
                     try output.render(report, language: language, table: table, hasAppendix: !noAppendix)
@@ -85,7 +88,7 @@ struct ReportCommand: AsyncParsableCommand {
         let requested = try period.period(zone, now: context.time.now)
         let settings = try await source.location.settings()
         var operation = PeriodReportOperation(source.location, settings, period: requested, zone: zone)
-        (operation.runID, operation.workload, operation.node) = (runID, workload, node)
+        (operation.runID, operation.workloads, operation.nodes) = (runID, workloads, nodes)
         operation.prometheus = try prometheus.historyReader(settings)
         return try await operation.run(in: context)
     }

@@ -1,4 +1,6 @@
 import ArgumentParser
+import Foundation
+import Support
 
 /// The command that the first words of a command line name.
 struct TypedCommand {
@@ -32,6 +34,28 @@ struct TypedCommand {
         }
         return listed + ["--debug", "--log-file"]
     }
+
+    /// What the command declares, as ArgumentParser describes it in JSON.
+    var declaredArguments: [DeclaredArgument] {
+        struct Description: Decodable {
+            struct Command: Decodable { var arguments: [DeclaredArgument] }
+            var command: Command
+        }
+        let json = (type.configuration.defaultSubcommand ?? type)._dumpHelp()
+        return tryOrLog { try JSONDecoder().decode(Description.self, from: Data(json.utf8)) }?.command.arguments ?? []
+    }
+}
+
+struct DeclaredArgument: Decodable {
+    struct Name: Decodable { var name: String }
+
+    /// `option`, `flag` or `positional`.
+    var kind: String
+    var isRepeating: Bool
+    var isOptional: Bool
+    private var preferredName: Name?
+
+    var name: String? { preferredName.map { "--\($0.name)" } }
 }
 
 /// An argument that looks like an option: `--name`, `--name=value`, `-n`, `-n=value` or `-nvalue`.

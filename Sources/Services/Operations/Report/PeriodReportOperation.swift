@@ -14,9 +14,9 @@ package struct PeriodReportOperation: Sendable {
     private let zone: TimeZone
     /// The run whose time is reported if there is no period. Nil for the last run.
     package var runID: String?
-    /// A pattern of `NAMESPACE/NAME`, in which `*` stands for any characters.
-    package var workload: String?
-    package var node: String?
+    /// Patterns of `NAMESPACE/NAME`, in which `*` stands for any characters.
+    package var workloads: [String] = []
+    package var nodes: [String] = []
     package var prometheus = PrometheusHistoryReader()
 
     package init(_ location: JournalLocation, _ settings: Settings, period: ReportPeriod?, zone: TimeZone) {
@@ -39,30 +39,34 @@ package struct PeriodReportOperation: Sendable {
             contract: settings.report.contract
         )
         let report = history.report(on: chosen, after: period.map(\.previous), about: scope, objectives: objectives)
-        if node ?? workload != nil, report.nodes.isEmpty, report.workloads.isEmpty, report.probes.isEmpty {
-            let (all, _) = try await loader.loadHistory(
-                run: nil,
-                in: chosen,
-                zone: zone,
-                lookingBack: chosen.interval.duration,
-                withAllRuns: true
-            )
-            let names = ReportFilterValidator(in: [history, all], upTo: now)
-            if let node { try names.check(node: node) }
-            if let workload { try names.check(workload: workload) }
-        }
+        let shown = report.workloads.map(\.workload) + report.probes.map(\.workload)
+        let absentWorkloads = workloads.filter { pattern in !shown.contains { GlobPattern(pattern).matches($0) } }
+        let absentNodes = nodes.filter { name in !report.nodes.contains { $0.node == name } }
+        if absentWorkloads.isEmpty, absentNodes.isEmpty { return report }
+        let (all, _) = try await loader.loadHistory(
+            run: nil,
+            in: chosen,
+            zone: zone,
+            lookingBack: chosen.interval.duration,
+            withAllRuns: true
+        )
+        let names = ReportFilterValidator(in: [history, all], upTo: now)
+        let problems =
+            absentNodes.compactMap(names.problem(ofNode:)) + absentWorkloads.compactMap(names.problem(ofWorkload:))
+        if problems.count == nodes.count + workloads.count { throw UserError(problems[0], isUsageError: true) }
+        for problem in problems { context.note("warning: \(problem)") }
         return report
     }
 
-    private var scope: ReportScope {
-        if let node { return .node(node) }
-        return ReportScope(workload: workload)
-    }
+    private var scope: ReportScope { nodes.isEmpty ? ReportScope(workloads: workloads) : .nodes(nodes.withoutRepeats) }
 }
 
 extension ReportScope {
-    package init(workload pattern: String?) {
-        let pattern = pattern.map { GlobPattern($0) }
-        self = pattern.map { pattern in .workloads { pattern.matches("\($0.namespace)/\($0.name)") } } ?? .everything
+    /// Without a pattern, the scope is the whole cluster.
+    package init(workloads patterns: [String]) {
+        let patterns = patterns.map { GlobPattern($0) }
+        self =
+            patterns.isEmpty
+            ? .everything : .workloads { id in patterns.contains { $0.matches("\(id.namespace)/\(id.name)") } }
     }
 }

@@ -24,25 +24,19 @@ struct ReportFilterValidator {
         workloads = Set(reports.flatMap { $0.workloads.map(\.workload) + $0.probes.map(\.workload) }).sorted()
     }
 
-    /// Throws a ``UserError`` if no recorded node has this name. Accepts any name if the records have no nodes at all.
-    func check(node: String) throws {
-        try check("--node \(node)", "node", nodes) { $0 == node }
-    }
+    /// Nil if a recorded node has this name, or if the records have no nodes at all.
+    func problem(ofNode node: String) -> String? { problem("--node \(node)", "node", nodes) { $0 == node } }
 
-    /// Throws a ``UserError`` if no recorded workload matches this pattern. Accepts any pattern if the records have no
-    /// workloads at all.
-    func check(workload: String) throws {
+    /// Nil if a recorded workload matches this pattern, or if the records have no workloads at all.
+    func problem(ofWorkload workload: String) -> String? {
         let pattern = GlobPattern(workload)
-        try check("--workload \(workload)", "workload", workloads) { pattern.matches($0) }
+        return problem("--workload \(workload)", "workload", workloads) { pattern.matches($0) }
     }
 
-    private func check(_ option: String, _ kind: String, _ known: [String], _ isMeant: (String) -> Bool) throws {
-        if known.isEmpty || known.contains(where: isMeant) { return }
+    private func problem(_ option: String, _ kind: String, _ known: [String], _ isMeant: (String) -> Bool) -> String? {
+        if known.isEmpty || known.contains(where: isMeant) { return nil }
         let names =
             known.prefix(Self.maxListedNames).joined(separator: ", ") + (known.count > Self.maxListedNames ? ", …" : "")
-        throw UserError(
-            "\(option): no such \(kind) is recorded: correct the name (there are \(names))",
-            isUsageError: true
-        )
+        return "\(option): no such \(kind) is recorded: correct the name (there are \(names))"
     }
 }

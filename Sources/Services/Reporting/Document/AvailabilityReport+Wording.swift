@@ -75,7 +75,7 @@ extension OutageReason.Code {
 
 extension Array where Element: Hashable {
     /// The elements in their order, each only once.
-    var withoutRepeats: [Element] {
+    package var withoutRepeats: [Element] {
         var seen: Set<Element> = []
         return filter { seen.insert($0).inserted }
     }

@@ -37,7 +37,8 @@ extension AvailabilityHistory {
             RecordedIncident.all(of: outages).flatMap { incident in
                 incident.parts { $0.workload.map(matches) ?? focus.includes($0.affected) }
             }
-        case .node(let name): RecordedIncident.all(of: recordedOutages(ofNode: name))
+        case .nodes(let names):
+            RecordedIncident.all(of: names.flatMap(recordedOutages).sorted { $0.time.start < $1.time.start })
         }
     }
 
@@ -91,16 +92,17 @@ extension AvailabilityHistory {
         case .everything: return [window]
         case .workloads(let matches):
             return workloads.keys.filter(matches).compactMap { existenceInterval(of: $0, in: window) }.union
-        case .node(let name):
-            guard let timeline = nodes[name] else { return [] }
-            return [timeline.possibleLifetime(in: window, observed: observedIntervals)].union
+        case .nodes(let names):
+            return names.compactMap { nodes[$0]?.possibleLifetime(in: window, observed: observedIntervals) }.union
         }
     }
 
     /// Returns the time in `window` for which the records show whether anything of the report was down.
     func judgedTime(in window: TimeRange, about focus: ReportScope) -> [TimeRange] {
         let absence = [window].subtracting(lifetime(in: window, about: focus))
-        if case .node(let name) = focus { return (nodes[name]?.observedPeriods(in: window) ?? []).subtracting(absence) }
+        if case .nodes(let names) = focus {
+            return names.flatMap { nodes[$0]?.observedPeriods(in: window) ?? [] }.subtracting(absence)
+        }
         let watched = observedIntervals.clipped(to: window).subtracting(absence)
         var isWatched = true
         if case .workloads(let matches) = focus {

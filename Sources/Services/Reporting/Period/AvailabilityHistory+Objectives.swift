@@ -19,7 +19,7 @@ extension AvailabilityHistory {
         switch focus {
         case .everything: break
         case .workloads(let chosen): if !matching.contains(where: chosen) { return nil }
-        case .node: return nil
+        case .nodes: return nil
         }
         let members = matching.map { (id: $0, time: countedTime(of: $0, in: window)) }
         let total = members.reduce(CountedTime()) { $0 + $1.time }

@@ -27,11 +27,11 @@ package struct AvailabilityReportRecipient: Hashable, Sendable {
     }
 }
 
-/// The scope of a report: the whole cluster, some workloads, or one node.
+/// The scope of a report: the whole cluster, some workloads, or some nodes.
 package enum ReportScope: Sendable {
     case everything
     case workloads(@Sendable (WorkloadID) -> Bool)
-    case node(String)
+    case nodes([String])
 }
 
 extension AvailabilityHistory {
@@ -119,7 +119,7 @@ extension AvailabilityHistory {
         switch focus {
         case .everything: knownWorkloads.filter { hasRecords($0, in: window) }
         case .workloads(let matches): knownWorkloads.filter { matches($0) && hasRecords($0, in: window) }
-        case .node: []
+        case .nodes: []
         }
     }
 
@@ -127,7 +127,7 @@ extension AvailabilityHistory {
         switch focus {
         case .everything: knownNodes
         case .workloads: []
-        case .node(let name): knownNodes.filter { $0 == name }
+        case .nodes(let names): knownNodes.filter(names.contains)
         }
     }
 

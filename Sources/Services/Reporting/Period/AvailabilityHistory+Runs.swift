@@ -38,18 +38,18 @@ extension AvailabilityHistory {
 }
 
 extension ReportScope {
-    var isNode: Bool { if case .node = self { true } else { false } }
+    var isNode: Bool { if case .nodes = self { true } else { false } }
 
     var isEverything: Bool { if case .everything = self { true } else { false } }
 
-    func includes(node: String) -> Bool { if case .node(let name) = self { name == node } else { true } }
+    func includes(node: String) -> Bool { if case .nodes(let names) = self { names.contains(node) } else { true } }
 
     /// True if the report covers this eviction or deletion of a pod. A report can be limited to one node or to some
     /// workloads.
     func includes(_ event: RunEvent, _ owners: PodOwnerResolver) -> Bool {
         switch self {
         case .everything: true
-        case .node(let name): event.node == name
+        case .nodes(let names): event.node.map(names.contains) == true
         case .workloads(let matches): event.movedPod.flatMap(owners.owner(of:)).map(matches) ?? false
         }
     }

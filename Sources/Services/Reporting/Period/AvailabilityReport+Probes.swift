@@ -140,7 +140,7 @@ extension ReportScope {
     func includes(_ workload: String) -> Bool {
         switch self {
         case .everything: return true
-        case .node: return false
+        case .nodes: return false
         case .workloads(let matches):
             let parts = workload.split(separator: "/", maxSplits: 1).map(String.init)
             return parts.count == 2 && matches(WorkloadID(kind: "", namespace: parts[0], name: parts[1]))

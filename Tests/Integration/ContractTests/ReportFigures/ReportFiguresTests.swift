@@ -35,7 +35,7 @@ struct ReportFiguresTests {
             let anyDown = reference.secondsWithAnyAppDown(from: start, to: end)
             #expect(abs(report.overall.measured.secondsDown - anyDown) < 0.001, "seed \(seed), overall")
             if let node = reference.nodeTimelines.keys.min() {
-                let part = ledger.report(on: period, about: .node(node))
+                let part = ledger.report(on: period, about: .nodes([node]))
                 try compare(part, reference.figures(ofNode: node, from: start, to: end), "seed \(seed), \(node)")
             }
             if let app = reference.apps.first {
