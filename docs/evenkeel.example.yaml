@@ -119,12 +119,13 @@ timeouts:
   recover: 15m
 
 objectives:                       # default: none
-  - {workload: shop/web, availability: 99.95%, window: 30d, maintenance: counted}   # counted | excluded
+  - {name: Online shop, workload: shop/web, availability: 99.95%, window: 30d, maintenance: counted}   # counted | excluded
   - {workload: shop/*, selector: tier=gold, availability: 99.9%, appliesTo: each}   # by a label of the pods; average | each
 
 report:                           # names on a report; default: nothing
   customer:
   contract:
+  vendor:
 
 probes:                           # checks of workloads, as their users see them; default: none
   - {workload: shop/web, http: "https://shop.internal/healthz", status: 200-399, body: ok, every: 500ms, timeout: 2s}

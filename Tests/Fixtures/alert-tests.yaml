@@ -40,9 +40,9 @@ tests:
 - name: a missed objective ends when a note excludes the incident
   interval: 1m
   input_series:
-  - series: 'evenkeel_objective_met{cluster="shop", objective="shop/*", target="99.9%", exclusions="applied"}'
+  - series: 'evenkeel_objective_felt_met{cluster="shop", objective="shop/*", target="99.9%", exclusions="applied"}'
     values: 1x9 0x9 1x9
-  - series: 'evenkeel_objective_met{cluster="shop", objective="shop/*", target="99.9%", exclusions="ignored"}'
+  - series: 'evenkeel_objective_felt_met{cluster="shop", objective="shop/*", target="99.9%", exclusions="ignored"}'
     values: 1x9 0x19
   alert_rule_test:
   - {eval_time: 9m, alertname: EvenkeelObjectiveMissed}

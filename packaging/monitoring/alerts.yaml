@@ -23,7 +23,7 @@ groups:
       description: "Run `evenkeel report --last 1d` to see the incidents and their causes."
 
   - alert: EvenkeelObjectiveMissed
-    expr: min by (cluster, objective, target) (evenkeel_objective_met{exclusions="applied"}) == 0
+    expr: min by (cluster, objective, target) (evenkeel_objective_felt_met{exclusions="applied"}) == 0
     for: 5m
     labels: {severity: warning}
     annotations:

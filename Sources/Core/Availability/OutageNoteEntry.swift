@@ -17,6 +17,8 @@ package struct OutageNoteEntry: Hashable, Sendable, Codable {
     package var cause: String?
     /// Nil keeps the earlier value, and an empty text removes it.
     package var ticket: String?
+    /// What was done about it. Nil keeps the earlier value, and an empty text removes it.
+    package var action: String?
     /// Nil keeps the earlier value.
     package var excluded: Bool?
     /// True if the entry takes back all earlier entries.

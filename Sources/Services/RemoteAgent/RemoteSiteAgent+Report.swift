@@ -161,7 +161,13 @@ extension RemoteSiteAgent {
             at: time.now,
             availability: report.totals.availability,
             objectives: report.objectives.map {
-                RemoteSiteReport.SLOResult(target: $0.target, availability: $0.availability, isMet: $0.isMet)
+                var result = RemoteSiteReport.SLOResult(
+                    target: $0.target,
+                    availability: $0.availability,
+                    isMet: $0.isMet
+                )
+                result.felt = .init(availability: $0.outcome.availability, met: $0.outcome.met)
+                return result
             }
         )
         service.coverage = report.totals.coverage

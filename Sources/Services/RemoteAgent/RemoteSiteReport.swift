@@ -62,6 +62,15 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         package var availability: Double?
         /// Whether the availability objective is met. Nil if there are no measurements.
         package var isMet: Bool?
+        /// The result by pods and probes, after exclusions. Nil from an earlier release, which counted only pods.
+        var felt: Outcome?
+
+        var outcome: Outcome { felt ?? Outcome(availability: availability, met: isMet) }
+
+        struct Outcome: Hashable, Sendable, Codable {
+            var availability: Double?
+            var met: Bool?
+        }
 
         package init(target: Double, availability: Double?, isMet: Bool?) {
             (self.target, self.availability, self.isMet) = (target, availability, isMet)
@@ -69,6 +78,7 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
 
         private enum CodingKeys: String, CodingKey {
             case target, availability
+            case felt
             case isMet = "kept"
         }
     }

@@ -62,9 +62,9 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         addStandingOrder(of: last, now: now)
         addMaintenance(of: last)
         if let end = last.certificateExpiry { addCertificate(endingAt: end, now: now) }
-        for missed in (last.availability?.objectives ?? []).filter({ $0.isMet == false }) {
+        for missed in (last.availability?.objectives ?? []).filter({ $0.outcome.met == false }) {
             let (actual, target) = (
-                ReportNumberFormatter.percent(missed.availability), ReportNumberFormatter.percent(missed.target)
+                ReportNumberFormatter.percent(missed.outcome.availability), ReportNumberFormatter.percent(missed.target)
             )
             problems.append("workloads were available for \(actual) of the time, and the objective is \(target)")
         }
@@ -178,11 +178,11 @@ extension RemoteSiteReport.AvailabilitySummary {
     }
 
     /// True if no availability objective (SLO) was missed.
-    var areObjectivesMet: Bool { objectives.allSatisfy { $0.isMet != false } }
+    var areObjectivesMet: Bool { objectives.allSatisfy { $0.outcome.met != false } }
 
     /// How many availability objectives are met, for example `2 of 3 met`. Empty if there are no objectives.
     var objectivesText: String {
-        let known = objectives.compactMap(\.isMet)
+        let known = objectives.compactMap(\.outcome.met)
         if known.isEmpty { return objectives.isEmpty ? "" : "no data" }
         return "\(known.count(where: \.self)) of \(objectives.count) met"
     }

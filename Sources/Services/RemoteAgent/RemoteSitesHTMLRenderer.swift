@@ -62,13 +62,13 @@ package struct RemoteSitesHTMLRenderer {
     private func objectives(_ service: RemoteSiteReport.AvailabilitySummary) -> HTMLMarkup {
         if service.objectives.isEmpty { return "\(page.localize("none"))" }
         return service.objectives.map { objective -> HTMLMarkup in
-            guard let availability = objective.availability, objective.isMet != nil else {
+            guard let availability = objective.outcome.availability, objective.outcome.met != nil else {
                 return "<span class=\"sub\">\(page.localize("no data"))</span>"
             }
             let actual = ReportNumberFormatter.availability(availability, target: objective.target)
             let target = ReportNumberFormatter.percent(objective.target)
             let text = page.localize("…, target …", "\(actual)", "\(target)")
-            return "<span class=\"sub\(objective.isMet == false ? " bad" : "")\">\(text)</span>"
+            return "<span class=\"sub\(objective.outcome.met == false ? " bad" : "")\">\(text)</span>"
         }.joined
     }
 

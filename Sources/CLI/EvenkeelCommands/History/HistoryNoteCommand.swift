@@ -32,6 +32,9 @@ struct HistoryNoteCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("The cause, in your words; '' removes it.", valueName: "text"))
     var cause: String?
 
+    @Option(help: ArgumentHelp("The action that was taken; '' removes it.", valueName: "text"))
+    var action: String?
+
     @Option(
         name: .customLong("ticket"),
         help: ArgumentHelp("The number of a ticket; '' removes it. May be given several times.", valueName: "text")
@@ -61,11 +64,11 @@ struct HistoryNoteCommand: AsyncParsableCommand {
     private var ticket: String? {
         tickets.isEmpty ? nil : tickets.filter { !$0.isEmpty }.withoutRepeats.joined(separator: ", ")
     }
-    private var hasChanges: Bool { cause != nil || ticket != nil || excluded != nil }
+    private var hasChanges: Bool { cause != nil || action != nil || ticket != nil || excluded != nil }
 
     mutating func validate() throws {
         if withdraw, hasChanges { throw ValidationError("--withdraw takes back the whole note: give it alone") }
-        for (option, text) in [("--cause", cause), ("--ticket", ticket), ("--author", author)] {
+        for (option, text) in [("--cause", cause), ("--action", action), ("--ticket", ticket), ("--author", author)] {
             guard let text else { continue }
             if text.count > Self.longestText || text.unicodeScalars.contains(where: { $0.value < 32 })
                 || TerminalSafeText.of(text) != text
@@ -123,9 +126,10 @@ struct HistoryNoteCommand: AsyncParsableCommand {
             at: at,
             author: author ?? CurrentUser.name,
             on: named.time,
-            workloads: workloads.isEmpty ? nil : named.incident.affected
+            workloads: workloads.isEmpty && !named.isPart ? nil : named.incident.affected
         )
         entry.cause = cause?.trimmingCharacters(in: .whitespaces)
+        entry.action = action?.trimmingCharacters(in: .whitespaces)
         entry.ticket = ticket?.trimmingCharacters(in: .whitespaces)
         (entry.excluded, entry.withdraws) = (excluded, withdraw)
         return entry
@@ -133,7 +137,9 @@ struct HistoryNoteCommand: AsyncParsableCommand {
 
     /// Reads the days around the ID, and more until they hold the whole incident.
     private func find(_ id: IncidentID, now: Instant) async throws -> NamedIncident {
-        let series = try prometheus.historyReader(try await source.location.settings())
+        let settings = try await source.location.settings()
+        let series = try prometheus.historyReader(settings)
+        let objectives = workloads.isEmpty ? try await source.location.objectives(of: settings) : []
         let loader = AvailabilityHistoryLoader(source.location, now: now, prometheus: series)
         let scope = ReportScope(workloads: workloads)
         var margin = Duration.seconds(86_400)
@@ -141,7 +147,7 @@ struct HistoryNoteCommand: AsyncParsableCommand {
             let time = TimeRange(from: id.time.start + (.zero - margin), to: id.time.end + margin)
             let period = ReportPeriod(time, name: id.description, zone: .gmt)
             let (history, _) = try await loader.loadHistory(run: nil, in: period, zone: .gmt, lookingBack: nil)
-            guard let named = history.incident(id, about: scope) else { break }
+            guard let named = history.incident(id, about: scope, objectives: objectives) else { break }
             if time.start < named.extent.start, named.extent.end < time.end { return named }
             margin *= 8
         }

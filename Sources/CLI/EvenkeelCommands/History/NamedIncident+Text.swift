@@ -14,7 +14,10 @@ extension NamedIncident {
             "  from \(Self.text(time.start)) to \(incident.over ? Self.text(time.end) : "an end that was not seen")",
         ]
         lines += incident.notes.map { note in
-            let parts = [note.cause, note.ticket.map { "ticket \($0)" }, note.excludedBy.map { "excluded by \($0)" }]
+            let parts = [
+                note.cause, note.action.map { "action: \($0)" }, note.ticket.map { "ticket \($0)" },
+                note.excludedBy.map { "excluded by \($0)" },
+            ]
             return "note: " + parts.compactMap(\.self).joined(separator: "; ")
         }
         if incident.notes.isEmpty { lines.append("no note") }
@@ -27,6 +30,7 @@ extension NamedIncident {
         let parts: [String?] = [
             entry.withdraws ? "withdrawn" : nil,
             entry.cause.map { $0.isEmpty ? "cause removed" : "cause \"\($0)\"" },
+            entry.action.map { $0.isEmpty ? "action removed" : "action \"\($0)\"" },
             entry.ticket.map { $0.isEmpty ? "ticket removed" : "ticket \($0)" },
             entry.excluded.map { $0 ? "excluded" : "not excluded" },
         ]

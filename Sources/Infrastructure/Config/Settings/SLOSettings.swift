@@ -28,6 +28,8 @@ package struct SLOSettings: Hashable, Sendable {
     package var window: Duration
     package var maintenance: PlannedDowntimePolicy
     package var appliesTo = AppliesTo.average
+    /// What the pages of a report call the objective. Metrics and gates keep using ``name``.
+    package var displayName: String?
 
     package init(
         workload: GlobPattern,

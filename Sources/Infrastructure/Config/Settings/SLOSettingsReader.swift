@@ -11,6 +11,7 @@ enum SLOSettingsReader {
         let window = keys["window"].map { $0.days() }
         let maintenance = keys["maintenance"]?.choice(SLOSettings.PlannedDowntimePolicy.self)
         let appliesTo = keys["appliesTo"]?.choice(SLOSettings.AppliesTo.self)
+        let displayName = keys["name"]?.singleLine("the objective's name")
         guard let workload, let availability else { return nil }
         var objective = SLOSettings(workload: workload, availability: availability)
         if let selector {
@@ -21,6 +22,7 @@ enum SLOSettingsReader {
         if let window = window.flatMap(\.self) { objective.window = window }
         if let maintenance { objective.maintenance = maintenance }
         if let appliesTo { objective.appliesTo = appliesTo }
+        objective.displayName = displayName
         return objective
     }
 

@@ -10,11 +10,13 @@ extension Settings {
             var window: String
             var maintenance: String
             var appliesTo: String?
+            var name: String?
         }
 
         struct CustomerAndContract: Encodable {
             var customer: String?
             var contract: String?
+            var vendor: String?
         }
 
         var objectives: [SLOEntry]
@@ -34,10 +36,15 @@ extension Settings {
                     availability: "\(($0.availability * 100_000_000).rounded() / 1_000_000)%",
                     window: "\($0.window.components.seconds / 86_400)d",
                     maintenance: $0.maintenance.rawValue,
-                    appliesTo: $0.appliesTo == .average ? nil : $0.appliesTo.rawValue
+                    appliesTo: $0.appliesTo == .average ? nil : $0.appliesTo.rawValue,
+                    name: $0.displayName
                 )
             },
-            report: SLOAndReportSettingsYAML.CustomerAndContract(customer: report.customer, contract: report.contract)
+            report: SLOAndReportSettingsYAML.CustomerAndContract(
+                customer: report.customer,
+                contract: report.contract,
+                vendor: report.vendor
+            )
         )
         return tryOrLog { try YAMLEncoder().encode(document) }
     }

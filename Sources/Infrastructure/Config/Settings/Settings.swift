@@ -96,10 +96,12 @@ package struct Settings: Hashable, Sendable {
 package struct ReportSettings: Hashable, Sendable {
     package var customer: String?
     package var contract: String?
+    package var vendor: String?
 
-    package init(customer: String? = nil, contract: String? = nil) {
+    package init(customer: String? = nil, contract: String? = nil, vendor: String? = nil) {
         self.customer = customer
         self.contract = contract
+        self.vendor = vendor
     }
 }
 

@@ -255,7 +255,8 @@ private enum SettingsReader {
     private static func report(_ keys: YAMLMapping) -> ReportSettings {
         ReportSettings(
             customer: keys["customer"]?.singleLine("the customer's name"),
-            contract: keys["contract"]?.singleLine("the contract")
+            contract: keys["contract"]?.singleLine("the contract"),
+            vendor: keys["vendor"]?.singleLine("the vendor's name")
         )
     }
 

@@ -52,8 +52,8 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .pool: ["label", "maxOut"]
         case .canary: ["nodes", "soak"]
         case .waiver: ["rule", "subject", "until", "reason"]
-        case .objective: ["workload", "selector", "availability", "window", "maintenance", "appliesTo"]
-        case .report: ["customer", "contract"]
+        case .objective: ["workload", "selector", "availability", "window", "maintenance", "appliesTo", "name"]
+        case .report: ["customer", "contract", "vendor"]
         case .maintenance:
             [
                 "name", "playbook", "inputs", "selector", "windows", "maxOut", "onObstacle", "paused", "skip",

@@ -51,5 +51,6 @@ extension WorkloadSLO {
             ),
             matches: { settings.matches($0, labels: labels[$0, default: [:]]) }
         )
+        displayName = settings.displayName
     }
 }

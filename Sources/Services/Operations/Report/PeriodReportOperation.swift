@@ -36,7 +36,8 @@ package struct PeriodReportOperation: Sendable {
         )
         history.recipient = AvailabilityReportRecipient(
             customer: settings.report.customer,
-            contract: settings.report.contract
+            contract: settings.report.contract,
+            vendor: settings.report.vendor
         )
         let report = history.report(on: chosen, after: period.map(\.previous), about: scope, objectives: objectives)
         let shown = report.workloads.map(\.workload) + report.probes.map(\.workload)

@@ -45,13 +45,18 @@ private struct CSVTableBuilder {
             ("objective", { $0.workload }), ("from", { time($0.from) }), ("to", { time($0.to) }),
             ("applies_to", { $0.appliesTo.rawValue }), ("maintenance_counted", { flag($0.plannedCounts) }),
             ("target_percent", { String(ReportNumberFormatter.percent($0.target).dropLast(2)) }),
-            ("result", { ReportText.verdictWord($0.outcome.met) }),
-            ("availability_percent", { percent($0.outcome.availability, target: $0.target) }),
+            ("result", { ReportText.verdictWord($0.outcomeByPods.met) }),
+            ("availability_percent", { percent($0.outcomeByPods.availability, target: $0.target) }),
             ("result_before_exclusions", { ReportText.verdictWord($0.measured.met) }),
             ("availability_percent_before_exclusions", { percent($0.measured.availability, target: $0.target) }),
-            ("seconds_down", { seconds($0.outcome.secondsSpent) }),
-            ("seconds_allowed", { seconds($0.outcome.secondsAllowed) }), ("data_percent", { percent($0.coverage) }),
-            ("below_target", { list($0.outcome.belowTarget) }),
+            ("seconds_down", { seconds($0.outcomeByPods.secondsSpent) }),
+            ("seconds_allowed", { seconds($0.outcomeByPods.secondsAllowed) }),
+            ("data_percent", { percent($0.coverage) }),
+            ("below_target", { list($0.outcomeByPods.belowTarget) }), ("name", { $0.name }),
+            ("felt_result", { ReportText.verdictWord($0.outcome.met) }),
+            ("felt_availability_percent", { percent($0.outcome.availability, target: $0.target) }),
+            ("felt_seconds_down", { seconds($0.outcome.secondsSpent) }),
+            ("probed_workloads", { list($0.felt.byProbes) }),
         ]
         return table(columns, report.objectives)
     }
@@ -62,8 +67,9 @@ private struct CSVTableBuilder {
             ("seconds_down", { seconds($0.seconds) }), ("seconds_planned", { seconds($0.secondsPlanned) }),
             ("seconds_excluded", { seconds($0.secondsExcluded) }), ("type", { $0.kind.word }),
             ("affected", { list($0.affected) }), ("reason_codes", { codes($0.reasons) }),
-            ("reason", { writer.write($0.reasons.reportText) }), ("cause", { list($0.notes.compactMap(\.cause)) }),
+            ("reason", { writer.write($0.reasons.reportText) }), ("cause", { list($0.noted(\.cause)) }),
             ("ticket", { list($0.notes.compactMap(\.ticket)) }), ("author", { list($0.notes.map(\.author)) }),
+            ("action", { list($0.noted(\.action)) }),
         ]
         return table(columns, report.incidents)
     }
@@ -74,7 +80,8 @@ private struct CSVTableBuilder {
             ("to", { time($0.outage.to) }), ("seconds_down", { seconds($0.outage.seconds) }),
             ("planned", { flag($0.outage.planned) }), ("excluded", { flag($0.outage.excluded) }),
             ("source", { $0.outage.source.rawValue }), ("reason_codes", { codes($0.outage.reasons) }),
-            ("reason", { writer.write($0.outage.reasons.reportText) }),
+            ("reason", { writer.write($0.outage.reasons.reportText) }), ("cause", { $0.outage.note?.cause }),
+            ("action", { $0.outage.note?.action }), ("ticket", { $0.outage.note?.ticket }),
         ]
         let rows = report.incidents.flatMap { incident in incident.outages.map { (incident: incident.id, outage: $0) } }
         return table(columns, rows)

@@ -15,7 +15,14 @@ extension ReportText {
 
 extension AvailabilityReport.SLOResult {
     /// The JSON key of `outcome`.
-    var outcomeKey: String { afterExclusions == nil ? "measured" : "afterExclusions" }
+    var outcomeKey: String { felt.afterExclusions == nil ? "felt.measured" : "felt.afterExclusions" }
+
+    /// What the objective has counted. Nil if nothing was observed.
+    var sourceText: ReportText? {
+        if felt.byProbes.isEmpty { return felt.byPods.isEmpty ? nil : "by Ready pods" }
+        return felt.byPods.isEmpty
+            ? "by probes" : "by Ready pods, and probes of \(ReportText.names(felt.byProbes, limit: 2))"
+    }
 
     /// How the objective counts its workloads. Nil if it has only one.
     var countingText: ReportText? {
@@ -30,10 +37,25 @@ extension AvailabilityReport.Incident {
         excluded ? ("excluded", .plain) : planned ? ("planned", .plain) : ("unplanned", .warning)
     }
 
-    /// The causes that people wrote down. Without such a note, the reasons that the cluster showed.
+    /// The causes that people wrote down, and for the other outages the reasons that the cluster showed.
     var causeText: ReportText {
-        let written = notes.compactMap(\.cause).withoutRepeats
-        return written.isEmpty ? reasons.reportText : .list(written.map(ReportText.verbatim), separator: "; ")
+        let written = noted(\.cause).map(ReportText.verbatim)
+        if written.isEmpty { return reasons.reportText }
+        let rest = outages.filter { $0.note?.cause == nil }
+        let observed = ReportText.list(
+            [.names(rest.map(\.affected).withoutRepeats, limit: 3), rest.flatMap(\.reasons).reportText],
+            separator: ": "
+        )
+        return .list((rest.isEmpty ? [] : [observed]) + written, separator: "; ")
+    }
+
+    /// Returns this part of each note. A text that is not about the whole incident begins with its workloads.
+    func noted(_ part: (AvailabilityReport.Note) -> String?) -> [String] {
+        notes.compactMap(part).withoutRepeats.map { text in
+            let own = outages.filter { $0.note.flatMap(part) == text }
+            return own.count == outages.count
+                ? text : "\(own.map(\.affected).withoutRepeats.joined(separator: ", ")): \(text)"
+        }
     }
 }
 

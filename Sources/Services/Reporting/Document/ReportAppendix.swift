@@ -15,7 +15,7 @@ struct ReportAppendix {
         return [
             .init(
                 title: "What was down",
-                blocks: workloads + timeBetweenOutages + controlPlane + outages + notes + gaps
+                blocks: allWorkloads + workloads + timeBetweenOutages + controlPlane + outages + notes + gaps
             ),
             .init(title: "Length of the incidents", blocks: [.chart(.incidents)]),
             .init(title: "What was done", blocks: work.runs + work.notices + nodes + work.changes + work.tasks),
@@ -43,6 +43,19 @@ struct ReportAppendix {
         return blocks
     }
 
+    /// The headline with the workloads that the customer's pages do not count.
+    private var allWorkloads: [ReportDocument.Block] {
+        guard report.contracted?.otherIncidents.isEmpty == false else { return [] }
+        let down = ReportText.duration(report.overall.measured.secondsDown, at: "overall.measured.secondsDown")
+        let share = ReportText.number(
+            .availability(report.overall.measured.availability),
+            at: "overall.measured.availability"
+        )
+        return [
+            .note("With the workloads that have no objective: \(down) of downtime, and \(share) without any outage.")
+        ]
+    }
+
     private var timeBetweenOutages: [ReportDocument.Block] {
         guard let mean = report.totals.mtbf, mean > 0 else { return [] }
         return [
@@ -60,16 +73,20 @@ struct ReportAppendix {
                 .number(.availability(usage.availability, target: objective.target), at: "\(path).\(key).availability")
             }
             return [
-                .name(objective.workload), share(objective.withPlanned, "withPlanned"),
+                .name(objective.title), share(objective.withPlanned, "withPlanned"),
                 share(objective.withoutPlanned, "withoutPlanned"),
                 .duration(objective.counted.secondsLeft, at: path + ".counted.secondsLeft"),
             ]
         }
         let headings = ["Objective", "With maintenance", "Without maintenance", "Error budget left"]
         let table = Table(caption: "Error budget", headings: headings, textColumns: 1, rows: rows)
-        let differs = report.objectives.contains { $0.afterExclusions != nil || $0.appliesTo != .average }
+        let differs = report.objectives.contains {
+            $0.afterExclusions != nil || $0.appliesTo != .average || $0.outcome.secondsSpent != $0.measured.secondsSpent
+        }
         return table.blocks
-            + (differs ? [.note("This section adds up all workloads, and includes excluded outages.")] : [])
+            + (differs
+                ? [.note("This section counts only Ready pods, adds up all workloads, and includes excluded outages.")]
+                : [])
     }
 
     private var controlPlane: [ReportDocument.Block] {
@@ -97,7 +114,7 @@ struct ReportAppendix {
     private var notes: [ReportDocument.Block] {
         let rows = report.incidents.flatMap { incident in
             incident.notes.map { note -> [ReportText] in
-                let parts = [note.cause, note.ticket].compactMap(\.self).map(ReportText.verbatim)
+                let parts = [note.cause, note.action, note.ticket].compactMap(\.self).map(ReportText.verbatim)
                 let exclusion: ReportText? = note.excludedBy.map { "excluded by \(name: $0)" }
                 return [
                     .name(incident.id), ReportText.list(parts).with(exclusion), .name(note.author), .time(note.at),

@@ -17,11 +17,11 @@ struct ReportCalendar {
     ]
 
     /// Nil for a period of one day, or of more than a quarter.
-    init?(_ days: [AvailabilityReport.Day]) {
+    init?(_ days: [AvailabilityReport.Day], at daysPath: String) {
         guard let first = days.first, let last = days.last, (3...93).contains(days.count) else { return nil }
         let isOneMonth = first.date.prefix(7) == last.date.prefix(7)
         var cells = [Day?](repeating: nil, count: first.weekday - 1)
-        for (path, day) in days.withPaths("days") {
+        for (path, day) in days.withPaths(daysPath) {
             let hasMonth = !isOneMonth && (day.date == first.date || day.date.hasSuffix("-01"))
             let label = hasMonth ? String(day.date.suffix(5)) : String(day.date.suffix(2).drop { $0 == "0" })
             cells.append(Day(date: day.date, label: label, style: day.style, marks: day.marks(at: path)))

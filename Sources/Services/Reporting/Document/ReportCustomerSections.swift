@@ -3,13 +3,17 @@ import Rollout
 
 /// The sections of a report that are for the customer: objectives, calendar, incidents and maintenance.
 struct ReportCustomerSections {
-    let report: AvailabilityReport
+    private let report: AvailabilityReport
+    /// The start of the JSON paths of the figures that count only the workloads with objectives.
+    private let root: String
+
+    init(report: AvailabilityReport) { (self.report, root) = report.customerView }
 
     /// With more incidents, the table has the longest ones and those with a note.
     private static let maxIncidents = 25
 
     var sections: [ReportDocument.Section] {
-        let calendar = report.run == nil ? ReportCalendar(report.days) : nil
+        let calendar = report.run == nil ? ReportCalendar(report.days, at: root + "days") : nil
         return [
             .init(title: "Objectives", blocks: objectives),
             .init(title: "Calendar", blocks: calendar.map { [.calendar($0)] } ?? []),
@@ -26,9 +30,9 @@ struct ReportCustomerSections {
         }
         let rows = report.objectives.withPaths("objectives").map { path, objective -> [ReportText] in
             [
-                .detailed(.name(objective.workload), terms(of: objective)), .verdict(objective.outcome.met),
+                .detailed(.name(objective.title), terms(of: objective)), .verdict(objective.outcome.met),
                 .number(.percent(objective.target), at: path + ".target"), availability(of: objective, at: path),
-                downtime(of: objective, at: "\(path).\(objective.outcomeKey)"),
+                downtime(of: objective, at: path),
             ]
         }
         let headings = ["Objective", "Result", "Target", "Availability", "Downtime"]
@@ -36,7 +40,9 @@ struct ReportCustomerSections {
     }
 
     private func terms(of objective: AvailabilityReport.SLOResult) -> [ReportText] {
-        var terms: [ReportText] = objective.countingText.map { [$0] } ?? []
+        let pattern = objective.name.map { _ in ReportText.name(objective.workload) }
+        let members = [pattern, objective.countingText].compactMap(\.self)
+        var terms = (members.isEmpty ? [] : [ReportText.list(members)]) + [objective.sourceText].compactMap(\.self)
         terms.append(objective.plannedCounts ? "maintenance counted" : "maintenance not counted")
         if objective.from != report.period.from { terms.append("judged since \(ReportText.time(objective.from))") }
         return terms
@@ -47,30 +53,39 @@ struct ReportCustomerSections {
             .number(.availability(outcome.availability, target: objective.target), at: "\(path).\(key).availability")
         }
         var details: [ReportText] = []
-        if objective.afterExclusions != nil {
-            let result = ReportText.words(ReportText.verdictWord(objective.measured.met))
-            details.append("before exclusions: \(share(objective.measured, "measured")), \(result)")
+        if objective.felt.afterExclusions != nil {
+            let result = ReportText.words(ReportText.verdictWord(objective.felt.measured.met))
+            details.append("before exclusions: \(share(objective.felt.measured, "felt.measured")), \(result)")
         }
         if objective.outcome.availability == nil || objective.outcome.met == nil {
-            let coverage = ReportText.number(.coverage(objective.coverage), at: path + ".coverage")
-            if objective.coverage != nil { details.append("data for \(coverage) of the time") }
+            let coverage = ReportText.number(.coverage(objective.felt.coverage), at: path + ".felt.coverage")
+            if objective.felt.coverage != nil { details.append("data for \(coverage) of the time") }
         }
         return .detailed(share(objective.outcome, objective.outcomeKey), details)
     }
 
-    private func downtime(of objective: AvailabilityReport.SLOResult, at path: String) -> ReportText {
-        let outcome = objective.outcome
+    private func downtime(of objective: AvailabilityReport.SLOResult, at objectivePath: String) -> ReportText {
+        let (outcome, path) = (objective.outcome, "\(objectivePath).\(objective.outcomeKey)")
         let allowed = ReportText.duration(outcome.secondsAllowed, at: path + ".secondsAllowed")
         let hasResult = outcome.met != nil || outcome.secondsSpent > 0
         let spent = ReportText.duration(hasResult ? outcome.secondsSpent : nil, at: path + ".secondsSpent")
         let isSum = objective.appliesTo == .average && outcome.workloads.count > 1
-        return spent.with("allowed: \(allowed)", isSum ? "all workloads added up" : nil)
+        let worst = !isSum && outcome.workloads.count > 1 && outcome.secondsSpent > 0 ? outcome.workloads.first : nil
+        let earlier = ReportText.duration(
+            objective.felt.secondsSpentBefore,
+            at: objectivePath + ".felt.secondsSpentBefore"
+        )
+        return spent.with(
+            "allowed: \(allowed)",
+            isSum ? "all workloads added up" : worst.map { .name($0.workload) },
+            objective.felt.secondsSpentBefore > 0 ? "before this period: \(earlier)" : nil
+        )
     }
 
     // MARK: Incidents
 
     private var incidents: [ReportDocument.Block] {
-        let all = report.incidents.withPaths("incidents")
+        let all = report.incidents.withPaths(root + "incidents")
         if all.isEmpty {
             return [.note(report.overall.measured.hasResult ? "There was no incident." : "There is too little data.")]
         }
@@ -80,22 +95,56 @@ struct ReportCustomerSections {
             let length = ReportText.duration(incident.seconds, at: path + ".seconds")
             return [
                 .time(incident.from), length.with(incident.over ? nil : "still down when last seen"),
-                .names(incident.affected, limit: 4), cause(of: incident), kind(of: incident, at: path),
+                affected(by: incident, at: path), cause(of: incident), kind(of: incident, at: path),
             ]
         }
         let headings = ["Began", "Lasted", "Affected", "Cause", "Type"]
         let table = ReportDocument.Table(caption: "Incidents", headings: headings, textColumns: 5, rows: rows)
         if shown.count == all.count { return table.blocks }
-        return table.blocks + [.note("Shorter incidents that are not listed here: \(all.count - shown.count).")]
+        let listed = Set(shown.map(\.path))
+        let rest = all.filter { !listed.contains($0.path) }.map(\.row)
+        let sums = Dictionary(grouping: rest.flatMap(\.downtimes), by: \.affected).sorted { $0.key < $1.key }.map {
+            name,
+            parts -> ReportText in
+            let planned = parts.map(\.secondsPlanned).filter { $0 > 0 }
+            let text = ReportText.list([.name(name), .sum(parts.map(\.seconds))], separator: " ")
+            return planned.isEmpty ? text : .list([text, "planned: \(ReportText.sum(planned))"])
+        }
+        return table.blocks + [
+            .note("Shorter incidents that are not listed here: \(rest.count)."),
+            .note(
+                "They lasted \(ReportText.sum(rest.map(\.seconds))) together: \(ReportText.list(sums, separator: "; "))."
+            ),
+        ]
+    }
+
+    /// With objectives, each workload has its own downtime, so that a reader can add up the downtime of an objective.
+    private func affected(by incident: AvailabilityReport.Incident, at path: String) -> ReportText {
+        guard !report.objectives.isEmpty, incident.downtimes.count > 1 else {
+            return .names(incident.affected, limit: 4)
+        }
+        let items = incident.downtimes.withPaths(path + ".downtimes").map { path, time -> ReportText in
+            var parts = [ReportText.duration(time.seconds, at: path + ".seconds")]
+            if !incident.planned, time.secondsPlanned > 0 {
+                parts.append("planned: \(ReportText.duration(time.secondsPlanned, at: path + ".secondsPlanned"))")
+            }
+            if !incident.excluded, time.secondsExcluded > 0 {
+                parts.append("excluded: \(ReportText.duration(time.secondsExcluded, at: path + ".secondsExcluded"))")
+            }
+            return "\(name: time.affected) (\(ReportText.list(parts)))"
+        }
+        return .list(items)
     }
 
     /// A person's note comes first, and what the cluster showed below it.
     private func cause(of incident: AvailabilityReport.Incident) -> ReportText {
-        let tickets = incident.notes.compactMap(\.ticket).withoutRepeats
+        let tickets = incident.noted(\.ticket)
+        let actions = incident.noted(\.action).map(ReportText.verbatim)
         let isExplained = incident.notes.contains { $0.cause != nil }
         let hasReason = incident.reasons.contains { $0.code != .unknown }
         return incident.causeText.with(
             isExplained && hasReason ? "observed: \(incident.reasons.reportText)" : nil,
+            actions.isEmpty ? nil : "action taken: \(ReportText.list(actions, separator: "; "))",
             tickets.isEmpty ? nil : "ticket: \(ReportText.names(tickets))"
         )
     }
@@ -118,7 +167,7 @@ struct ReportCustomerSections {
 
     private var maintenance: [ReportDocument.Block] {
         if report.maintained.isEmpty { return [.note("No node was taken out of service.")] }
-        let rows = report.maintained.withPaths("maintained").map { path, work -> [ReportText] in
+        let rows = report.maintained.withPaths(root + "maintained").map { path, work -> [ReportText] in
             let run = report.runs.first { $0.id == work.run }
             return [
                 .time(work.from), title(of: work, run).with(work.playbook.map(ReportText.name)), result(of: work, run),
@@ -164,6 +213,24 @@ struct ReportCustomerSections {
                 "This time counts neither as up nor as down. A result needs data for \(name: "90 %") of the time."
             ),
         ]
+        if let contracted = report.contracted {
+            let observed = ReportText.duration(report.overall.secondsObserved, at: root + "overall.secondsObserved")
+            all.insert(
+                (
+                    "Availability",
+                    "1 − downtime ÷ time with data (\(observed)). An average adds up both for its workloads."
+                ),
+                at: 2
+            )
+            let scope: ReportText = "These pages count only the workloads that have an objective."
+            let others: [ReportText] =
+                contracted.otherIncidents.isEmpty
+                ? []
+                : [
+                    "Incidents of other workloads, which earlier reports counted too: \(contracted.otherIncidents.count)."
+                ]
+            all.insert(("Scope", .list([scope] + others, separator: " ")), at: 0)
+        }
         if report.overall.afterExclusions != nil {
             all.append(("Excluded", "A note says that the contract does not count the outage."))
         }

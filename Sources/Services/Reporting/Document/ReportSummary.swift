@@ -3,7 +3,11 @@ import ClusterModel
 
 /// The top of a report: its title, the verdict and the key figures.
 struct ReportSummary {
-    let report: AvailabilityReport
+    private let report: AvailabilityReport
+    /// The start of the JSON paths of the figures that count only the workloads with objectives.
+    private let root: String
+
+    init(report: AvailabilityReport) { (self.report, root) = report.customerView }
 
     private static let monthNames = [
         "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
@@ -25,7 +29,10 @@ struct ReportSummary {
         let period = report.period
         let times: ReportText =
             "\(ReportText.time(period.from)) – \(ReportText.time(period.to)) (\(name: period.timeZone))"
-        let names: [ReportText?] = [report.recipientText.map(ReportText.verbatim), .name(report.cluster)]
+        let names: [ReportText?] = [
+            report.recipientText.map(ReportText.verbatim), .name(report.cluster),
+            report.vendor.map { "operated by \(ReportText.verbatim($0))" },
+        ]
         return [.list(names.compactMap(\.self), separator: " · "), times]
     }
 
@@ -39,7 +46,7 @@ struct ReportSummary {
         lines += verdicts.dropFirst()
         lines += workloadsBelowTarget
         if !verdicts.isEmpty { lines.append(downtime) }
-        lines += workloadsBelowTargetBeforeExclusions
+        lines += workloadsBelowTargetBeforeExclusions + resultsByPods
         if let month, let end = Instant(text: report.period.to), end < month.interval.end {
             lines.append("The month is not over, so these figures are not final.")
         }
@@ -54,7 +61,7 @@ struct ReportSummary {
     private var verdicts: [ReportText] {
         let results: [Bool?] = [false, nil, true]
         return results.compactMap { met -> ReportText? in
-            let names = report.objectives.filter { $0.outcome.met == met }.map(\.workload)
+            let names = report.objectives.filter { $0.outcome.met == met }.map(\.title)
             if names.isEmpty { return nil }
             let list = ReportText.names(names, limit: 8)
             let sentence: ReportText =
@@ -75,19 +82,35 @@ struct ReportSummary {
                 return nil
             }
             if outcome.met == true {
-                return "\(name: objective.workload) met the target on average, but not for \(list)."
+                return "\(name: objective.title) met the target on average, but not for \(list)."
             }
-            return "Below the target in \(name: objective.workload): \(list)."
+            return "Below the target in \(name: objective.title): \(list)."
         }
     }
 
     /// The same for the workloads that meet the target only because of an exclusion.
     private var workloadsBelowTargetBeforeExclusions: [ReportText] {
         report.objectives.withPaths("objectives").compactMap { path, objective -> ReportText? in
-            guard objective.measured.belowTarget.count > objective.outcome.belowTarget.count,
-                let list = missed(in: objective.measured, objective.target, at: path + ".measured")
+            guard objective.felt.measured.belowTarget.count > objective.outcome.belowTarget.count,
+                let list = missed(in: objective.felt.measured, objective.target, at: path + ".felt.measured")
             else { return nil }
-            return "Before exclusions, below the target in \(name: objective.workload): \(list)."
+            return "Before exclusions, below the target in \(name: objective.title): \(list)."
+        }
+    }
+
+    /// Earlier releases counted only pods, so their report on the same month can have another figure.
+    var resultsByPods: [ReportText] {
+        report.objectives.withPaths("objectives").compactMap { path, objective -> ReportText? in
+            let earlier = objective.outcomeByPods
+            guard earlier.availability != nil,
+                abs(earlier.secondsSpent - objective.outcome.secondsSpent) >= 1 || earlier.met != objective.outcome.met
+            else { return nil }
+            let key = objective.afterExclusions == nil ? "measured" : "afterExclusions"
+            let share = ReportText.number(
+                .availability(earlier.availability, target: objective.target),
+                at: "\(path).\(key).availability"
+            )
+            return "By Ready pods alone, as earlier reports counted, \(name: objective.title) has \(share)."
         }
     }
 
@@ -110,15 +133,18 @@ struct ReportSummary {
     private var downtime: ReportText {
         let totals = overall.measured
         if totals.incidents == 0 {
-            if totals.availability != nil { return "Nothing was down." }
+            if totals.availability != nil {
+                return report.contracted?.otherIncidents.isEmpty == false
+                    ? "No workload with an objective was down." : "Nothing was down."
+            }
             return "There is too little data to say whether anything was down."
         }
-        let length = ReportText.duration(totals.secondsDown, at: "overall.measured.secondsDown")
-        let count = ReportText.count(totals.incidents, at: "overall.measured.incidents")
+        let length = ReportText.duration(totals.secondsDown, at: root + "overall.measured.secondsDown")
+        let count = ReportText.count(totals.incidents, at: root + "overall.measured.incidents")
         var sentences: [ReportText] = ["\(count) incidents caused \(length) of downtime."]
         if totals.incidents == 1 { sentences = ["One incident caused \(length) of downtime."] }
         if overall.secondsExcluded > 0 {
-            let excluded = ReportText.duration(overall.secondsExcluded, at: "overall.secondsExcluded")
+            let excluded = ReportText.duration(overall.secondsExcluded, at: root + "overall.secondsExcluded")
             sentences.append("The contract excludes \(excluded) of it.")
         }
         return .list(sentences, separator: " ")
@@ -126,7 +152,7 @@ struct ReportSummary {
 
     private var timeWithoutData: ReportText? {
         guard report.hasTimeWithoutData else { return nil }
-        let length = ReportText.duration(overall.secondsUnobserved, at: "overall.secondsUnobserved")
+        let length = ReportText.duration(overall.secondsUnobserved, at: root + "overall.secondsUnobserved")
         return "No data for \(length) of this period."
     }
 
@@ -134,10 +160,13 @@ struct ReportSummary {
 
     var keyFigures: [ReportDocument.KeyFigure] {
         let totals = overall.measured
-        let coverage = ReportText.number(.coverage(overall.coverage ?? 0), at: "overall.coverage")
-        let plannedTime = ReportText.duration(totals.secondsDownPlanned, at: "overall.measured.secondsDownPlanned")
-        let plannedCount = ReportText.count(totals.incidentsPlanned, at: "overall.measured.incidentsPlanned")
-        let longest = ReportText.duration(totals.secondsLongest, at: "overall.measured.secondsLongest")
+        let coverage = ReportText.number(.coverage(overall.coverage ?? 0), at: root + "overall.coverage")
+        let plannedTime = ReportText.duration(
+            totals.secondsDownPlanned,
+            at: root + "overall.measured.secondsDownPlanned"
+        )
+        let plannedCount = ReportText.count(totals.incidentsPlanned, at: root + "overall.measured.incidentsPlanned")
+        let longest = ReportText.duration(totals.secondsLongest, at: root + "overall.measured.secondsLongest")
         let hasIncidents = totals.incidents > 0
         let figures: [ReportDocument.KeyFigure] = [
             keyFigure("Downtime", "secondsDown", hasIncidents ? "planned: \(plannedTime)" : nil) {
@@ -169,12 +198,16 @@ struct ReportSummary {
     ) -> ReportDocument.KeyFigure {
         var details: [ReportText] = detail.map { [$0] } ?? []
         if let rest = overall.afterExclusions {
-            details.append("after exclusions: \(ReportText.number(number(rest), at: "overall.afterExclusions." + key))")
+            details.append(
+                "after exclusions: \(ReportText.number(number(rest), at: root + "overall.afterExclusions." + key))"
+            )
         }
         if let before = report.previous?.overall.measured, before.availability != nil {
-            details.append("period before: \(ReportText.number(number(before), at: "before.overall.measured." + key))")
+            details.append(
+                "period before: \(ReportText.number(number(before), at: root + "before.overall.measured." + key))"
+            )
         }
-        let value = ReportText.number(number(overall.measured), at: "overall.measured." + key)
+        let value = ReportText.number(number(overall.measured), at: root + "overall.measured." + key)
         return ReportDocument.KeyFigure(name: name, value: value, details: details)
     }
 }

@@ -31,6 +31,11 @@ indirect enum ReportText: Sendable {
         .number(.wholeDuration(seconds), at: path)
     }
 
+    /// A sum of durations, which has no place of its own in the JSON.
+    static func sum(_ seconds: [Double]) -> ReportText {
+        .message("\(ReportNumberWithFormat.wholeDuration(seconds.reduce(0, +)).text ?? "")")
+    }
+
     static func count(_ number: Int, at path: String) -> ReportText { .number(.count(number), at: path) }
 
     /// Lists the first items, and counts the others.

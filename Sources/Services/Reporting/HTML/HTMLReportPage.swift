@@ -66,8 +66,12 @@ package struct HTMLReportPage {
 
     /// Lines for signatures, which only the printed report for a customer has.
     private var signatures: HTMLMarkup {
-        if report.customer == nil { return "" }
-        let lines = ["Prepared by", "Accepted by", "Date"].map { "<span>\(page.localize($0))</span>" as HTMLMarkup }
+        if report.customer == nil, report.vendor == nil { return "" }
+        let lines = [("Prepared by", report.vendor), ("Accepted by", report.customer), ("Date", nil)].map {
+            role,
+            name in
+            "<span>\(page.localize(role))\(name.map { ": \($0)" } ?? "")</span>" as HTMLMarkup
+        }
         return "<p class=\"signatures\">\(lines.joined)</p>"
     }
 

@@ -100,8 +100,6 @@ enum KoreanReportTranslations {
         "These are the longest. The rest is in the JSON report.": "가장 긴 항목만 표시했습니다. 나머지는 JSON 보고서에 있습니다.",
         "The rest is in the JSON report.": "나머지는 JSON 보고서에 있습니다.", "work": "작업", "Not Ready": "응답 없음",
         "Outages": "중단 횟수", "Observed": "관측률", "Took": "소요 시간", "Pods moved": "이동한 파드",
-        "This section adds up all workloads, and includes excluded outages.":
-            "이 절은 모든 워크로드를 합산하며, 산정에서 제외한 중단도 포함합니다.",
         "a workload has no healthy pod although it wants some": "파드가 필요하지만 정상 파드가 하나도 없는 상태",
         "fewer pods are healthy than a PodDisruptionBudget requires": "정상 파드 수가 PDB에서 정한 최소 수보다 적은 상태",
         "observed time that was not down, divided by all observed time": "중단되지 않은 관측 시간을 전체 관측 시간으로 나눈 값",
@@ -112,5 +110,23 @@ enum KoreanReportTranslations {
         "the downtime that the objective allows in the time that is judged": "판정 기간 전체에 대해 목표가 허용하는 중단 시간",
         "the time in which a node accepted no new pods, because of Evenkeel or of a person":
             "Evenkeel이나 담당자의 조치로 노드가 새 파드를 받지 않은 시간",
+        "This section counts only Ready pods, adds up all workloads, and includes excluded outages.":
+            "이 절은 Ready 파드만을 기준으로 모든 워크로드를 합산하며, 산정 제외 중단을 포함합니다.",
+        "With the workloads that have no objective: … of downtime, and … without any outage.":
+            "목표가 없는 워크로드를 포함하면 중단 시간은 $1, 무중단 시간 비율은 $2입니다.",
+        "by Ready pods": "Ready 파드 기준",
+        "by probes": "외부 검사 기준",
+        "by Ready pods, and probes of …": "Ready 파드와 외부 검사($1) 기준",
+        "operated by …": "운영사 $1",
+        "By Ready pods alone, as earlier reports counted, … has ….": "이전 보고서처럼 Ready 파드만으로 산정하면 $1의 가용성은 $2입니다.",
+        "No workload with an objective was down.": "목표가 있는 워크로드에는 중단이 없었습니다.",
+        "before this period: …": "이 기간 이전: $1",
+        "action taken: …": "조치: $1",
+        "They lasted … together: ….": "이 중단의 합계는 $1입니다: $2.",
+        "1 − downtime ÷ time with data (…). An average adds up both for its workloads.":
+            "1 − 중단 시간 ÷ 관측 시간($1). 평균은 두 시간을 워크로드별로 합산합니다.",
+        "These pages count only the workloads that have an objective.": "목표가 있는 워크로드만 산정합니다.",
+        "Incidents of other workloads, which earlier reports counted too: ….": "이전 보고서에 포함되던 그 밖의 워크로드 중단은 $1건입니다.",
+        "Scope": "산정 범위",
     ]
 }

@@ -12,10 +12,10 @@ extension AvailabilityHistory {
         in window: TimeRange,
         zone: TimeZone,
         about focus: ReportScope,
+        judged: [TimeRange],
         _ incidents: [RecordedIncident]
     ) -> [AvailabilityReport.Day] {
         if window.duration > Self.longestCalendar { return [] }
-        let judged = judgedTime(in: window, about: focus)
         let cordons = knownNodes.filter(focus.includes(node:)).flatMap { outOfServiceIntervals(of: $0) }
             .filter(\.isMaintenance).map(\.interval.start)
         return Self.calendarDays(in: window, zone: zone).map { day, weekday in

@@ -10,6 +10,8 @@ package struct NamedIncident: Sendable {
     package var extent: TimeRange
     /// Everything that was written about its outages, the earliest first.
     package var entries: [OutageNoteEntry]
+    /// True if the ID names only the outages inside the objectives, or only those outside them.
+    package var isPart = false
 }
 
 extension AvailabilityHistory {
@@ -27,6 +29,21 @@ extension AvailabilityHistory {
         let written = Set(found.outages.flatMap { noteEntries(on: $0) })
         let entries = notes.filter { written.contains($0) }
         return NamedIncident(incident: incident, time: found.time, extent: whole?.time ?? found.time, entries: entries)
+    }
+
+    /// The same, but also finds the IDs that a report has because it lists the workloads with objectives apart.
+    package func incident(_ id: IncidentID, about focus: ReportScope, objectives: [WorkloadSLO]) -> NamedIncident? {
+        let whole = incident(id, about: focus)
+        guard let extent = whole?.extent, whole?.incident.id != id.description, !objectives.isEmpty else {
+            return whole
+        }
+        let (contracted, others) = ReportScope.split(by: objectives)
+        var part = [contracted, others].compactMap { incident(id, about: $0) }.first {
+            $0.incident.id == id.description
+        }
+        part?.isPart = true
+        part?.extent = extent
+        return part ?? whole
     }
 
     /// Joins the outages that the report covers. `outages` are those of all workloads.
@@ -48,6 +65,7 @@ extension AvailabilityHistory {
         let time = Downtime(of: outages, in: window)
         guard let first = time.all.first, let last = time.all.last else { return nil }
         let entries = outages.map { entry(of: $0, in: window) }
+        let byAffected = Dictionary(grouping: outages, by: \.affected)
         let known = entries.flatMap(\.reasons).filter { $0.code != .unknown }.withoutRepeats
         return AvailabilityReport.Incident(
             id: incident.id.description,
@@ -62,7 +80,19 @@ extension AvailabilityHistory {
             affected: outages.map(\.affected).withoutRepeats,
             reasons: known.isEmpty ? [.unknown] : known,
             notes: outages.compactMap(\.note).withoutRepeats,
-            outages: entries
+            outages: entries,
+            downtimes: outages.map(\.affected).withoutRepeats.map { name in
+                let own = byAffected[name, default: []]
+                let (all, counted) = (
+                    Downtime(of: own, in: window), Downtime(of: own.filter { !$0.isExcluded }, in: window)
+                )
+                return AvailabilityReport.IncidentDowntime(
+                    affected: name,
+                    seconds: all.all.duration.seconds,
+                    secondsPlanned: counted.planned.duration.seconds,
+                    secondsExcluded: all.excluded.duration.seconds
+                )
+            }
         )
     }
 
@@ -77,7 +107,8 @@ extension AvailabilityHistory {
             seconds: down.duration.seconds,
             planned: outage.unplanned.clipped(to: window).isEmpty,
             excluded: outage.isExcluded,
-            reasons: reasons(of: outage)
+            reasons: reasons(of: outage),
+            note: outage.note
         )
     }
 

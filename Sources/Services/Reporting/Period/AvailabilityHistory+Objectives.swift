@@ -11,14 +11,16 @@ extension AvailabilityHistory {
         _ named: WorkloadSLO,
         about focus: ReportScope,
         in period: TimeRange,
+        _ allOutages: [RecordedOutage],
         _ outages: OutagesByWorkload
     ) -> AvailabilityReport.SLOResult? {
         let end = period.end
         let window = TimeRange(from: min(period.start, end + (.zero - named.objective.window)), to: end)
         let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }
+        let feltMembers = feltWorkloads(in: window, allOutages, where: named.matches)
         switch focus {
         case .everything: break
-        case .workloads(let chosen): if !matching.contains(where: chosen) { return nil }
+        case .workloads(let chosen): if !feltMembers.map(\.id).contains(where: chosen) { return nil }
         case .nodes: return nil
         }
         let members = matching.map { (id: $0, time: countedTime(of: $0, in: window)) }
@@ -56,7 +58,9 @@ extension AvailabilityHistory {
             isMet: measured.met,
             appliesTo: named.objective.appliesTo,
             measured: measured,
-            afterExclusions: afterExclusions == measured ? nil : afterExclusions
+            afterExclusions: afterExclusions == measured ? nil : afterExclusions,
+            name: named.displayName,
+            felt: AvailabilityReport.FeltResult(named.objective, feltMembers, in: window, periodStart: period.start)
         )
     }
 

@@ -6,6 +6,7 @@ import Foundation
 package struct WorkloadSLO: Sendable {
     /// The name as written in the settings.
     package var name: String
+    package var displayName: String?
     package var objective: AvailabilitySLO
     package var matches: @Sendable (WorkloadID) -> Bool
 
@@ -20,10 +21,12 @@ package struct WorkloadSLO: Sendable {
 package struct AvailabilityReportRecipient: Hashable, Sendable {
     package var customer: String?
     package var contract: String?
+    package var vendor: String?
 
-    package init(customer: String? = nil, contract: String? = nil) {
+    package init(customer: String? = nil, contract: String? = nil, vendor: String? = nil) {
         self.customer = customer
         self.contract = contract
+        self.vendor = vendor
     }
 }
 
@@ -55,6 +58,10 @@ extension AvailabilityHistory {
                 )
                 : nil
         }
+        if let previous, report.previous != nil, report.contracted != nil {
+            let before = contracted(objectives, in: window(of: previous), zone: previous.zone, outages)
+            report.contracted?.before = before.map { .init(overall: $0.overall) }
+        }
         return report
     }
 
@@ -73,15 +80,13 @@ extension AvailabilityHistory {
         objectives: [WorkloadSLO],
         _ outages: [RecordedOutage]
     ) -> AvailabilityReport {
-        let window = TimeRange(
-            from: period.interval.start,
-            to: max(period.interval.start, min(period.interval.end, now))
-        )
+        let window = window(of: period)
         let tallies = chosenWorkloads(focus, in: window).map { (id: $0, tally: tally(of: $0, in: window)) }
         let seen = probes(in: window, about: focus)
         let nodes = chosenNodes(focus).compactMap { node($0, in: window) }
         let parts = focus.isNode ? nodes.map { tally(ofNode: $0.node, in: window) } : tallies.map(\.tally)
         let incidents = self.incidents(of: outages, about: focus).filter { $0.time.intersection(window) != nil }
+        let judged = judgedTime(in: window, about: focus)
         let outagesByWorkload = outages.byWorkload
         let workloads = tallies.map { workload($0.id, $0.tally, in: window, outagesByWorkload[$0.id] ?? [], incidents) }
         return AvailabilityReport(
@@ -89,30 +94,36 @@ extension AvailabilityHistory {
             cluster: cluster,
             customer: recipient.customer,
             contract: recipient.contract,
+            vendor: recipient.vendor,
             orchestrator: orchestrator,
             period: AvailabilityReport.Period(period, window),
             overall: AvailabilityReport.Overall(
                 incidents,
-                judged: judgedTime(in: window, about: focus),
+                judged: judged,
                 of: lifetime(in: window, about: focus),
                 in: window
             ),
             incidents: incidents.compactMap { entry(of: $0, in: window) },
-            days: days(in: window, zone: period.zone, about: focus, incidents),
+            days: days(in: window, zone: period.zone, about: focus, judged: judged, incidents),
             maintained: maintained(in: window, about: focus, incidents),
             totals: AvailabilityReport.AvailabilityStatistics(parts.reduce(AvailabilityTotals(), +)),
             changes: changes(maintainedNodes(nodes, in: window, about: focus)),
             observation: observation(in: window),
             missingRuns: missingRuns > 0 ? missingRuns : nil,
             controlPlane: seen.first(where: \.isControlPlane),
-            objectives: objectives.compactMap { objective($0, about: focus, in: window, outagesByWorkload) },
+            objectives: objectives.compactMap { objective($0, about: focus, in: window, outages, outagesByWorkload) },
             workloads: sorted(workloads),
             probes: seen.filter { !$0.isControlPlane },
             nodes: nodes,
             zones: zones(of: nodes, in: window),
             runs: runs(in: window, about: focus),
-            steps: steps(in: window, about: focus)
+            steps: steps(in: window, about: focus),
+            contracted: focus.isEverything ? contracted(objectives, in: window, zone: period.zone, outages) : nil
         )
+    }
+
+    private func window(of period: ReportPeriod) -> TimeRange {
+        TimeRange(from: period.interval.start, to: max(period.interval.start, min(period.interval.end, now)))
     }
 
     private func chosenWorkloads(_ focus: ReportScope, in window: TimeRange) -> [WorkloadID] {

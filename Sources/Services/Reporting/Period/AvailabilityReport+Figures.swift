@@ -101,11 +101,15 @@ extension AvailabilityReport {
         package var measured: ObjectiveOutcome
         /// The result without the outages that notes exclude. Nil if that changes no figure.
         package var afterExclusions: ObjectiveOutcome?
+        /// The name from the settings, for people.
+        package var name: String?
+        /// The result that the pages show. All figures above count only Ready pods.
+        package var felt: FeltResult
 
         private enum CodingKeys: String, CodingKey {
             case workload, workloads, target, windowSeconds, from, to, plannedCounts, availability, counted,
                 withPlanned, withoutPlanned, secondsUnobserved, coverage, burnRates, spending, appliesTo, measured,
-                afterExclusions
+                afterExclusions, name, felt
             case isMet = "kept"
         }
     }

@@ -27,6 +27,16 @@ extension AvailabilityReport {
         package var notes: [Note]
         /// The outages, the earliest first.
         package var outages: [IncidentOutage]
+        /// The downtime of each name in `affected`. Objectives add up these times.
+        package var downtimes: [IncidentDowntime]
+    }
+
+    package struct IncidentDowntime: Hashable, Sendable, Codable {
+        package var affected: String
+        package var seconds: Double
+        /// The part of `seconds` that is planned, and not excluded.
+        package var secondsPlanned: Double
+        package var secondsExcluded: Double
     }
 
     package struct IncidentOutage: Hashable, Sendable, Codable {
@@ -42,11 +52,14 @@ extension AvailabilityReport {
         package var planned: Bool
         package var excluded: Bool
         package var reasons: [OutageReason]
+        package var note: Note?
     }
 
     /// What people wrote about an outage, with all corrections applied.
     package struct Note: Hashable, Sendable, Codable {
         package var cause: String?
+        /// What was done about the outage.
+        package var action: String?
         package var ticket: String?
         /// True if the contract does not count the outage.
         package var excluded: Bool

@@ -15,6 +15,43 @@ extension AvailabilityReport {
         package var workloads: [WorkloadOutcome]
     }
 
+    /// The result of an objective by all outages that the incidents list, those of pods and those of probes.
+    package struct FeltResult: Hashable, Sendable, Codable {
+        package var measured: ObjectiveOutcome
+        /// Nil if notes exclude no outage.
+        package var afterExclusions: ObjectiveOutcome?
+        package var coverage: Double?
+        /// The workloads whose pods were observed, as `NAMESPACE/NAME`.
+        package var byPods: [String]
+        /// The workloads that a probe has checked.
+        package var byProbes: [String]
+        /// The downtime that counts, but lies before the report's period. The objective's window can be longer.
+        package var secondsSpentBefore: Double
+    }
+
+    /// The headline, the incidents and the calendar of the workloads that have an objective.
+    package struct Contracted: Hashable, Sendable, Codable {
+        package struct Before: Hashable, Sendable, Codable { package var overall: Overall }
+
+        package var overall: Overall
+        package var incidents: [Incident]
+        package var days: [Day]
+        package var maintained: [MaintenanceSummary]
+        /// The incidents of the workloads without an objective.
+        package var otherIncidents: [Incident]
+        package var before: Before?
+    }
+
+    /// The report as the customer's pages show it, and the start of its paths in the JSON.
+    var customerView: (report: AvailabilityReport, path: String) {
+        guard let contracted else { return (self, "") }
+        var view = self
+        (view.overall, view.incidents) = (contracted.overall, contracted.incidents)
+        (view.days, view.maintained) = (contracted.days, contracted.maintained)
+        if let before = contracted.before { view.previous?.overall = before.overall }
+        return (view, "contracted.")
+    }
+
     /// The result of one workload, as if the objective were for it alone.
     package struct WorkloadOutcome: Hashable, Sendable, Codable {
         /// The workload, as `NAMESPACE/NAME`.
@@ -40,5 +77,8 @@ extension AvailabilityReport {
 
 extension AvailabilityReport.SLOResult {
     /// The result that counts for the contract.
-    package var outcome: AvailabilityReport.ObjectiveOutcome { afterExclusions ?? measured }
+    package var outcome: AvailabilityReport.ObjectiveOutcome { felt.afterExclusions ?? felt.measured }
+    /// The result as releases up to 2516fdf3 have judged it.
+    var outcomeByPods: AvailabilityReport.ObjectiveOutcome { afterExclusions ?? measured }
+    var title: String { name ?? workload }
 }

@@ -141,9 +141,7 @@ extension ReportScope {
         switch self {
         case .everything: return true
         case .nodes: return false
-        case .workloads(let matches):
-            let parts = workload.split(separator: "/", maxSplits: 1).map(String.init)
-            return parts.count == 2 && matches(WorkloadID(kind: "", namespace: parts[0], name: parts[1]))
+        case .workloads(let matches): return workload.contains("/") && matches(WorkloadID(probed: workload))
         }
     }
 }

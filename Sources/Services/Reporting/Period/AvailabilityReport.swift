@@ -13,6 +13,7 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     /// The customer for whom the report is made, from the settings.
     package var customer: String?
     package var contract: String?
+    package var vendor: String?
     package var orchestrator: Orchestrator
     package var period: Period
     package var overall: Overall
@@ -47,6 +48,8 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     /// The figures of the previous month, or of the previous period of the same length, for comparison. Nil if that
     /// period was not observed.
     package var previous: PreviousPeriod?
+    /// Nil without objectives, and in a report on one run, or on chosen workloads or nodes.
+    package var contracted: Contracted?
 
     package struct PreviousPeriod: Hashable, Sendable, Codable {
         package var period: Period
@@ -92,7 +95,7 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     private enum CodingKeys: String, CodingKey {
         case apiVersion, kind, cluster, customer, contract, period, totals, changes, observation, missingRuns,
             controlPlane, objectives, workloads, probes, nodes, zones, runs, steps, orchestrator, overall, incidents,
-            days, maintained, madeBy
+            days, maintained, madeBy, vendor, contracted
         case previous = "before"
     }
 }

@@ -54,6 +54,13 @@ extension OpenMetricsReportRenderer {
             }
         }
         outcomes(objectives.flatMap { byExclusions($0, $1.measured, $1.afterExclusions) }, &text)
+        let felt = objectives.flatMap { byExclusions($0, $1.felt.measured, $1.felt.afterExclusions) }
+        text.gauge("evenkeel_objective_felt_met", unit: nil, "1 if met by pods and probes, 0 if missed.") {
+            felt.compactMap { labels, outcome in outcome.met.map { (labels, $0 ? 1 : 0) } }
+        }
+        text.gauge("evenkeel_objective_felt_spent_seconds", unit: "seconds", "Downtime by pods and probes.") {
+            felt.map { ($0, $1.secondsSpent) }
+        }
     }
 
     private static func outcomes(

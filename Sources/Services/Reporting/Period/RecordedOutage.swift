@@ -54,9 +54,14 @@ extension AvailabilityHistory {
         return notes.filter { $0.applies(to: outage.affected, downIn: time) }
     }
 
+    /// Nil if the probe's workload has no other records.
+    func workload(of probe: ProbeMeasurements) -> WorkloadID? {
+        workloads.keys.filter { $0.qualifiedName == probe.id.workload }.min()
+    }
+
     private func outagesSeen(by probe: ProbeMeasurements) -> [RecordedOutage] {
         guard probe.timeline.dataPoints.contains(where: \.isDown) else { return [] }
-        let id = workloads.keys.filter { $0.qualifiedName == probe.id.workload }.min()
+        let id = workload(of: probe)
         // Traffic reaches a pod a little after it is Ready, and the probe sees that one check later.
         let delay = probe.id.interval + VoluntaryDisruptions.clockTolerance
         let planned = id.map { plannedOutageIntervals(of: $0).map { $0.extended(by: delay) } } ?? []
@@ -104,13 +109,14 @@ extension AvailabilityReport.Note {
         guard let last = entries.last else { return nil }
         self.init(excluded: false, author: last.author, at: last.at.description)
         for entry in entries {
-            if entry.withdraws { (cause, ticket, excludedBy) = (nil, nil, nil) }
+            if entry.withdraws { (cause, action, ticket, excludedBy) = (nil, nil, nil, nil) }
             if let text = entry.cause { cause = text.isEmpty ? nil : text }
+            if let text = entry.action { action = text.isEmpty ? nil : text }
             if let text = entry.ticket { ticket = text.isEmpty ? nil : text }
             if let isExcluded = entry.excluded { excludedBy = isExcluded ? entry.author : nil }
         }
         excluded = excludedBy != nil
-        if cause == nil, ticket == nil, !excluded { return nil }
+        if cause == nil, action == nil, ticket == nil, !excluded { return nil }
     }
 }
 

@@ -23,6 +23,7 @@ package struct TextReportRenderer {
         let affected = report.workloads.filter(\.figures.wasAffected)
         let workloads = TextTable(ReportColumns.workloads, affected, in: writer.wording)
         let probes = TextTable(ReportColumns.probes, report.probes, in: writer.wording)
+        let incidents = table("INCIDENT", of: report.customerView.report.incidents)
         let main = (report.run == nil ? [objectives, incidents] : []).filter { !$0.rows.isEmpty }
         // A small terminal loses the last tables. If a run has not finished, its nodes matter most.
         let others: [TextTable]
@@ -30,7 +31,10 @@ package struct TextReportRenderer {
             let first = run.state == .finished ? [objectives, workloads, nodes] : [nodes, objectives, workloads]
             others = first + [tasks, incidents, probes]
         } else {
-            others = [workloads, runs, nodes, tasks, probes]
+            others = [
+                table("NO OBJECTIVE", of: report.contracted?.otherIncidents ?? []), workloads, runs, nodes, tasks,
+                probes,
+            ]
         }
         let tables = main + others.filter { !$0.rows.isEmpty }
         // Reserve four terminal lines below the tables: an empty line, two lines of text and the shell prompt.
@@ -69,12 +73,12 @@ package struct TextReportRenderer {
             let method = objective.appliesTo == .average ? "average" : "lowest"
             let hasResult = outcome.met != nil || outcome.secondsSpent > 0
             table.add([
-                .init(objective.workload),
+                .init(objective.title),
                 .init(ReportText.verdictWord(outcome.met), ReportText.verdictStyle(outcome.met)),
                 .init(ReportNumberFormatter.percent(objective.target)), .init(availability.text ?? "—"),
                 .init(outcome.workloads.count > 1 ? method : ""),
                 .init(hasResult ? length(outcome.secondsSpent) : "—"), .init(length(outcome.secondsAllowed)),
-                .init(ReportNumberFormatter.coverage(objective.coverage)),
+                .init(ReportNumberFormatter.coverage(objective.felt.coverage)),
                 .init(objective.plannedCounts ? "counted" : "not counted"),
             ])
         }
@@ -82,15 +86,15 @@ package struct TextReportRenderer {
     }
 
     /// The longest come first, because a small terminal shows only the first rows.
-    private var incidents: TextTable {
+    private func table(_ title: String, of incidents: [AvailabilityReport.Incident]) -> TextTable {
         let isWide = width >= Self.wideTerminal
         var columns: [TextTable.Column] = [
-            .left("INCIDENT"), .left("BEGAN"), .right("LASTED"), .left("AFFECTED", mayShrink: true),
+            .left(title), .left("BEGAN"), .right("LASTED"), .left("AFFECTED", mayShrink: true),
             .left("CAUSE", mayShrink: true),
         ]
         if isWide { columns.append(.left("TYPE")) }
         var table = TextTable(columns)
-        for incident in report.incidents.sorted(by: { ($1.seconds, $0.from) < ($0.seconds, $1.from) }) {
+        for incident in incidents.sorted(by: { ($1.seconds, $0.from) < ($0.seconds, $1.from) }) {
             let others = incident.affected.count > 1 ? " +\(incident.affected.count - 1)" : ""
             let first = TerminalText.truncated(incident.affected.first ?? "", to: (isWide ? 40 : 15) - others.count)
             let began = writer.write(.time(incident.from)).dropFirst("2026-".count)

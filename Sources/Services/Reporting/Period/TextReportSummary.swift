@@ -7,13 +7,14 @@ struct TextReportSummary {
     typealias Line = (String, TextStyle)
 
     private let report: AvailabilityReport
+    private let allWorkloads: AvailabilityReport.IncidentTotals
     private let writer: ReportTextWriter
 
     private static let maxNotices = 20
     private static let maxChanges = 6
 
     init(_ report: AvailabilityReport) {
-        self.report = report
+        (self.report, allWorkloads) = (report.customerView.report, report.overall.measured)
         writer = ReportTextWriter(.plain, report)
     }
 
@@ -28,6 +29,9 @@ struct TextReportSummary {
         if let rest = report.overall.afterExclusions { lines.append(("after exclusions: " + figures(rest), .plain)) }
         if let before = report.previous, before.overall.measured.availability != nil {
             lines.append(("period before: " + figures(before.overall.measured), .plain))
+        }
+        if report.contracted?.otherIncidents.isEmpty == false {
+            lines.append((writer.wording.inOwnWords("with all workloads: ") + figures(allWorkloads), .plain))
         }
         let down = report.workloads.filter { $0.outages.last?.over == false }.map(\.workload)
         if !down.isEmpty { lines.append(line("still down when last seen: \(ReportText.names(down))", .bad)) }
@@ -91,17 +95,18 @@ struct TextReportSummary {
         let headline = "\(report.cluster), \(report.period.name): \(verdict)\(timeWithoutData)"
         let below = ReportSummary(report: report).workloadsBelowTarget.map { line($0, .warning) }
         return [(headline, .bold), (times, .dim)] + below
+            + ReportSummary(report: report).resultsByPods.map { line($0, .plain) }
     }
 
     private var verdict: String {
         let all = report.objectives
         func names(met: Bool?) -> String {
-            all.filter { $0.outcome.met == met }.map(\.workload).joined(separator: ", ")
+            all.filter { $0.outcome.met == met }.map(\.title).joined(separator: ", ")
         }
         if all.isEmpty { return "no objective is set" }
         if !names(met: false).isEmpty { return "target MISSED for \(names(met: false))" }
         if !names(met: nil).isEmpty { return "too little data to judge \(names(met: nil))" }
-        let proviso = all.contains { $0.measured.met != true } ? " after exclusions" : ""
+        let proviso = all.contains { $0.felt.measured.met != true } ? " after exclusions" : ""
         return (all.count == 1 ? "the target was met" : "all \(all.count) targets were met") + proviso
     }
 
