@@ -42,7 +42,7 @@ struct NodeTimeline {
     private var lastEventAt: Instant?
     /// The last time when the node was known to be cordoned. Set only if the time of the uncordon is unknown.
     private var lastKnownCordonedAt: Instant?
-    private var evictedPodUIDs: Set<String> = []
+    private var evictedPodsByUID: [String: PodID] = [:]
     private(set) var wasCordoned = false
     /// True if no pod has started on the node since its maintenance, not even a test pod.
     var awaitsFirstPod = false
@@ -71,7 +71,7 @@ struct NodeTimeline {
     }
 
     /// Counts an evicted pod once. Evictions after the node's wave are ignored, because they are not part of the drain.
-    mutating func recordEviction(_ uid: String) { if state != .recovered { evictedPodUIDs.insert(uid) } }
+    mutating func recordEviction(of pod: PodID, uid: String) { if state != .recovered { evictedPodsByUID[uid] = pod } }
 
     mutating func reboot(at instant: Instant) { enter(.reboot, state, at: instant) }
 
@@ -184,6 +184,21 @@ struct NodeTimeline {
         add(.recovery, TimeRange(from: since, to: instant))
     }
 
+    /// Ends each recovery when the samples show the workloads healthy, if that is earlier.
+    mutating func shortenRecoveries(by times: WorkloadRecoveryTimes) {
+        for (index, span) in spans.enumerated() where span.part == .recovery {
+            guard
+                let cordon = outOfServicePeriods.last(where: { $0.interval.start <= span.interval.start })?.interval
+                    .start,
+                let end = times.end(for: Set(evictedPodsByUID.values), cordon: cordon, uncordon: span.interval.start),
+                end < span.interval.end
+            else { continue }
+            durations[.recovery, default: .zero] -= span.interval.end.since(end)
+            spans[index].interval.end = end
+        }
+        spans.removeAll { $0.interval.isEmpty }
+    }
+
     private func length(_ part: Part) -> Double { durations[part, default: .zero].seconds }
 
     var summary: SingleRunReport.Node {
@@ -199,7 +214,7 @@ struct NodeTimeline {
             verify: verify.seconds,
             return: length(.return),
             recovery: length(.recovery),
-            evictions: evictedPodUIDs.count,
+            evictions: evictedPodsByUID.count,
             steps: steps.sorted { $0.key < $1.key }.map(\.value)
         )
     }

@@ -18,11 +18,11 @@ struct NodeTimelines {
 
     /// Builds the timelines from a run's events. Unfinished work ends at `end`. A node that is still cordoned counts as
     /// out of service until `now`.
-    init(of plan: Plan, events: [TimestampedRunEvent], until end: Instant, now: Instant) {
+    init(of plan: Plan, events: [TimestampedRunEvent], samples: [RunHealthSample], until end: Instant, now: Instant) {
         self.init(of: plan)
         for entry in events { apply(entry.event, at: entry.at) }
         updateAll { $0.endWork(at: end) }
-        close(at: max(end, now))
+        close(at: max(end, now), WorkloadRecoveryTimes(samples))
     }
 
     init(of plan: Plan) {
@@ -37,10 +37,11 @@ struct NodeTimelines {
     }
 
     /// Ends all unfinished phases at `end`.
-    mutating func close(at end: Instant) {
+    mutating func close(at end: Instant, _ recoveries: WorkloadRecoveryTimes) {
         updateAll {
             $0.close(at: end, isOver: false)
             $0.endRecoveryTime(at: end)
+            $0.shortenRecoveries(by: recoveries)
         }
     }
 
@@ -84,8 +85,8 @@ struct NodeTimelines {
         // A node that a user has skipped might stay cordoned, and so out of service.
         case .skipped(let node, _, .some(.byUser)): updateNode(node) { $0.endWork(at: instant, as: .skipped) }
         case .skipped(let node, _, _): updateNode(node) { $0.skip(at: instant) }
-        case .evictionAdmitted(let node, _, let uid), .deletionAdmitted(let node, _, let uid, _):
-            updateNode(node) { $0.recordEviction(uid) }
+        case .evictionAdmitted(let node, let pod, let uid), .deletionAdmitted(let node, let pod, let uid, _):
+            updateNode(node) { $0.recordEviction(of: pod, uid: uid) }
         case .rebooting(let node, _, _): updateNode(node) { $0.reboot(at: instant) }
         default: break
         }

@@ -133,7 +133,7 @@ actor DashboardJournalReader {
             for: isLast ? RunLock.holderProcessID(journal: journal.file) : nil,
             beside: journal.file
         )
-        next.bars.add(tail.events)
+        next.bars.add(tail.events, samples: tail.samples)
         for sample in tail.samples { next.health[sample.subject] = sample }
         next.samples += tail.samples.count
         Self.appendLog(tail.events, in: &next)

@@ -31,7 +31,14 @@ struct RunAvailabilityData: Sendable {
             now: now,
             isActive: entry.isActive
         )
-        nodeTimelines = NodeTimelines(of: entry.plan, events: entry.events, until: window.interval.end, now: now).all
+        nodeTimelines =
+            NodeTimelines(
+                of: entry.plan,
+                events: entry.events,
+                samples: entry.samples,
+                until: window.interval.end,
+                now: now
+            ).all
         taskTimelines = BetweenWavesTaskExecutionHistory.all(of: entry.plan, entry.events, in: window)
         for (subject, samples) in Dictionary(grouping: entry.samples, by: \.subject) {
             addSamples(samples, of: subject)
