@@ -259,6 +259,11 @@ extension RunEvent {
 }
 
 extension RunEvent {
+    /// The user and the process that started or resumed the run, from a `sessionStarted` event. Nil for other events.
+    package var session: RunStartOrResumeRecord? {
+        if case .sessionStarted(let session) = self { session } else { nil }
+    }
+
     /// True if the event only reports that a node became Ready or NotReady, and not something that the run did.
     package var isReadinessChange: Bool {
         switch self {
@@ -317,6 +322,8 @@ package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {
     /// The folders for the locks of scripts on the operator's computer. Nil if the playbook has no such scripts, and in
     /// journals of older releases.
     package var lockFolders: [String]?
+    /// All approvals of the run so far, also those of earlier sessions. Nil if there is none.
+    package var approvals: [RunApproval]?
 
     package init(
         user: String,
@@ -338,7 +345,7 @@ package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {
 
     private enum CodingKeys: String, CodingKey {
         case user = "who"
-        case process, release, plan, steps, inputs, files, requiredNodes, lockFolders
+        case process, release, plan, steps, inputs, files, requiredNodes, lockFolders, approvals
         case conditions = "terms"
     }
 }

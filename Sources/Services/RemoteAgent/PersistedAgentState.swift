@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import Rollout
 import Support
 
 /// The persistent state of `evenkeel agent`. The agent saves this state before each action.
@@ -17,11 +18,13 @@ struct PersistedAgentState: Codable {
         var runBefore: RunIDAndStartCount?
         /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
+        /// Nil if an earlier release has accepted the order.
+        var approval: RunApproval?
 
         private enum CodingKeys: String, CodingKey {
             case name, order
             case runBefore = "before"
-            case isInterrupted
+            case isInterrupted, approval
         }
     }
 

@@ -92,15 +92,19 @@ extension RemoteSiteAgent {
         case .run:
             result = try await withStopOrderPolling(
                 &record,
-                ["run", planFile(work.order.serial), "--quiet"] + program.runOptions
+                ["run", planFile(work.order.serial), "--quiet"] + program.runOptions + work.approval.arguments
             )
         case .pause: result = try await pause(by: work.order)
-        case .resume: result = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.runOptions)
+        case .resume:
+            result = try await withStopOrderPolling(
+                &record,
+                ["resume", "--quiet"] + program.runOptions + work.approval.arguments
+            )
         case .abort:
             // A run is still active, for example one that a user at the site has started. Pause the run before aborting
             // it.
             if try await status()?.state == .running { _ = try await pause(by: work.order, waits: true) }
-            result = try await program.run(["abort", "--quiet"] + program.runOptions)
+            result = try await program.run(["abort", "--quiet"] + program.runOptions + work.approval.arguments)
         case .check:
             let diagnosis = try await maintenance.operations.diagnose(maintenance.settings)
             record.findings = DoctorReportSummary(diagnosis?.findings).lines
@@ -146,7 +150,10 @@ extension RemoteSiteAgent {
             // Do not resume the run if a `pause` or `abort` instruction arrived while the agent was down.
             let stops = await stopOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
             if stops.contains(where: \.order.action.stopsRun) { return }
-            _ = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.runOptions)
+            _ = try await withStopOrderPolling(
+                &record,
+                ["resume", "--quiet"] + program.runOptions + work.approval.arguments
+            )
         case (.run, .running) where hasBegun, (.resume, .running) where hasBegun:
             // The previous agent process has died, but its child process is still executing the run. Wait until the
             // child process ends.

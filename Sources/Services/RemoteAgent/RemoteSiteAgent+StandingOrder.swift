@@ -90,7 +90,11 @@ extension RemoteSiteAgent {
                     + "who may sign now: send a new one"
             )
         }
-        return try schedule(standing, order: order.serial)
+        return try schedule(standing, order: order.serial).map { entry in
+            var entry = entry
+            entry.approval = RunApproval(order, signers: signers)
+            return entry
+        }
     }
 
     /// Runs the scheduled maintenances that are due. Call this even after the recurring maintenance was revoked,

@@ -1,6 +1,7 @@
 import ClusterModel
 package import Config
 import Foundation
+import Rollout
 package import Support
 
 /// The agent for a site that accepts no incoming connections. It fetches signed instructions (orders), executes them,
@@ -96,7 +97,12 @@ package struct RemoteSiteAgent: Sendable {
         // same order again, even after a failure.
         record.markAccepted(order, verified.text)
         record.latestSeenTime = max(record.latestSeenTime, time.now)
-        let work = PersistedAgentState.ActiveWorkOrder(name: name, order: order, runBefore: try await status()?.marker)
+        let work = PersistedAgentState.ActiveWorkOrder(
+            name: name,
+            order: order,
+            runBefore: try await status()?.marker,
+            approval: RunApproval(order, signers: verified.signers)
+        )
         record.work = work
         try record.write(to: recordFile)
         let isUpdated = try await execute(work, &record)

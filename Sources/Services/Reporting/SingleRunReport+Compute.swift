@@ -27,6 +27,7 @@ extension SingleRunReport {
         let (window, timelines) = (history.runs[0].window, history.runs[0].nodeTimelines)
         let time = window.interval
         self.run = Run(run, window)
+        self.run.approvals = events.approvals
         let sessions = events.compactMap { if case .sessionStarted(let session) = $0.event { session } else { nil } }
         releases = sessions.map(\.release).withoutRepeats
         nodes = timelines.map(\.summary)

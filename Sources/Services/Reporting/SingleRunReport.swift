@@ -76,6 +76,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var state: State
         /// The reason why the run stopped early.
         package var reason: LocalizableMessage?
+        package var approvals: [RunApproval]?
     }
 
     package struct Node: Hashable, Sendable, Codable {

@@ -20,6 +20,7 @@ struct ReportCommand: AsyncParsableCommand {
               evenkeel report --month 2026-10 --prometheus http://prometheus:9090 \\
                 --query 'shop/web=up{job="web"}'
               evenkeel report --last 30d --workload 'shop/*' --output csv
+              evenkeel report --month 2026-10 --evidence --output csv
 
             Exit codes: 0 done, 1 failed, 64 wrong usage.
             """
@@ -49,6 +50,9 @@ struct ReportCommand: AsyncParsableCommand {
     @Option(help: "With --output csv: only this kind of row, with columns of its own.")
     var table: CSVReportTable?
 
+    @Flag(help: "For an auditor: for each node when, by whom, approved by whom, which versions, and the result.")
+    var evidence = false
+
     @Flag(help: "Only the pages for the customer, without run IDs and user names; for html and markdown.")
     var noAppendix = false
 
@@ -62,6 +66,9 @@ struct ReportCommand: AsyncParsableCommand {
         if noAppendix, output != .html, output != .markdown {
             throw ValidationError("--no-appendix needs --output html or --output markdown")
         }
+        if evidence, !workloads.isEmpty || table ?? .evidence != .evidence || output == .openmetrics || noAppendix {
+            throw ValidationError("--evidence: remove --workload, --table, --no-appendix and --output openmetrics")
+        }
         if let table, output != .csv { throw ValidationError("--table \(table.rawValue) needs --output csv") }
         if !workloads.isEmpty, !nodes.isEmpty { throw ValidationError("--workload and --node: give one of them") }
         if let workload = workloads.last, !workload.contains(where: { "/*?".contains($0) }) {
@@ -72,10 +79,17 @@ struct ReportCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let (context, zone) = (OperationContext.terminal, try period.zone())
-            if period.isSet || !workloads.isEmpty || !nodes.isEmpty || output.needsPeriodReport || prometheus.isSet {
+            if evidence || period.isSet || !workloads.isEmpty || !nodes.isEmpty || output.needsPeriodReport
+                || prometheus.isSet
+            {
                 let report = try await periodReport(in: zone, context)
                 Console.writeOutput(
-                    try output.render(report, language: language, table: table, hasAppendix: !noAppendix)
+                    try output.render(
+                        report,
+                        language: language,
+                        table: evidence ? .evidence : table,
+                        hasAppendix: !noAppendix
+                    )
                 )
             } else {
                 let report = try await RunReportLoader.report(on: runID, at: source.location, in: context)
@@ -89,6 +103,7 @@ struct ReportCommand: AsyncParsableCommand {
         let settings = try await source.location.settings()
         var operation = PeriodReportOperation(source.location, settings, period: requested, zone: zone)
         (operation.runID, operation.workloads, operation.nodes) = (runID, workloads, nodes)
+        operation.hasEvidence = evidence || table == .evidence
         operation.prometheus = try prometheus.historyReader(settings)
         return try await operation.run(in: context)
     }

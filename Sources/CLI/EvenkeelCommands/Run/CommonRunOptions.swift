@@ -1,8 +1,10 @@
 import ArgumentParser
 import Config
 import Execution
+import Foundation
 import NodeAccess
 import Operations
+import Rollout
 import Support
 
 /// A command that starts, resumes or aborts a run.
@@ -17,7 +19,7 @@ protocol StartResumeOrAbortCommand: AsyncParsableCommand, Sendable {
     var verbosity: VerbosityOptions { get }
 }
 
-/// The command-line options that `run`, `resume` and `abort` share: the state folder and the output format.
+/// The command-line options that `run`, `resume` and `abort` share: the state folder, the output format and the approval.
 struct CommonRunOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),
@@ -36,6 +38,39 @@ struct CommonRunOptions: ParsableArguments {
     /// `allowOperatorSteps`.
     @Flag(help: .hidden)
     var fromOrder = false
+
+    @Option(
+        name: .customLong("ticket"),
+        help: ArgumentHelp("The ticket of this change, for the record. May be given several times.", valueName: "text")
+    )
+    var tickets: [String] = []
+
+    @Option(
+        name: .customLong("approved-by"),
+        help: ArgumentHelp(
+            "Who has approved this change, for the record. May be given several times.",
+            valueName: "name"
+        )
+    )
+    var approvers: [String] = []
+
+    /// `evenkeel agent` passes the number, the note and the signers of its order as JSON.
+    @Option(help: .hidden, transform: { try JSONDecoder().decode(RunApproval.self, from: Data($0.utf8)) })
+    var orderApproval: RunApproval?
+
+    var approval: RunApproval? {
+        orderApproval
+            ?? (tickets.isEmpty && approvers.isEmpty ? nil : RunApproval(tickets: tickets, approvers: approvers))
+    }
+
+    func validate() throws {
+        for (option, texts) in [("--ticket", tickets), ("--approved-by", approvers)]
+        where texts.contains(where: {
+            $0.allSatisfy(\.isWhitespace) || $0.count > 200 || $0.contains(where: \.isNewline)
+        }) {
+            throw ValidationError("\(option): write one line of 1 to 200 characters")
+        }
+    }
 }
 
 extension StartResumeOrAbortCommand {
@@ -69,7 +104,7 @@ extension StartResumeOrAbortCommand {
         (request.stateFolder, request.settingsPath) = (options.state, clusterOptions.config)
         (request.sudoPassword, request.inputs, request.powerOffProof) = (password, providedInputs, off?.proof)
         (request.followsOrder, request.apiServerWaiter) = (options.fromOrder, wait)
-        request.isQuiet = verbosity.level == .quiet
+        (request.isQuiet, request.approval) = (verbosity.level == .quiet, options.approval)
         let launch = RunLauncher(
             request: request,
             origin: SavedRunOptions(self, rules),

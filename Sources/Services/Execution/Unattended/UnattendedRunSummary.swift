@@ -169,10 +169,3 @@ extension UnattendedRunSummary {
         return halt.reason
     }
 }
-
-extension RunEvent {
-    /// The user and the process that started or resumed the run, from a `sessionStarted` event. Nil for other events.
-    package var session: RunStartOrResumeRecord? {
-        if case .sessionStarted(let session) = self { session } else { nil }
-    }
-}

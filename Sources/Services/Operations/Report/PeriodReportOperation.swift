@@ -17,6 +17,7 @@ package struct PeriodReportOperation: Sendable {
     /// Patterns of `NAMESPACE/NAME`, in which `*` stands for any characters.
     package var workloads: [String] = []
     package var nodes: [String] = []
+    package var hasEvidence = false
     package var prometheus = PrometheusHistoryReader()
 
     package init(_ location: JournalLocation, _ settings: Settings, period: ReportPeriod?, zone: TimeZone) {
@@ -39,10 +40,13 @@ package struct PeriodReportOperation: Sendable {
             contract: settings.report.contract,
             vendor: settings.report.vendor
         )
-        let report = history.report(on: chosen, after: period.map(\.previous), about: scope, objectives: objectives)
+        var report = history.report(on: chosen, after: period.map(\.previous), about: scope, objectives: objectives)
+        if hasEvidence { report.evidence = history.evidence(in: chosen, about: scope) }
         let shown = report.workloads.map(\.workload) + report.probes.map(\.workload)
         let absentWorkloads = workloads.filter { pattern in !shown.contains { GlobPattern(pattern).matches($0) } }
-        let absentNodes = nodes.filter { name in !report.nodes.contains { $0.node == name } }
+        let absentNodes = nodes.filter { name in
+            !report.nodes.contains { $0.node == name } && report.evidence?.contains { $0.node == name } != true
+        }
         if absentWorkloads.isEmpty, absentNodes.isEmpty { return report }
         let (all, _) = try await loader.loadHistory(
             run: nil,

@@ -19,6 +19,7 @@ package struct PreparedRun {
     package let poweredOffNode: PoweredOffNode?
     private let inputs: [String: String]
     private let conditions: RunStartSettings
+    private let approvals: [RunApproval]
     private let gates: [HealthGateSettings]
     /// The nodes whose maintenance has started or is complete.
     package let startedNodes: Set<String>
@@ -46,6 +47,8 @@ package struct PreparedRun {
         var rules = try await Self.executionSettings(of: request, for: choice, at: environment)
         if !hasGates { rules.gates = HealthGatesByTrigger() }
         conditions = rules.startSettings
+        let approved = events.compactMap(\.event.session).flatMap { $0.approvals ?? [] }
+        approvals = (approved + [request.approval].compactMap(\.self)).withoutRepeats
         let offNode = try await PoweredOffNode(
             of: plan,
             after: events,
@@ -187,6 +190,7 @@ package struct PreparedRun {
             release: ProgramVersion.version
         )
         session.conditions = conditions
+        session.approvals = approvals.isEmpty ? nil : approvals
         session.requiredNodes = requiredNodes(in: environment.cluster)
         if !playbook.operatorSteps.isEmpty { session.lockFolders = machines.options.operatorComputer.lockFolders }
         var setup = RunExecutorConfiguration(

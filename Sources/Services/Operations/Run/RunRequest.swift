@@ -3,7 +3,7 @@ package import Config
 package import Execution
 package import NodeAccess
 import Planning
-import Rollout
+package import Rollout
 import Support
 
 /// What a command asks of a run. ``prepare(_:at:abortCommand:)`` turns it into a run that is ready to execute.
@@ -27,6 +27,7 @@ package struct RunRequest: Sendable {
     /// Waits while the API server is unreachable. Set only when continuing a run from this computer's journal.
     package var apiServerWaiter: APIServerWaiter?
     package var isQuiet = false
+    package var approval: RunApproval?
 
     package init(
         _ action: RunLaunchMode,

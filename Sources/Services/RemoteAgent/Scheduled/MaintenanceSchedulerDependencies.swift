@@ -12,6 +12,7 @@ package struct ScheduledMaintenance: Hashable, Sendable {
     /// The serial number of the signed instruction that set up this maintenance. Nil if it comes from the settings
     /// file.
     package var orderSerial: Int?
+    var approval: RunApproval?
 
     package init(_ entry: ScheduledMaintenanceSettings, _ schedule: MaintenanceWindowSchedule, orderSerial: Int? = nil)
     {

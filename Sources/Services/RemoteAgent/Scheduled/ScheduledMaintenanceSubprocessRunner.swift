@@ -119,7 +119,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
     ) async throws {
         var arguments = ["resume", "--quiet"] + (startsWaves ? [] : ["--start-no-wave"])
         arguments +=
-            entry.map(Self.maintenanceArguments) ?? ["--maintenance=\(summary.startSettings?.maintenance ?? "")"]
+            try entry.map(Self.maintenanceArguments) ?? ["--maintenance=\(summary.startSettings?.maintenance ?? "")"]
         if let run = try await context.lastRun(), !run.isLocal {
             // Resume only if the stored playbook equals the one in the settings. Any user with write access to the
             // cluster could have changed the stored copy.
@@ -159,8 +159,9 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         try await runCommand(["run", planFile(of: entry), "--quiet"] + Self.maintenanceArguments(of: entry))
     }
 
-    private static func maintenanceArguments(of entry: ScheduledMaintenance) -> [String] {
-        ["--maintenance=\(entry.name)"] + (entry.orderSerial.map { ["--order", "\($0)"] } ?? [])
+    private static func maintenanceArguments(of entry: ScheduledMaintenance) throws -> [String] {
+        try entry.approval.arguments + ["--maintenance=\(entry.name)"]
+            + (entry.orderSerial.map { ["--order", "\($0)"] } ?? [])
             + entry.entry.windows.flatMap { ["--window", $0.text] }
     }
 

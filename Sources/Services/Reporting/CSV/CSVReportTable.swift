@@ -5,7 +5,7 @@ import Rollout
 /// One kind of row of a report, as a CSV table of its own. Times are RFC 3339 in the report's time zone, and an empty
 /// cell means that a figure is not known.
 package enum CSVReportTable: String, Sendable, CaseIterable {
-    case objectives, incidents, outages, days, workloads, nodes, zones, runs, tasks, probes, changes
+    case objectives, incidents, outages, days, workloads, nodes, zones, runs, tasks, probes, changes, evidence
 
     package func render(_ report: AvailabilityReport) -> String { CSVText.of(CSVTableBuilder(report).rows(of: self)) }
 }
@@ -37,6 +37,7 @@ private struct CSVTableBuilder {
         case .tasks: tasks
         case .probes: probes
         case .changes: changes
+        case .evidence: evidence
         }
     }
 
@@ -136,7 +137,7 @@ private struct CSVTableBuilder {
             ("left_out", { list($0.skippedEntries.map(\.node)) }), ("pods_moved", { String($0.evictions) }),
             ("reason", { $0.reason?.description }),
         ]
-        return table(columns, report.runs)
+        return table(columns + approvalColumns { $0.approvals ?? [] }, report.runs)
     }
 
     private var tasks: [[String]] {
@@ -164,6 +165,35 @@ private struct CSVTableBuilder {
         ]
         let rows = report.probes + (report.controlPlane.map { [$0] } ?? [])
         return table(columns + figures(\AvailabilityReport.ProbeStatistics.figures), rows)
+    }
+
+    /// A maintenance has one row for each version that is recorded, and one row if there is none.
+    private var evidence: [[String]] {
+        typealias Row = (entry: NodeEvidence, change: MachineChange?)
+        let work: [Column<Row>] = [
+            ("node", { $0.entry.node }), ("from", { time($0.entry.from) }), ("to", { time($0.entry.to) }),
+            ("run", { $0.entry.run }), ("work", { "\($0.entry.work)" }), ("playbook", { $0.entry.playbook }),
+            ("plan_sha256", { $0.entry.planDigest }), ("done_by", { list($0.entry.users) }),
+            ("schedule", { $0.entry.schedule }),
+        ]
+        let result: [Column<Row>] = [
+            ("result", { $0.entry.result.word }), ("reason", { $0.entry.reason?.description }),
+            ("versions_recorded", { flag($0.entry.changes != nil) }), ("kind", { $0.change?.kind.rawValue }),
+            ("name", { $0.change?.name }), ("before", { $0.change?.before }), ("after", { $0.change?.after }),
+        ]
+        let rows = (report.evidence ?? []).flatMap { entry -> [Row] in
+            entry.versions.isEmpty ? [(entry, nil)] : entry.versions.map { (entry, $0) }
+        }
+        return table(work + approvalColumns { (row: Row) in row.entry.approvals } + result, rows)
+    }
+
+    private func approvalColumns<Row>(_ approvals: @escaping (Row) -> [RunApproval]) -> [Column<Row>] {
+        [
+            ("ticket", { list(approvals($0).flatMap(\.tickets)) }),
+            ("approved_by", { list(approvals($0).flatMap(\.approvers)) }),
+            ("order", { list(approvals($0).compactMap(\.order?.description)) }),
+            ("order_note", { list(approvals($0).compactMap(\.note)) }),
+        ]
     }
 
     private func figures<Row>(_ path: KeyPath<Row, AvailabilityReport.AvailabilityStatistics>) -> [Column<Row>] {

@@ -8,7 +8,7 @@ package struct MarkdownReportRenderer {
         hasAppendix: Bool = true
     ) -> String {
         MarkdownReportRenderer(writer: ReportTextWriter(.markdown, report, language)).text(
-            of: ReportDocument(report, hasAppendix: hasAppendix)
+            of: ReportDocument.of(report, hasAppendix: hasAppendix)
         )
     }
 
@@ -17,7 +17,7 @@ package struct MarkdownReportRenderer {
         blocks += document.subtitles.map { "**\(writer.write($0))**" }
         blocks += document.summary.map(writer.write)
         let figures = document.keyFigures.map { [$0.name, $0.value, ReportText.list($0.details, separator: "; ")] }
-        blocks.append(table(["Figure", "Value", "Details"], textColumns: 3, figures))
+        if !figures.isEmpty { blocks.append(table(["Figure", "Value", "Details"], textColumns: 3, figures)) }
         blocks += document.customerSections.flatMap { section($0, level: 2) }
         if !document.appendixSections.isEmpty { blocks += ["---", heading(ReportDocument.appendixTitle, level: 2)] }
         blocks += document.appendixSections.flatMap { section($0, level: 3) }
@@ -36,6 +36,7 @@ package struct MarkdownReportRenderer {
     private func paragraphs(of block: ReportDocument.Block, level: Int) -> [String] {
         switch block {
         case .note(let text): return [writer.write(text)]
+        case .heading(let text): return [String(repeating: "#", count: level) + " " + writer.write(text)]
         case .table(let content):
             let title = content.showsCaption ? [heading(content.caption, level: level)] : []
             return title + [table(content.headings, textColumns: content.textColumns, content.rows)]

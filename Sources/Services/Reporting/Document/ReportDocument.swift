@@ -17,6 +17,7 @@ struct ReportDocument {
     enum Block {
         /// A small remark on the block before it.
         case note(ReportText)
+        case heading(ReportText)
         case table(Table)
         case calendar(ReportCalendar)
         case definitions([(term: ReportText, meaning: ReportText)])
@@ -49,6 +50,12 @@ struct ReportDocument {
     let appendixSections: [Section]
 
     static let appendixTitle = "Appendix for engineers"
+
+    /// A report with evidence gives the page for an auditor.
+    static func of(_ report: AvailabilityReport, hasAppendix: Bool) -> ReportDocument {
+        report.evidence.map { ReportDocument(evidence: $0, of: report) }
+            ?? ReportDocument(report, hasAppendix: hasAppendix)
+    }
 
     init(_ report: AvailabilityReport, hasAppendix: Bool) {
         let (head, customer) = (ReportSummary(report: report), ReportCustomerSections(report: report))

@@ -22,7 +22,8 @@ struct ReportRunTables {
     }
 
     private func remarks(on run: AvailabilityReport.Run, at path: String) -> [ReportText] {
-        var remarks: [ReportText] = run.reason.map { [.message($0)] } ?? []
+        var remarks: [ReportText] =
+            (run.approvals ?? []).map { .message($0.text) } + (run.reason.map { [.message($0)] } ?? [])
         let skipped = run.skippedEntries.map {
             ReportText.list([.name($0.node), .explanation($0.reason)], separator: "")
         }

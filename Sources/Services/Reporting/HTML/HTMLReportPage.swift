@@ -21,7 +21,7 @@ package struct HTMLReportPage {
             report: report,
             page: HTMLPageFormatter(report, language),
             writer: ReportTextWriter(.html, report, language)
-        ).text(of: ReportDocument(report, hasAppendix: hasAppendix))
+        ).text(of: ReportDocument.of(report, hasAppendix: hasAppendix))
     }
 
     private func text(of document: ReportDocument) -> String {
@@ -38,7 +38,7 @@ package struct HTMLReportPage {
             heading: markup(document.title),
             header: subtitles.joined,
             main: """
-                <div class="customer"><div class="card verdict">\(summary.joined)</div>
+                <div class="customer\(report.evidence == nil ? "" : " evidence")"><div class="card verdict">\(summary.joined)</div>
                 <ul class="tiles">\(document.keyFigures.map(tile).joined)</ul>
                 \(document.customerSections.map(section).joined)\(signatures)</div>
                 \(hasAppendix ? appendix : "" as HTMLMarkup)
@@ -82,6 +82,7 @@ package struct HTMLReportPage {
     private func block(_ block: ReportDocument.Block) -> HTMLMarkup {
         switch block {
         case .note(let text): return "<p class=\"soft small\">\(markup(text))</p>\n"
+        case .heading(let text): return "<h3>\(markup(text))</h3>\n"
         case .table(let content): return table(content)
         case .calendar(let content): return calendar(content)
         case .definitions(let entries):

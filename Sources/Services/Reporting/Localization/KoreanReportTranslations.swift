@@ -128,5 +128,25 @@ enum KoreanReportTranslations {
         "These pages count only the workloads that have an objective.": "목표가 있는 워크로드만 산정합니다.",
         "Incidents of other workloads, which earlier reports counted too: ….": "이전 보고서에 포함되던 그 밖의 워크로드 중단은 $1건입니다.",
         "Scope": "산정 범위",
+        "Evidence of maintenance": "점검 증적",
+        "When": "일시",
+        "Done by": "수행자",
+        "Approval": "승인",
+        "Kernel and packages": "커널과 패키지",
+        "What this record shows": "기록의 범위",
+        "No maintenance is recorded in this period.": "이 기간에 기록된 점검이 없습니다.",
+        "Maintenance of nodes: ….": "노드 점검: $1.",
+        "Without a recorded approver: ….": "승인자가 기록되지 않은 점검은 $1건입니다.",
+        "Nodes in no run of this period: ….": "이 기간의 실행에 포함되지 않은 노드: $1.",
+        "The agent has verified the signatures of an order. Other names and tickets are as the operator typed them.":
+            "지시의 서명은 에이전트가 검증했습니다. 그 밖의 이름과 티켓은 운영자가 입력한 그대로입니다.",
+        "Versions": "버전",
+        "Each machine was read before and after its maintenance. Changes outside a run are not recorded.":
+            "점검 전후에 각 머신에서 읽은 값입니다. 실행 밖에서 일어난 변경은 기록되지 않습니다.",
+        "not recorded": "기록 없음",
+        "until …": "$1까지",
+        "schedule …": "정기 점검 $1",
+        "changed packages: …": "변경된 패키지 $1개",
+        "not started": "시작 안 함",
     ]
 }

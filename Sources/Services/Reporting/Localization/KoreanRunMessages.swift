@@ -6,6 +6,7 @@ enum KoreanRunMessages {
     }
 
     private static let rules: [String: String] = [
+        "order …, signed by …": "지시 $1, 서명자 $2", "ticket …": "티켓 $1", "approved by …": "승인자 $1",
         "trial": "시험 업그레이드",
         "rollback": "롤백",
         "no reason is given": "이유가 보고되지 않았습니다",

@@ -12,6 +12,7 @@ extension AvailabilityReport {
         /// both, so it does not help.
         package var label: LocalizableMessage?
         package var startedBy: String
+        package var approvals: [RunApproval]?
         package var startedAt: String
         /// The time when the run ended. Nil while the run is in progress.
         package var endedAt: String?
@@ -51,7 +52,7 @@ extension AvailabilityReport {
             case id, purpose, label, startedBy, startedAt, endedAt, state, reason, seconds, nodes, returned, failed
             case skippedNodes = "leftOut"
             case nodesNotReady, nodesUnproven, notices, evictions, refusals, retries, secondsWaiting, nodeMeanTimeOut,
-                movesPerPod, waves, tasks, evidence, changes
+                movesPerPod, waves, tasks, evidence, changes, approvals
             case maintenances = "services"
         }
     }
@@ -121,6 +122,7 @@ extension RunAvailabilityData {
                 ? "drain \(timelines.first?.name ?? "")" : plan.request.purpose.reportText,
             label: plan.request.trialOrRollback == nil ? nil : plan.request.title,
             startedBy: run.startedBy,
+            approvals: events.approvals,
             startedAt: run.startedAt.description,
             endedAt: window.endedAt?.description,
             state: window.state,

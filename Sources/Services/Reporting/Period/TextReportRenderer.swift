@@ -14,7 +14,10 @@ package struct TextReportRenderer {
 
     /// Renders the report for a terminal of `width` columns and `height` rows. If `height` is nil, no rows are omitted.
     package static func render(_ report: AvailabilityReport, width: Int, height: Int? = nil, color: Bool) -> String {
-        TextReportRenderer(report: report, writer: ReportTextWriter(.plain, report), width: width)
+        if let evidence = report.evidence {
+            return EvidenceTextRenderer.render(evidence, of: report, width: width, color: color)
+        }
+        return TextReportRenderer(report: report, writer: ReportTextWriter(.plain, report), width: width)
             .text(height: height, color: color)
     }
 

@@ -136,6 +136,7 @@ struct TextReportSummary {
             lines.append((writer.write(text), .plain))
         }
         lines.append(("\(run.id) on \(report.cluster) by \(run.startedBy), \(times)", .dim))
+        lines += (run.approvals ?? []).map { ("\($0.text)", .plain) }
         let playbook: String? = report.maintained.first { $0.run == run.id }?.playbook
         let prefix = playbook.map { "playbook \(writer.write(.name($0))): " } ?? ""
         lines.append((prefix + writer.wording.inOwnWords(work(of: run)), .plain))

@@ -58,7 +58,8 @@ struct RunLogFormatter {
 
     /// Returns the event's texts without a timestamp.
     func texts(for event: RunEvent) -> [LocalizableMessage] {
-        [line(for: event)].compactMap { $0 } + (isVerbose ? details(of: event) : [])
+        [line(for: event)].compactMap { $0 } + (event.session?.approvals ?? []).map(\.text)
+            + (isVerbose ? details(of: event) : [])
     }
 
     private func isDetail(_ event: RunEvent) -> Bool {

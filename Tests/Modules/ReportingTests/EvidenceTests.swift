@@ -1,0 +1,106 @@
+import Availability
+import ClusterModel
+import Foundation
+import Rollout
+import TestSupport
+import Testing
+
+@testable import Reporting
+
+struct EvidenceTests {
+    private static let ticket = RunApproval(tickets: ["CHG-2041"], approvers: ["Kim Minji"])
+    private static let order = RunApproval(
+        approvers: ["lee@vendor.example", "park@vendor.example"],
+        order: 7,
+        note: "CHG-2050"
+    )
+    private static let patch = [
+        MachineChange(.kernel, before: "6.1.0-27-amd64", after: "6.1.0-28-amd64"),
+        MachineChange(.system, before: "Debian GNU/Linux 12", after: "Debian GNU/Linux 12"),
+        MachineChange(.package, name: "libssl3", before: "3.0.14-1~deb12u2", after: "3.0.15-1~deb12u1"),
+    ]
+
+    private static func session(_ user: String, _ approvals: [RunApproval]) -> RunEvent {
+        var session = RunStartOrResumeRecord(user: user, process: 1, release: "1", plan: "3fa9", steps: [])
+        session.approvals = approvals
+        return .sessionStarted(by: session)
+    }
+
+    private static func maintenance(of node: String) -> [RunEvent] {
+        [
+            .cordoned(node: node), .machineRecorded(node: node), .drained(node: node),
+            .machineCompared(node: node, changes: patch, hasPassed: true), .verified(node: node),
+            .uncordoned(node: node),
+        ]
+    }
+
+    /// One event a minute.
+    private static func report(
+        _ events: [RunEvent],
+        waves: [String],
+        minutes: Range<Double> = 0..<60
+    ) -> AvailabilityReport {
+        var journal = TestJournal(waves: waves.map { [$0] })
+        for (minute, event) in events.enumerated() { journal.add([Double(60 * minute): event]) }
+        let history = AvailabilityHistory(cluster: "seoul-prod", runs: [journal.entry], now: TestJournal.at(3600))
+        let time = TimeRange(from: TestJournal.at(60 * minutes.lowerBound), to: TestJournal.at(60 * minutes.upperBound))
+        let period = ReportPeriod(time, name: "night", zone: .gmt)
+        var report = history.report(on: period)
+        report.evidence = history.evidence(in: period, about: .everything)
+        return report
+    }
+
+    private static func night(minutes: Range<Double> = 0..<60) -> AvailabilityReport {
+        let failure = PlaybookStepResult(name: "patch", outcome: .failed, failure: "exit status \(100)").failureMessage
+        var events = [session("ops@desk", [ticket])] + maintenance(of: "worker-1")
+        events += [.halted(reason: "interrupted"), session("evenkeel@site", [ticket, order]), .resumed]
+        events +=
+            maintenance(of: "worker-2") + [
+                .skipped(node: "worker-3", because: .notNeeded), .cordoned(node: "worker-4"),
+            ]
+        events += [.nodeFailed(node: "worker-4", phase: .inMaintenance, reason: failure), .halted(reason: failure)]
+        return report(events, waves: (1...5).map { "worker-\($0)" }, minutes: minutes)
+    }
+
+    @Test func `each node has its own user, the approvals of its time, and its result`() throws {
+        let evidence = try #require(Self.night().evidence)
+        #expect(evidence.map(\.result) == [.done, .done, .notNeeded, .failed, .notStarted])
+        #expect(evidence.prefix(2).map(\.users) == [["ops@desk"], ["evenkeel@site"]])
+        #expect(evidence.prefix(2).map(\.approvals) == [[Self.ticket], [Self.ticket, Self.order]])
+        #expect(evidence.map(\.changes) == [Self.patch, Self.patch, nil, nil, nil])
+        #expect([evidence[0].from, evidence[0].to] == [60, 360].map { "\(TestJournal.at($0))" })
+    }
+
+    @Test func `a period has only the work that falls into it`() {
+        #expect(Self.night(minutes: 8..<12).evidence?.map(\.node) == ["worker-2"])
+    }
+
+    @Test(
+        arguments: [
+            (maintenance(of: "a"), ["a", "a"], NodeEvidence.Result.unfinished),
+            (maintenance(of: "a") + maintenance(of: "a"), ["a", "a"], .done),
+            ([.cordoned(node: "a"), .aborting(by: "kim"), .uncordoned(node: "a"), .aborted], ["a"], .unfinished),
+            (
+                maintenance(of: "a") + [.nodeFailed(node: "a", phase: .verifying, reason: "x"), .cordoned(node: "a")],
+                ["a"], .failed
+            ),
+            ([.nodeFailed(node: "a", phase: .draining, reason: "x"), .resumed] + maintenance(of: "a"), ["a"], .done),
+        ] as [([RunEvent], [String], NodeEvidence.Result)]
+    )
+    func `a node is done only after its last version and its checks`(
+        events: [RunEvent],
+        waves: [String],
+        result: NodeEvidence.Result
+    ) {
+        #expect(Self.report(events, waves: waves).evidence?.map(\.result) == [result])
+    }
+
+    @Test func `the pages and the CSV are as recorded`() throws {
+        let report = Self.night()
+        for language in ReportLanguage.allCases {
+            try GoldenFile.expect(HTMLReportPage.render(report, language: language), is: "evidence.\(language).html")
+        }
+        try GoldenFile.expect(CSVReportTable.evidence.render(report), is: "evidence.csv")
+        try GoldenFile.expect(TextReportRenderer.render(report, width: 80, color: false), is: "evidence.txt")
+    }
+}
