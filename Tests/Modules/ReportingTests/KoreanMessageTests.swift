@@ -13,7 +13,8 @@ struct KoreanMessageTests {
         "Core/Rollout/", "Execution/Executor/", "/NodeStatusText", "/RunningStepTracker", "/SuccessorImageCheck",
         "/ConnectionChecker", "/LiveWaveValidator", "/UnattendedRunSummary", "/EtcdQuorumCheck", "/RemoteScriptResult",
         "/SSHNodeShell+Steps",
-        "/RunStatusReport", "/RunLogFormatter.swift", "/RemoteSiteStatus+", "/MaintenanceScheduler+Windows",
+        "/ChangeRequestFacts", "/RunStatusReport", "/RunLogFormatter.swift", "/RemoteSiteStatus+",
+        "/MaintenanceScheduler+Windows",
         "/MaintenanceScheduler+Plans",
     ]
     /// The text of these calls goes only to a terminal or a log, which are always in English.

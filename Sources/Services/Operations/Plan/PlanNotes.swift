@@ -46,6 +46,8 @@ package struct PlanNotes: Codable {
     package var estimateBasis: String?
     /// The times behind the estimate, for `--verbose`. The plan file does not store them.
     package var estimateDetails: String?
+    /// The different versions that the planned nodes had at planning. Nil in plans of older releases.
+    package var presentVersions: PresentVersions?
     /// A hash of the waves as the planner validated them, to detect later edits.
     private var provenFingerprint: String?
 
@@ -55,16 +57,21 @@ package struct PlanNotes: Codable {
     private enum CodingKeys: String, CodingKey {
         case objectives, windows, inherited, rebalance, terms, runOptions, machinesChecked, requiredFiles,
             suggestedPlaybook, plannedBy, upToDate
-        case cluster, clusterFolder, measuredNodes, estimateBasis, notChecked
+        case cluster, clusterFolder, measuredNodes, estimateBasis, notChecked, presentVersions
         case provenFingerprint = "proven"
     }
+}
+
+package struct PresentVersions: Codable {
+    package var kubelets: [String]
+    package var kernels: [String]
 }
 
 /// A maintenance window that a run needs.
 package struct PlannedMaintenanceWindow: Codable {
     /// The time at which the maintenance window opens, as RFC 3339 in UTC.
     package var opens: String
-    var closes: String
+    package var closes: String
     /// The numbers of the waves in this window.
     package var waves: [Int]
 }
@@ -91,6 +98,11 @@ extension PlanNotes {
         if plan.policy.rebalance, !plan.waves.isEmpty { rebalance = RebalanceSummary(after: plan, in: cluster) }
         terms = cluster.wording == PlatformSpecificTerminology() ? nil : cluster.wording
         self.runOptions = runOptions.isEmpty ? nil : runOptions
+        let nodes = plan.nodes.compactMap(cluster.node)
+        presentVersions = PresentVersions(
+            kubelets: Set(nodes.compactMap(\.kubeletVersion?.description)).sorted(),
+            kernels: Set(nodes.map(\.kernelVersion)).filter { !$0.isEmpty }.sorted()
+        )
         plannedBy = ProgramVersion.version
         provenFingerprint = plan.fingerprint
     }

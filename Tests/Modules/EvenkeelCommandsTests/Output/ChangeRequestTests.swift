@@ -1,11 +1,14 @@
 import ArgumentParser
 import ClusterModel
+import Config
+import Execution
 import Planning
-import Reporting
+import TestSupport
 import Testing
 
 @testable import EvenkeelCommands
 @testable import Operations
+@testable import Reporting
 
 struct ChangeRequestTests {
     /// Three nodes with the only pod of a Deployment. Each node in `blocked` has a pod without a controller.
@@ -52,16 +55,19 @@ struct ChangeRequestTests {
         document.markdown.matches(of: /\| `evenkeel ([^`>]+)/).map { $0.1.split(separator: " ").map(String.init) }
     }
 
-    @Test func `the cluster, the verdict and who notices come first`() {
+    @Test func `the cluster, the verdict, the change and who notices come first`() {
         let parts = document().markdown.split(separator: "\n\n")
         #expect(parts[0].hasPrefix("# site-a: ") && parts[1].hasPrefix("**OK** "))
-        #expect(parts[2] == "## Who notices" && parts[3].contains("shop/web"), "\(parts)")
+        #expect(
+            parts[2] == "## The change" && parts[4] == "## Who notices" && parts[5].contains("shop/web"),
+            "\(parts)"
+        )
     }
 
     @Test func `a background component that will be down is named`() {
         let cluster = Self.cluster("metrics-server", in: "kube-system")
         let parts = document(cluster).markdown.split(separator: "\n\n")
-        #expect(parts[3].contains("kube-system/metrics-server"), "\(parts)")
+        #expect(parts[5].contains("kube-system/metrics-server"), "\(parts)")
     }
 
     @Test func `each cause that blocks nodes is listed once`() throws {
@@ -102,5 +108,54 @@ struct ChangeRequestTests {
         for words in ["PARTLY", "verdict", "blocked nodes", "Save the plan", "Start", "fix:", "Other warnings"] {
             #expect(!text.contains(words), "\(words)")
         }
+    }
+
+    @Test(arguments: ReportLanguage.allCases) func `an upgrade tells a board all that it must know`(
+        language: ReportLanguage
+    ) throws {
+        let nodes = (1...20).map { number in
+            var node = Node(name: "w-\(number)", allocatable: ResourceAmounts(pods: 10))
+            node.kubeletVersion = Version("1.33.5")
+            return node
+        }
+        var cluster = Cluster(
+            nodes: nodes,
+            pods: Self.cluster().pods,
+            workloads: Array(Self.cluster().workloads.values)
+        )
+        cluster.serverVersion = Version("1.34.3")
+        let settings = try Settings.load(file: "s", text: "windows: [Sat 01:00-05:00 UTC]")
+        let playbook = try ChosenPlaybook(file: "kubeadm-upgrade", inputs: []).embeddedPlaybook
+        let plan = Planner(
+            cluster: cluster,
+            policy: try MaintenancePolicy(
+                PolicyFlagParser<PlanCommandPolicyFlags>.parse(["--canary", "1:30m"]).policy(over: settings.policy),
+                file: "s"
+            ),
+            request: PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3))),
+            playbook: playbook,
+            createdAt: Instant(milliseconds: 1_782_896_400_000)
+        ).plan()
+        let estimates = PastRunDurations([]).estimates()
+        let notes = try PlanNotes(on: plan, settings, in: cluster, estimates, measured: estimates, runOptions: [])
+        let text = ChangeRequestDocument(
+            PlanFileContent(plan: plan, notes: notes),
+            file: "plan.json",
+            language: language
+        ).markdown
+        let words =
+            language == .en
+            ? ["watched for 30 min", "supports no downgrade", "install kubeadm", "Approved by"]
+            : ["30분 동안", "다운그레이드", "kubeadm 설치", "승인자"]
+        for part in words + ["v1.33.5 → v1.34.3", "2026-07-04 01:00", "shop/web", "evenkeel pause", playbook.digest] {
+            #expect(text.contains(part), "\(text)")
+        }
+        #expect(!text.contains("run: ") && !text.contains("--ssh"), "\(text)")
+    }
+
+    @Test func `the steps of the built-in playbooks have Korean names, and no other step has one`() throws {
+        let playbooks = try PlaybookCatalog.names.compactMap { try PlaybookCatalog.playbook(named: $0) }
+        let steps = playbooks.flatMap { $0.stages.flatMap { $0.prepare + $0.steps } + $0.onceSteps.map(\.step) }
+        #expect(Set(steps.map(\.name)).symmetricDifference(ReportLanguage.koreanStepNames.keys).sorted() == [])
     }
 }

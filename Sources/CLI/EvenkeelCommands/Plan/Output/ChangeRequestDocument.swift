@@ -3,7 +3,7 @@ import Operations
 import Planning
 import Reporting
 
-/// Renders a plan as Markdown or HTML for a change request: the verdict, who notices, the work, and how to stop it.
+/// Renders a plan as Markdown or HTML for a change request: two pages that a board can approve.
 struct ChangeRequestDocument {
     private typealias Line = ChangeRequestBlock.Line
 
@@ -48,12 +48,14 @@ struct ChangeRequestDocument {
             title: title,
             heading: "\(title)",
             header: "<p class=\"soft\">\(page.localize("Planned … (UTC)", page.time("\(plan.createdAt)")))</p>",
-            main: blocks.map { $0.html(on: page) }.joined,
+            main: "<div class=\"customer request\">\(blocks.map { $0.html(on: page) }.joined)</div>",
             footer: "\(page.localize("Made by Evenkeel. Nothing has been changed yet."))"
         )
     }
 
     private var terms: PlatformSpecificTerminology { notes.terms ?? PlatformSpecificTerminology() }
+
+    private var facts: ChangeRequestFacts { ChangeRequestFacts(plan, notes, language) }
 
     private var title: String {
         let (purpose, count) = (language.text(plan.request.title), plan.nodes.count)
@@ -70,16 +72,23 @@ struct ChangeRequestDocument {
             (isNoticed: group.isNoticedByUsers, lines: lines.map { line($0, of: group) })
         }
         let outages = paragraphs.filter(\.isNoticed).map(\.lines)
-        var blocks = verdict + [heading("Who notices")]
+        var blocks =
+            verdict + (plan.hasWork ? [heading("The change"), block(facts.change)] : []) + [heading("Who notices")]
         blocks.append(outages.isEmpty ? text("No workload, as far as the plan can tell.") : .list(outages))
         blocks += section("Nodes that cannot be done", DrainObstacleRenderer(plan.findings, terms).causes.map(lines))
-        blocks += section("Other warnings", paragraphs.filter { !$0.isNoticed }.map(\.lines))
+        blocks += section(
+            "Other warnings",
+            paragraphs.filter { !$0.isNoticed }.map { style.isVerbose ? $0.lines : Array($0.lines.prefix(1)) }
+        )
         blocks += section("Accepted risks", plan.policy.givenWaivers.map { [Line(text: $0.text)] })
-        if let files = notes.requiredFiles {
+        if let files = notes.requiredFiles?.filter({ style.isVerbose || !$0.missingOn.isEmpty }), !files.isEmpty {
             let rows = files.map { [$0.name, $0.group, $0.missingOn.joined(separator: ", ")] }
             blocks += [heading("Files and images"), table(["Name", "Needed for", "Missing on"], rows)]
         }
-        return plan.hasWork ? blocks + work + execution : blocks
+        guard plan.hasWork else { return blocks }
+        blocks += [heading("What was checked"), block(facts.checks)] + order + playbook
+        blocks += [heading("Stopping and going back"), block(facts.wayBack)] + execution
+        return blocks + [.signatures(["Requested by", "Approved by", "Ticket", "Date"].map(language.localize))]
     }
 
     // MARK: Findings
@@ -87,7 +96,7 @@ struct ChangeRequestDocument {
     private var verdict: [ChangeRequestBlock] {
         let summary = PlanSummaryRenderer(plan, notes)
         let (word, textStyle) = summary.verdict
-        let answer = summary.lines(style).joined(separator: " ").dropFirst(word.count).split(separator: " ")
+        let answer = [summary.sentences, summary.statistics].map(language.text)
         let badge = textStyle == .good ? "good" : textStyle == .bad ? "bad" : "warn"
         let shown = language == .en ? word : language.text(LocalizableMessage(literals: ["verdict \(word)"]))
         let blocks = [ChangeRequestBlock.verdict(shown, style: badge, text: answer.joined(separator: " "))]
@@ -128,20 +137,29 @@ struct ChangeRequestDocument {
 
     // MARK: The work
 
-    private var work: [ChangeRequestBlock] {
-        let rows = PlanExecutionOutline(plan).sections.flatMap { section -> [[String]] in
-            let work = section.work.map { ["-", language.text($0.textWithVersion), "-"] }
-            return work + section.waves.map { ["\($0.number)", $0.nodes.joined(separator: ", "), "\($0.moves.count)"] }
+    private static let (maxWavesShown, maxNodesShown) = (12, 4)
+
+    private var order: [ChangeRequestBlock] {
+        func names(_ nodes: [String]) -> String {
+            let shown = style.isVerbose ? nodes[...] : nodes.prefix(Self.maxNodesShown)
+            let list = shown.joined(separator: ", ")
+            return shown.count == nodes.count ? list : language.text("\(list) and \(nodes.count - shown.count) more")
         }
-        let moves = language.text("\(terms.pod)s that move")
-        let heads = ["Wave", "Nodes", moves.prefix(1).uppercased() + String(moves.dropFirst())]
-        var blocks = [heading("Order of the nodes"), table(heads, rows)]
-        guard let playbook = plan.playbook else { return blocks }
-        if let warning = playbook.operatorStepWarning {
-            blocks += [heading("What runs on the operator's computer"), text(warning)]
+        let all = PlanExecutionOutline(plan).sections.flatMap { section in
+            section.work.map { language.text($0.textWithVersion) }
+                + section.waves.map { "(\($0.number)) \(names($0.nodes))" }
         }
-        let source = PlaybookSourceRenderer(playbook, hasFunctions: false).lines
-        return blocks + [heading("What runs on each node"), .code(source)]
+        let shown = style.isVerbose ? all : Array(all.prefix(Self.maxWavesShown))
+        let rest =
+            shown.count == all.count ? [] : [language.text("\(all.count - shown.count) more, which --verbose lists")]
+        return [heading("Order of the nodes"), .text((shown + rest).joined(separator: " → "))]
+    }
+
+    private var playbook: [ChangeRequestBlock] {
+        guard let playbook = plan.playbook else { return [] }
+        let warning =
+            playbook.operatorStepWarning.map { [heading("What runs on the operator's computer"), text($0)] } ?? []
+        return warning + [heading("What runs on each node"), block(facts.steps)]
     }
 
     private var execution: [ChangeRequestBlock] {
@@ -149,7 +167,7 @@ struct ChangeRequestDocument {
         let rows = commands.steps.map { [Line(text: language.text($0.name)), Line(text: "", command: $0.command)] }
         return [
             heading("Carrying it out"), .table(["Step", "Command"].map { language.localize($0) }, rows),
-            text("Every wave is checked against the live cluster before it starts. A node that fails stops the run."),
+            text("Start with --ticket and --approved-by, so that the record of the run has this approval."),
         ]
     }
 
@@ -157,6 +175,14 @@ struct ChangeRequestDocument {
 
     private func heading(_ title: LocalizableMessage) -> ChangeRequestBlock { .heading(language.text(title)) }
     private func text(_ message: LocalizableMessage) -> ChangeRequestBlock { .text(language.text(message)) }
+
+    private func block(_ facts: [ChangeRequestFacts.Fact]) -> ChangeRequestBlock {
+        .facts(
+            facts.filter { !$0.sentences.isEmpty }.map {
+                (language.text($0.term), $0.sentences.map(language.text).joined(separator: " "))
+            }
+        )
+    }
 
     private func table(_ heads: [String], _ rows: [[String]]) -> ChangeRequestBlock {
         .table(heads.map { language.localize($0) }, rows.map { row in row.map { Line(text: $0) } })

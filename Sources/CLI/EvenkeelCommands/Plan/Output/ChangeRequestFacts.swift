@@ -1,0 +1,174 @@
+import ClusterModel
+import Config
+import Operations
+import Planning
+import Reporting
+
+/// Answers the questions of a change board from a plan.
+struct ChangeRequestFacts {
+    typealias Fact = (term: LocalizableMessage, sentences: [LocalizableMessage])
+
+    private let plan: Plan
+    private let notes: PlanNotes
+    private let language: ReportLanguage
+    /// Nil without a playbook, or if this release cannot read it.
+    private let playbook: Playbook?
+
+    private static let maxListed = 3
+
+    init(_ plan: Plan, _ notes: PlanNotes, _ language: ReportLanguage) {
+        (self.plan, self.notes, self.language, playbook) = (plan, notes, language, plan.playbook?.parsed)
+    }
+
+    // MARK: The change
+
+    var change: [Fact] { [("Version", version), ("Time", time), ("Canary", canary)] }
+
+    private var version: [LocalizableMessage] {
+        let present = notes.presentVersions.flatMap { list($0.kubelets) }
+        if let target = plan.request.installedVersion {
+            let path = (plan.versions.filter { $0 != target } + [target]).map(\.description).joined(separator: " → ")
+            return [
+                present.map { "Kubernetes \($0) → \(path)." }
+                    ?? "Kubernetes \(path). The plan does not have the present version."
+            ]
+        }
+        let sentences: [LocalizableMessage?] = [
+            notes.terms == nil ? present.map { "Present Kubernetes: \($0)." } : nil,
+            notes.presentVersions.flatMap { list($0.kernels) }.map { "Present kernel: \($0)." },
+            plan.request.returnsNodes ? "The playbook decides the new versions." : nil,
+        ]
+        return sentences.compactMap(\.self)
+    }
+
+    private var time: [LocalizableMessage] {
+        func minute(_ text: String) -> String { String(text.prefix(16)).replacing("T", with: " ") }
+        let windows = list((notes.windows ?? []).map { "\(minute($0.opens)) – \(minute($0.closes))" })
+        let start: LocalizableMessage =
+            windows.map { "Maintenance windows (UTC): \($0)." }
+            ?? "No maintenance window is set: it begins when it is started."
+        return [start] + (plan.estimate.map { ["Expected duration: \($0.text)."] } ?? [])
+    }
+
+    private var canary: [LocalizableMessage] {
+        guard plan.request.returnsNodes, plan.nodes.count > 1 else { return [] }
+        guard let soak = plan.policy.canary?.soak,
+            let nodes = list(plan.waves.filter(\.isCanary).flatMap(\.nodes).withoutRepeats)
+        else {
+            return ["No canary is set. The first worker goes alone, and the others wait until it is back."]
+        }
+        return ["\(nodes): maintained first, and watched for \(DurationFormatter.text(soak)) before the others start."]
+    }
+
+    // MARK: The checks
+
+    var checks: [Fact] {
+        var made: [LocalizableMessage] = []
+        var missing = (notes.notChecked ?? []).compactMap(UncheckedTopic.init).map(\.text)
+        let cluster: LocalizableMessage = "capacity, disruption budgets and quorum for each wave"
+        if notes.wereWavesEdited(in: plan) { missing.insert(cluster, at: 0) } else { made.append(cluster) }
+        let unanswered = list(plan.findings.filter { $0.rule == .machineUnknown }.compactMap(\.node).withoutRepeats)
+        if notes.machinesChecked == true, plan.playbook != nil {
+            made.append("the playbook's checks of the machines")
+        } else if plan.request.returnsNodes {
+            missing.append("the machines, which the run checks before the first node leaves service")
+        }
+        if let unanswered { missing.append("some checks on \(unanswered)") }
+        if let files = notes.requiredFiles { made.append("whether the site has the files and images (\(files.count))") }
+        missing += plan.findings.filter { [.notChecked, .missingKind].contains($0.rule) }.map(\.problem).withoutRepeats
+        missing.append("whether the applications give the right answers afterwards")
+        return [
+            ("Checked", made.isEmpty ? [] : [made.joined(separator: "; ")]),
+            ("Not checked", [missing.joined(separator: "; ")]),
+            (
+                "During the run",
+                ["Every wave is checked against the live cluster before it starts. A node that fails stops the run."]
+            ),
+        ]
+    }
+
+    // MARK: The playbook
+
+    var steps: [Fact] {
+        guard let stored = plan.playbook else { return [] }
+        let lists = stepsByRole.map {
+            (role: $0.role, text: $0.steps.map { language.stepName($0.name) }.joined(separator: " → "))
+        }
+        let distinct = lists.map(\.text).withoutRepeats
+        let stages = distinct.map { text -> Fact in
+            (
+                distinct.count == 1
+                    ? "Steps" : lists.filter { $0.text == text }.map { Self.name(of: $0.role) }.joined(separator: ", "),
+                ["\(text)"]
+            )
+        }
+        let once = playbook?.onceSteps.map(\.step) ?? []
+        let inputs = stored.inputs.sorted { $0.key < $1.key }.map { LocalizableMessage("\($0.key)=\($0.value)") }
+        return [("Playbook", ["\(stored.file) (evenkeel plan show --scripts prints all of it)"]), ("Inputs", inputs)]
+            + stages
+            + [("Once for the cluster", once.isEmpty ? [] : ["\(names(of: once))"]), ("Digest", ["\(stored.digest)"])]
+    }
+
+    private var stepsByRole: [(role: PlaybookNodeRole, steps: [PlaybookStep])] {
+        let roles: [PlaybookNodeRole] =
+            [.firstControlPlane, .controlPlane, .worker] + plan.request.machines.map { PlaybookNodeRole(of: $0) }
+        return roles.withoutRepeats.compactMap { role in
+            let steps = playbook.map { $0.preparations(for: role) + $0.steps(for: role) } ?? []
+            return steps.isEmpty ? nil : (role, steps)
+        }
+    }
+
+    private static func name(of role: PlaybookNodeRole) -> LocalizableMessage {
+        switch role {
+        case .firstControlPlane: "First control-plane node"
+        case .controlPlane: "Other control-plane nodes"
+        case .worker: "Workers"
+        default: "\(role.rawValue)"
+        }
+    }
+
+    // MARK: The way back
+
+    var wayBack: [Fact] {
+        let undoable = stepsByRole.flatMap(\.steps).filter { $0.undo != nil }
+        var can: [LocalizableMessage] = ["An abort returns nodes to service whose steps have not begun."]
+        var cannot: [LocalizableMessage] = []
+        if !undoable.isEmpty {
+            can.append("On an unfinished node, these steps can be taken back: \(names(of: undoable)).")
+        }
+        if plan.request.trialPhase?.kind == .trial {
+            can.append("This is a trial: evenkeel run --rollback brings the old version back.")
+        } else if plan.request.targetVersion != nil {
+            cannot.append(
+                "The upgrade: Kubernetes supports no downgrade. Only a restore from a backup brings the old version back."
+            )
+        }
+        if plan.request.returnsNodes {
+            cannot.append(
+                "An abort does not change nodes that are done. A node that is half done may stay out of service until a person repairs it."
+            )
+        } else {
+            cannot.append("The node leaves service for good. Data that is only on it does not move.")
+        }
+        return [
+            (
+                "To stop",
+                ["evenkeel pause stops the run at any time. Nodes in maintenance are finished, and no other starts."]
+            ),
+            ("Can be undone", can), ("Cannot be undone", cannot),
+        ]
+    }
+
+    // MARK: Text
+
+    private func names(of steps: [PlaybookStep]) -> String {
+        steps.map { language.stepName($0.name) }.withoutRepeats.joined(separator: ", ")
+    }
+
+    /// Nil without items.
+    private func list(_ items: [String]) -> LocalizableMessage? {
+        if items.isEmpty { return nil }
+        let first = items.prefix(Self.maxListed).joined(separator: ", ")
+        return items.count > Self.maxListed ? "\(first) and \(items.count - Self.maxListed) more" : "\(first)"
+    }
+}
