@@ -13,7 +13,7 @@ struct KoreanMessageTests {
         "Core/Rollout/", "Execution/Executor/", "/NodeStatusText", "/RunningStepTracker", "/SuccessorImageCheck",
         "/ConnectionChecker", "/LiveWaveValidator", "/UnattendedRunSummary", "/EtcdQuorumCheck", "/RemoteScriptResult",
         "/SSHNodeShell+Steps",
-        "/ChangeRequestFacts", "/RunStatusReport", "/RunLogFormatter.swift", "/RemoteSiteStatus+",
+        "/ChangeRequestFacts", "/PlanRequest+Title", "/RunStatusReport", "/RunLogFormatter.swift", "/RemoteSiteStatus+",
         "/MaintenanceScheduler+Windows",
         "/MaintenanceScheduler+Plans",
     ]

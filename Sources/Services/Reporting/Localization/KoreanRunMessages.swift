@@ -333,6 +333,12 @@ enum KoreanRunMessages {
     ]
 
     private static let screens: [String: String] = [
+        "Upgrade to …": "$1 업그레이드",
+        "a real pod on the first node": "첫 노드의 실제 파드",
+        "connections from pods to DNS and the API": "파드에서 DNS와 API로의 연결",
+        "connections to pods": "파드로의 연결",
+        "the machines before and after": "작업 전후의 머신 상태",
+        "whether nodes start a probe pod": "노드의 확인용 파드 시작",
         "about … left": "약 $1 남음",
         "… to … left": "$1~$2 남음",
         "wave …: checked on the live cluster, starts now": "웨이브 $1: 현재 클러스터에서 확인했고, 지금 시작합니다",
