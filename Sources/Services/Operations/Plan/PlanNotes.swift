@@ -11,6 +11,8 @@ package struct PlanNotes: Codable {
     /// The maintenance windows that the plan's waves would use if the run started right after planning. Nil if
     /// maintenance is allowed at any time.
     package var windows: [PlannedMaintenanceWindow]?
+    /// The windows as the settings have them, in their own time zone.
+    package var windowSettings: [String]?
     /// The metadata that the replacement node gets from the old node, such as `label pool=gpu`.
     package var inherited: [String]?
     /// The expected result of rebalancing, which spreads pods over the nodes again after the last wave. Nil if the plan
@@ -57,7 +59,7 @@ package struct PlanNotes: Codable {
     private enum CodingKeys: String, CodingKey {
         case objectives, windows, inherited, rebalance, terms, runOptions, machinesChecked, requiredFiles,
             suggestedPlaybook, plannedBy, upToDate
-        case cluster, clusterFolder, measuredNodes, estimateBasis, notChecked, presentVersions
+        case cluster, clusterFolder, measuredNodes, estimateBasis, notChecked, presentVersions, windowSettings
         case provenFingerprint = "proven"
     }
 }
@@ -90,6 +92,7 @@ extension PlanNotes {
         let objectives = ErrorBudgetForecast.of(plan, settings, on: cluster, measured)
         self.objectives = objectives.isEmpty ? nil : objectives
         windows = try PlannedMaintenanceWindow.assignWaves(plan, settings, on: cluster, estimates)
+        windowSettings = settings.windows.isEmpty ? nil : settings.windows.map(\.text)
         if case .replace(let name, let replacementNode?) = plan.request.purpose, !plan.waves.isEmpty {
             inherited = cluster.node(name).flatMap { node in
                 cluster.node(replacementNode).map { cluster.metadataToCopy(of: node).missing(on: $0).lines }

@@ -144,6 +144,7 @@ struct ReportCustomerSections {
         let hasReason = incident.reasons.contains { $0.code != .unknown }
         return incident.causeText.with(
             isExplained && hasReason ? "observed: \(incident.reasons.reportText)" : nil,
+            incident.outages.allSatisfy { $0.source == .probe } ? "seen only by a probe" : nil,
             actions.isEmpty ? nil : "action taken: \(ReportText.list(actions, separator: "; "))",
             tickets.isEmpty ? nil : "ticket: \(ReportText.names(tickets))"
         )

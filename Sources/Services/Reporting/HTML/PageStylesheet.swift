@@ -90,7 +90,7 @@ package enum PageStylesheet {
         .calendar .good{background:var(--goodbg)}.calendar .bad{background:var(--badbg);font-weight:600}
         .calendar .warn{background:var(--warnbg)}.calendar .plain{background:var(--band);color:var(--soft)}
         .evidence .tiles{display:none}.evidence h3{margin-top:1.4rem}.evidence h3 .sub{font-weight:400}
-        .request .verdict{margin-top:1rem}.request .signatures{display:flex;gap:1rem;margin-top:3rem}.request td.l>div{max-width:none}
+        .request dd{color:inherit}.request .verdict{margin-top:1rem}.request .signatures{display:flex;gap:1rem;margin-top:3rem}.request td.l>div{max-width:none}
         .request .signatures span{flex:1;border-top:1px solid var(--soft)}.request :is(li,dd,p,code){overflow-wrap:anywhere}
         .signatures{display:none}.part{border-top:2px solid var(--line);padding-top:2rem;font-size:1.6rem}
         .appendix table{font-size:.82rem}.appendix th,.appendix td{padding-left:.4rem;padding-right:.4rem}
@@ -116,11 +116,12 @@ package enum PageStylesheet {
         .customer .tile .value{font-size:1.2rem}.customer .tile .sub,.customer .sub{font-size:.68rem}
         .customer section .card{margin-top:.3rem}.customer table,.customer thead th{font-size:.8rem}
         .customer .scroll :is(th,td){padding-right:.6rem}.customer .scroll tr>:last-child{padding-right:0}.customer .badge{font-size:.74rem;padding:.05rem .5rem}
-        .customer section{break-inside:avoid}table.calendar td{height:3.1rem;font-size:.76rem;padding:.2rem .35rem}
+        .customer section{break-inside:avoid}table.calendar td{height:2.3rem;font-size:.74rem;line-height:1.25;padding:.15rem .35rem}
         .customer dl{font-size:.76rem;grid-template-columns:7rem 1fr;gap:.15rem 1rem}.customer .legend{font-size:.72rem}
         .evidence section{break-inside:auto}.evidence :is(table,thead th){font-size:.72rem}.evidence h3{font-size:.85rem;break-after:avoid}
-        .request{font-size:.8rem;line-height:1.4}.request h2{font-size:1rem;margin:.9rem 0 .2rem}.request :is(p,ul,dl,.card){margin:.25rem 0}
-        .request dl{font-size:.8rem}.request .scroll :is(th,td){padding-top:.12rem;padding-bottom:.12rem}
+        .request{font-size:.85rem}.request h2{font-size:1.05rem;margin:1.1rem 0 .2rem}.request :is(p,ul,dl,.card){margin:.25rem 0}
+        .request .signatures{margin-top:4rem}.request :is(dl,.card){break-inside:avoid}
+        .request dl{font-size:.85rem;grid-template-columns:9rem 1fr}.request .scroll :is(th,td){padding-top:.12rem;padding-bottom:.12rem}
         .signatures{display:flex;gap:2rem;margin-top:3rem;break-inside:avoid;break-before:avoid;font-size:.76rem;color:var(--soft)}
         .signatures span{flex:1;border-top:1px solid var(--soft);padding-top:.2rem}
         .appendix table,.appendix thead th{font-size:.66rem}.appendix .sub,.appendix .badge{font-size:.62rem}

@@ -144,5 +144,6 @@ enum KoreanReportTranslations {
         "schedule …": "정기 점검 $1",
         "changed packages: …": "변경된 패키지 $1개",
         "not started": "시작 안 함",
+        "seen only by a probe": "외부 검사에서만 관측",
     ]
 }

@@ -47,7 +47,8 @@ struct ChangeRequestFacts {
         let start: LocalizableMessage =
             windows.map { "Maintenance windows (UTC): \($0)." }
             ?? "No maintenance window is set: it begins when it is started."
-        return [start] + (plan.estimate.map { ["Expected duration: \($0.text)."] } ?? [])
+        let rules: [LocalizableMessage] = list(notes.windowSettings ?? []).map { ["\($0)."] } ?? []
+        return rules + [start] + (plan.estimate.map { ["Expected duration: \($0.text)."] } ?? [])
     }
 
     private var canary: [LocalizableMessage] {
@@ -130,7 +131,7 @@ struct ChangeRequestFacts {
     // MARK: The way back
 
     var wayBack: [Fact] {
-        let undoable = stepsByRole.flatMap(\.steps).filter { $0.undo != nil }
+        let undoable = stepsByRole.flatMap { playbook?.steps(for: $0.role) ?? [] }.filter { $0.undo != nil }
         var can: [LocalizableMessage] = ["An abort returns nodes to service whose steps have not begun."]
         var cannot: [LocalizableMessage] = []
         if !undoable.isEmpty {
