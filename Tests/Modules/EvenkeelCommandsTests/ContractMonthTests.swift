@@ -141,6 +141,14 @@ extension EndToEndTests {
             }
         }
 
+        @Test func `a note on an incident inside and outside the contract gives a warning`() async throws {
+            try await withMonth { site in
+                try await site.run("history note 20261118-030000 --state-dir site --excluded").says(
+                    "with an objective and without one"
+                )
+            }
+        }
+
         @Test(arguments: ["20261118-030000 --workload shop/api", "20261118-070000"])
         func `a note belongs to the outage that it names`(incident: String) async throws {
             try await withMonth { site in

@@ -104,6 +104,11 @@ struct HistoryNoteCommand: AsyncParsableCommand {
                             + "or add the --workload of your report"
                     )
                 }
+                if named.isListedApart {
+                    Console.printNote(
+                        "evenkeel: warning: this note covers workloads with an objective and without one: add --workload for only some"
+                    )
+                }
                 let path = HealthObservationDatabase.path(beside: try source.location.file())
                 let file = try HealthObservationDatabase.open(path: path)
                 try file.add(entry(on: named, now: now))

@@ -12,6 +12,8 @@ package struct NamedIncident: Sendable {
     package var entries: [OutageNoteEntry]
     /// True if the ID names only the outages inside the objectives, or only those outside them.
     package var isPart = false
+    /// True if the incident has workloads with an objective and without one, which a report lists apart.
+    package var isListedApart = false
 }
 
 extension AvailabilityHistory {
@@ -33,17 +35,15 @@ extension AvailabilityHistory {
 
     /// The same, but also finds the IDs that a report has because it lists the workloads with objectives apart.
     package func incident(_ id: IncidentID, about focus: ReportScope, objectives: [WorkloadSLO]) -> NamedIncident? {
-        let whole = incident(id, about: focus)
-        guard let extent = whole?.extent, whole?.incident.id != id.description, !objectives.isEmpty else {
-            return whole
-        }
+        guard var whole = incident(id, about: focus) else { return nil }
+        if objectives.isEmpty { return whole }
         let (contracted, others) = ReportScope.split(by: objectives)
-        var part = [contracted, others].compactMap { incident(id, about: $0) }.first {
-            $0.incident.id == id.description
-        }
-        part?.isPart = true
-        part?.extent = extent
-        return part ?? whole
+        let parts = [contracted, others].compactMap { incident(id, about: $0) }
+        whole.isListedApart = parts.count == 2
+        guard whole.incident.id != id.description, var part = parts.first(where: { $0.incident.id == id.description })
+        else { return whole }
+        (part.isPart, part.extent) = (true, whole.extent)
+        return part
     }
 
     /// Joins the outages that the report covers. `outages` are those of all workloads.
