@@ -119,8 +119,8 @@ timeouts:
   recover: 15m
 
 objectives:                       # default: none
-  - {name: Online shop, workload: shop/web, availability: 99.95%, window: 30d, maintenance: counted}   # counted | excluded
-  - {workload: shop/*, selector: tier=gold, availability: 99.9%, appliesTo: each}   # by a label of the pods; average | each
+  - {workload: shop/web, availability: 99.95%, window: 30d, maintenance: counted}   # counted | excluded
+  - {name: Shop, workload: shop/*, selector: tier=gold, availability: 99.9%, appliesTo: each}   # by a label of the pods; average | each
 
 report:                           # names on a report; default: nothing
   customer:

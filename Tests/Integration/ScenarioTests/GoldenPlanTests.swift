@@ -83,9 +83,13 @@ private struct PlanTranscript {
     mutating func add(_ nights: [SimulatedRun]) {
         lines.append("# nights")
         for night in nights {
+            let end =
+                if case .halted(let reason) = night.end {
+                    "halted(reason: \(reason.description.debugDescription))"
+                } else { "\(night.end)" }
             let outages = night.outages.map { "\($0.workload) \(Int($0.seconds)) s" }.sorted()
             lines.append(
-                "\(night.number): \(night.end), \(night.returnTimes.count) nodes in \(Int(night.returnTimes.last ?? 0)) s, "
+                "\(night.number): \(end), \(night.returnTimes.count) nodes in \(Int(night.returnTimes.last ?? 0)) s, "
                     + "\(night.brokenNodeCount) broken" + outages.map { "; \($0)" }.joined()
             )
         }

@@ -112,8 +112,9 @@ extension Playbook {
                 "orders.from", "orders.key",
                 "orders.reports", "orders.signers", "orders.site", "orders.uploadFolders", "policy.perZone",
                 "policy.watchFirstNode",
-                "report.contract", "report.vendor",
-                "report.customer", "secrets", "ssh.config", "ssh.identity", "ssh.jump", "ssh.knownHosts", "ssh.port",
+                "report.contract",
+                "report.customer", "report.vendor", "secrets", "ssh.config", "ssh.identity", "ssh.jump",
+                "ssh.knownHosts", "ssh.port",
                 "ssh.stagingFolder", "ssh.sudoPasswordFile", "ssh.user", "swarm.socket", "swarm.via", "timeouts.pod",
             ]
         )

@@ -8,7 +8,7 @@ extension EndToEndTests {
     ///
     ///     10th  shop/web 14:03:10 for 25 min, shop/api 14:05:10 for 20 min, payments/gateway 14:10 for 35 min
     ///     18th  metrics-server 12:00 for 6 h, which has no objective; shop/api 16:00 for 9 min
-    ///     20th  the probe of shop/web for 3 h, while its pods are Ready
+    ///     20th  the probe of shop/web for 3 h less one second, while its pods are Ready
     ///     24th  shop/web 23:58:30 for 3 min
     ///     27th  payments/ledger for 10 min
     struct ContractMonthTests {
@@ -37,9 +37,10 @@ extension EndToEndTests {
         /// Each figure of the two pages, by its path in the JSON.
         private static var byHand: [String: Double] {
             let (month, observed): (Double, Double) = (30 * 86_400, 30 * 86_400 - 10_800)
-            let incidents: [Double] = [2510, 540, 10_800, 180, 600]
+            let probe = 10_799.0
+            let incidents: [Double] = [2510, 540, probe, 180, 600]
             let down = incidents.reduce(0, +)
-            let (web, api, gateway): (Double, Double, Double) = (1500 + 10_800 + 180, 1200 + 540, 2100)
+            let (web, api, gateway): (Double, Double, Double) = (1500 + probe + 180, 1200 + 540, 2100)
             var figures: [String: Double] = [:]
             func add(_ path: String, _ values: [String: Double]) {
                 for (key, value) in values { figures["\(path).\(key)"] = value }
@@ -55,7 +56,7 @@ extension EndToEndTests {
             )
             add(
                 "contracted.overall.measured",
-                ["secondsDownPlanned": 0, "incidentsPlanned": 0, "secondsLongest": 10_800]
+                ["secondsDownPlanned": 0, "incidentsPlanned": 0, "secondsLongest": probe]
             )
             add(
                 "contracted.before.overall.measured",
@@ -65,7 +66,7 @@ extension EndToEndTests {
                 add("contracted.incidents.\(index)", ["seconds": seconds])
             }
             add("contracted.incidents.0.downtimes", ["0.seconds": 1500, "1.seconds": 1200, "2.seconds": gateway])
-            for (day, seconds) in [10: 2510.0, 18: 540, 20: 10_800, 24: 90, 25: 90, 27: 600] {
+            for (day, seconds) in [10: 2510.0, 18: 540, 20: probe, 24: 90, 25: 90, 27: 600] {
                 add("contracted.days.\(day - 1)", ["secondsDown": seconds])
             }
             add("contracted.days.14", ["secondsUnobserved": 10_800])
@@ -88,7 +89,7 @@ extension EndToEndTests {
                 ["0.availability": up(web, of: observed), "1.availability": up(api, of: observed)]
             )
             add("objectives.1.felt.measured.workloads", ["0.availability": up(gateway, of: observed)])
-            add("objectives.0.measured", ["availability": up(web + api - 10_800, of: 3 * observed)])
+            add("objectives.0.measured", ["availability": up(web + api - probe, of: 3 * observed)])
             return figures
         }
 
@@ -102,8 +103,9 @@ extension EndToEndTests {
                 }
                 let expected = Self.byHand
                 #expect(Set(shown.map(\.path)) == Set(expected.keys))
+                // Durations are cut to milliseconds.
                 for (path, value) in shown {
-                    #expect(abs(value - expected[path, default: .nan]) <= 1e-7 * max(1, value), "\(path)")
+                    #expect(abs(value - expected[path, default: .nan]) <= (value > 1 ? 0.0011 : 1e-9), "\(path)")
                 }
                 try await site.run(Self.month).prints(
                     "target MISSED for shop/*, Payments",
@@ -117,16 +119,16 @@ extension EndToEndTests {
             try await withMonth { site in
                 let json = try await site.run("\(Self.month) -o json").json
                 #expect(json.at("objectives.kept") == [true, false, true])
-                #expect(json.at("overall.measured.secondsDown") == 35_690)
+                #expect(json.at("overall.measured.secondsDown") == 35_689)
                 try await site.run("\(Self.month) -o csv --table objectives").prints(
                     ",met,99.955,met,99.955,3420,",
-                    ",missed,99.816,14220,shop/web"
+                    ",missed,99.816,14219,shop/web"
                 )
                 let lines = try await site.run("\(Self.month) -o openmetrics").output.split(separator: "\n").filter {
                     $0.contains("shop/*")
                 }
-                #expect(lines.first { $0.hasPrefix("evenkeel_objective_met") }?.last == "1")
-                #expect(lines.first { $0.hasPrefix("evenkeel_objective_felt_met") }?.last == "0")
+                #expect(lines.first { $0.hasPrefix("evenkeel_objective_met") }?.suffix(4) == " 1.0")
+                #expect(lines.first { $0.hasPrefix("evenkeel_objective_felt_met") }?.suffix(4) == " 0.0")
             }
         }
 

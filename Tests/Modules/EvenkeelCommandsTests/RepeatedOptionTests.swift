@@ -44,6 +44,7 @@ struct RepeatedOptionTests {
             let words = isFault ? ["hang", "down"] : ["alpha", "omega"]
             arguments += isFault ? words.flatMap { [name, $0] } : twice(name)
             if name == "--query" { arguments += ["--prometheus", "http://localhost"] }
+            if path == ["drain"] { arguments.append("--dry-run") }
             if path == ["exec"] { arguments += ["--", "true"] }
             var parsed = ""
             dump(try Evenkeel.parseAsRoot(arguments), to: &parsed)

@@ -13,6 +13,8 @@ struct SnapshotCommandTests {
             let planned = try await site.scratch.run("\(plan) --snapshot site.json.gz").omits("nodeUIDs")
             try Self.expectSame(planned.output, Self.names(in: site.scratch), as: live.output)
 
+            #expect(try planned.json.at("presentVersions") == live.json.at("presentVersions"))
+
             try site.scratch.write(planned.output, to: "plan.json")
             try await site.run("verify plan.json", exits: nil).complains("--names")
             try await site.run("verify plan.json --names names.tsv --save site-plan.json")
@@ -70,7 +72,7 @@ struct SnapshotCommandTests {
         for key in [
             "createdAt", "namesReplacedAt", "nodeUIDs", "proven", "runOptions", "machinesChecked", "notChecked",
             "suggestedPlaybook",
-            "cluster", "clusterFolder", "plannedBy",
+            "cluster", "clusterFolder", "plannedBy", "presentVersions",
         ] { json[key] = nil }
         let data = try JSONSerialization.data(withJSONObject: json, options: [.prettyPrinted, .sortedKeys])
         return String(decoding: data, as: UTF8.self).split(separator: "\n")

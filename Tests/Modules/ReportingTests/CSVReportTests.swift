@@ -12,11 +12,15 @@ struct CSVReportTests {
         #expect(rows.count == 6 && rows[0].hasPrefix("cluster,incident,from,to,over,seconds_down,"))
         let times = "2026-10-12T12:14:05+09:00,2026-10-12T12:55:05+09:00"
         #expect(rows[2].hasPrefix("seoul-prod,20261012-031405,\(times),yes,2460,0,2460,excluded,shop/web; shop/api;"))
-        #expect(rows[2].hasSuffix("Node down: worker-3,Power cut in the customer's rack,OPS-1042,Kim Minji"))
+        #expect(rows[2].hasSuffix("Node down: worker-3,Power cut in the customer's rack,OPS-1042,Kim Minji,"))
     }
 
     @Test func `the table of objectives has the result with and without exclusions`() {
-        #expect(lines(.objectives)[2].hasSuffix(",each,yes,99.95,met,99.995,missed,99.916,120,1338.15,99.596,"))
+        #expect(
+            lines(.objectives)[2].hasSuffix(
+                ",each,yes,99.95,met,99.995,missed,99.916,120,1338.15,99.596,,,met,99.995,120,"
+            )
+        )
     }
 
     @Test(arguments: CSVReportTable.allCases) func `all rows of a table have the same length`(table: CSVReportTable) {

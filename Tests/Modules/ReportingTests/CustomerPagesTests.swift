@@ -61,7 +61,8 @@ struct CustomerPagesTests {
     ]
 
     private static let incidentsAndMaintenance = [
-        ["2026-10-03 02:10", "1 min 35 s"], ["2026-10-12 12:14", "41 min"], ["2026-10-20 15:00", "9 min"],
+        ["2026-10-03 02:10", "1 min 35 s"], ["2026-10-12 12:14", "41 min", "30 min", "23 min", "35 min"],
+        ["2026-10-20 15:00", "9 min"],
         ["2026-10-24 23:58", "3 min"], ["2026-10-28 09:00", "2 min"], ["2026-10-03 02:00", "3", "1 min 35 s"],
     ]
 
@@ -78,7 +79,8 @@ struct CustomerPagesTests {
         for row in Self.keyFigures + Self.objectives { expected += row }
         for day in 1...31 { expected += ["\(day)", Self.calendar[day]].compactMap(\.self) }
         for row in Self.incidentsAndMaintenance { expected += row }
-        #expect(text.matches(of: figure).map { String($0.output) } == expected + ["90 %"])
+        // The definitions have the formula `1 − …`, and the 30 d 21 h with data.
+        #expect(text.matches(of: figure).map { String($0.output) } == expected + ["1", "30", "21 h", "90 %"])
     }
 
     @Test(arguments: Format.allCases) func `the customer reads verdicts, causes and notes`(format: Format) {
@@ -182,8 +184,12 @@ struct CustomerPagesTests {
     }
 
     @Test func `the text of a note cannot become Markdown`() {
-        var report = MonthFixture.report
-        report.incidents[1].notes[0].cause = "a | b\n# <OPS-12> *c* [d](e) $1"
+        var notes = MonthFixture.notes
+        notes[0].cause = "a | b\n# <OPS-12> *c* [d](e) $1"
+        let report = MonthFixture.history(notes: notes).report(
+            on: MonthFixture.period,
+            objectives: MonthFixture.objectives
+        )
         for language in ReportLanguage.allCases {
             let text = MarkdownReportRenderer.render(report, language: language)
             #expect(text.contains(##"| a \| b \# \<OPS-12\> \*c\* \[d\](e) \$1 ("##))

@@ -44,7 +44,7 @@ struct FeltObjectiveTests {
                 let periods = outages(of: id.qualifiedName).map {
                     ProbeStatusPeriod(
                         start: Self.at($0.minutes.lowerBound),
-                        end: Self.at($0.minutes.upperBound) + .seconds(-1),
+                        end: Self.at($0.minutes.upperBound),
                         isUp: $0.isUp,
                         sinceLastSuccess: .zero
                     )

@@ -14,6 +14,11 @@ struct RunReportSchemaTests {
     @Test func `the schema names exactly the keys of a report`() throws {
         let report = try TestJSON(file: GoldenFile.folder().appending(path: "felt.json"))
         var members = Dictionary(uniqueKeysWithValues: report.keys.map { ($0, report[$0]) })
+        var run = Dictionary(uniqueKeysWithValues: report["run"].keys.map { ($0, report["run"][$0]) })
+        run["approvals"] = try TestJSON(of: [
+            RunApproval(tickets: ["CHG-1"], approvers: ["kim"], order: 1, note: "a note")
+        ])
+        members["run"] = .object(run)
         // The command adds this key.
         members["madeBy"] = .string("1.0.0+3f9c2a1b")
         // Only a run with tasks has this key, and a failed machine has all keys of a task.

@@ -60,7 +60,10 @@ struct StringLiteralScanner {
             scanCode(in: calls)
             return "…"
         }
-        if skip("\n") { skipBlanks() }
+        if skip("\n") {
+            skipBlanks()
+            return ""
+        }
         return [("u{201C}", "“"), ("u{201D}", "”"), ("\"", "\""), ("\\", "\\")].first { skip($0.0) }?.1 ?? ""
     }
 

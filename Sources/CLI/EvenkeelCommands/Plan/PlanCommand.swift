@@ -149,8 +149,7 @@ struct PlanMaintenance: PlanningSubcommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// Nodes that are not planned again. `evenkeel maintain` of an earlier release passes them, also to a program that
-    /// was updated while it runs.
+    /// Nodes that are not planned again. Earlier releases had this option for `evenkeel maintain`, so it keeps working.
     @Option(help: .hidden)
     var served: [String] = []
 

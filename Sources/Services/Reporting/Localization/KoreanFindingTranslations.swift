@@ -734,12 +734,12 @@ enum KoreanFindingTranslations {
             "작업하는 동안 maxSkew를 높이거나, 분배 규칙을 ScheduleAnyway로 바꾸세요. 또는 $1",
         """
         repair …, or delete its Node object if it is gone; or raise maxSkew, or let the spread be ScheduleAnyway for the \
-        campaign
+        maintenance
         """:
             "$1 노드를 복구하거나, 없어진 노드라면 Node 오브젝트를 삭제하세요. 또는 작업하는 동안 maxSkew를 높이거나, 분배 규칙을 ScheduleAnyway로 바꾸세요",
         """
         repair …, or delete its Node object if it is gone; or raise maxSkew, or let the spread be ScheduleAnyway for the \
-        campaign, or …
+        maintenance, or …
         """:
             "$1 노드를 복구하거나, 없어진 노드라면 Node 오브젝트를 삭제하세요. 또는 작업하는 동안 maxSkew를 높이거나, 분배 규칙을 ScheduleAnyway로 바꾸세요. 또는 $2",
         "let more of those pods run elsewhere, or make the affinity a preferred one":

@@ -80,14 +80,12 @@ package enum KoreanHTMLTranslations {
         "The run waits without end.": "실행이 끝없이 기다립니다.",
         "No workload was down in any run.": "어느 경우에도 중단된 워크로드가 없습니다.", "Down in so many runs": "중단된 비율",
         "Number": "회차", "With": "변경", "Runs by the time that they take, from … to …": "소요 시간별 횟수, $1부터 $2까지",
-        "the window closes": "점검 시간대 종료", "Faults": "장애 비율",
-        // Texts of the page that shows a plan.
+        "the window closes": "점검 시간대 종료",  // Texts of the page that shows a plan.
         "Planned … (UTC)": "계획 작성: $1 (UTC)",
         "Made by Evenkeel. Nothing has been changed yet.": "Evenkeel이 작성했습니다. 아직 바뀐 것은 없습니다.",
         "… of … nodes": "$1: 노드 $2대", "… of 1 node": "$1: 노드 1대", "Nodes that cannot be done": "작업할 수 없는 노드",
         "Accepted risks": "승인한 예외",
-        "Order of the nodes": "노드 순서", "Wave": "웨이브", "…s that move": "이동하는 $1",
-        "What runs on each node": "각 노드에서 실행하는 작업",
+        "Order of the nodes": "노드 순서", "Wave": "웨이브", "What runs on each node": "각 노드에서 실행하는 작업",
         "What runs on the operator's computer": "운영자 컴퓨터에서 실행하는 작업",
         "This playbook runs code on the operator's computer, with the operator's keys: ….":
             "이 플레이북은 운영자 컴퓨터에서 운영자의 키로 코드를 실행합니다: $1.",

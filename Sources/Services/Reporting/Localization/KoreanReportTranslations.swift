@@ -107,14 +107,14 @@ enum KoreanReportTranslations {
         "the time in which a node accepted no new pods, because of Evenkeel or of a person":
             "Evenkeel이나 담당자의 조치로 노드가 새 파드를 받지 않은 시간",
         "This section counts only Ready pods, adds up all workloads, and includes excluded outages.":
-            "이 절은 Ready 파드만을 기준으로 모든 워크로드를 합산하며, 산정 제외 중단을 포함합니다.",
+            "이 절은 파드 상태만을 기준으로 모든 워크로드를 합산하며, 산정 제외 중단을 포함합니다.",
         "With the workloads that have no objective: … of downtime, and … without any outage.":
             "목표가 없는 워크로드를 포함하면 중단 시간은 $1, 무중단 시간 비율은 $2입니다.",
-        "by Ready pods": "Ready 파드 기준",
+        "by Ready pods": "파드 상태 기준",
         "by probes": "외부 검사 기준",
-        "by Ready pods, and probes of …": "Ready 파드와 외부 검사($1) 기준",
+        "by Ready pods, and probes of …": "파드 상태와 외부 검사($1) 기준",
         "operated by …": "운영사 $1",
-        "By Ready pods alone, as earlier reports counted, … has ….": "이전 보고서처럼 Ready 파드만으로 산정하면 $1의 가용성은 $2입니다.",
+        "By Ready pods alone, as earlier reports counted, … has ….": "이전 보고서처럼 파드 상태만으로 산정하면 $1의 가용성은 $2입니다.",
         "No workload with an objective was down.": "목표가 있는 워크로드에는 중단이 없었습니다.",
         "before this period: …": "이 기간 이전: $1",
         "action taken: …": "조치: $1",

@@ -23,5 +23,10 @@ extension ReportLanguage {
         "upgrade the controller manager": "컨트롤러 매니저 업그레이드", "upgrade the kubelet": "kubelet 업그레이드",
         "upgrade the kubelet's settings": "kubelet 설정 업그레이드", "upgrade the network plugin": "네트워크 플러그인 업그레이드",
         "upgrade the scheduler": "스케줄러 업그레이드", "wait until the old Node is NotReady": "기존 Node가 NotReady가 될 때까지 대기",
+        "archive is there and whole": "아카이브 확인", "binary is there and whole": "실행 파일 확인",
+        "dry run of the upgrade": "업그레이드 모의 실행", "etcd counts on this node": "etcd 멤버 확인",
+        "keep what the node joined with": "조인 설정 보관", "reach etcd": "etcd 연결 확인", "reach the datastore": "데이터스토어 연결 확인",
+        "run Kubespray": "Kubespray 실행", "run the Ansible playbook": "Ansible 플레이북 실행",
+        "the kubelet's flags can be kept": "kubelet 플래그 유지 확인", "the secrets are valid": "시크릿 유효성 확인",
     ]
 }

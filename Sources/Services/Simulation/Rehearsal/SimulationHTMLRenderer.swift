@@ -53,7 +53,8 @@ package struct SimulationHTMLRenderer {
                 \(page.section("If the update is bad for every node", paragraphs([textReport.badUpdateResult])))\
                 \(page.section("What would help", changes))
                 """,
-            footer: "\(page.localize("This is a simulation.")) \(page.translate(textReport.assumptions))"
+            footer:
+                "\(page.localize("This is a simulation.")) \(page.untranslated(page.translate(textReport.assumptions)))"
         )
     }
 

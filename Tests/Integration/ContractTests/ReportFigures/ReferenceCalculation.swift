@@ -25,7 +25,13 @@ struct ReferenceCalculation {
         let runEnd = conclusion ?? Self.lastEntry(of: simulation)
         var passages: [String: ReferenceNodeTimeline] = [:]
         for name in simulation.plan.waves.flatMap(\.nodes) {
-            passages[name] = ReferenceNodeTimeline(name, events, end: runEnd, now: simulation.end.milliseconds)
+            passages[name] = ReferenceNodeTimeline(
+                name,
+                events,
+                simulation.chronicle.samples,
+                end: runEnd,
+                now: simulation.end.milliseconds
+            )
         }
         self.simulation = simulation
         self.nodeTimelines = passages

@@ -35,7 +35,7 @@ struct ReferenceNodeTimeline {
     /// - Parameters:
     ///   - end: the end time of the run.
     ///   - now: the time of the report.
-    init(_ name: String, _ events: [TimestampedRunEvent], end: Int64, now: Int64) {
+    init(_ name: String, _ events: [TimestampedRunEvent], _ samples: [RunHealthSample], end: Int64, now: Int64) {
         let all = events.enumerated().map { IndexedEvent($0.offset, $0.element.at.milliseconds, $0.element.event) }
         let own = all.filter { $0.event.node == name }
         evictions =
@@ -60,12 +60,35 @@ struct ReferenceNodeTimeline {
                     $0.event.enumCaseName == "waveFinished"
                         || $0.event.enumCaseName == "recovered" && $0.event.node == name
                 }
-                parts["recovery", default: 0] += (after?.at ?? end) - own[stop].at
+                let healthy = Self.healthyAgain(after: own, cordon: rest[begin].at, uncordon: own[stop].at, samples)
+                parts["recovery", default: 0] += min(after?.at ?? end, healthy) - own[stop].at
             }
             rest = rest[(stop.map { $0 + 1 } ?? rest.endIndex)...]
         }
         let lastResumption = all.last { $0.event.enumCaseName == "resumed" }?.place ?? -1
         hasFailed = own.contains { $0.event.enumCaseName == "nodeFailed" && $0.place > lastResumption }
+    }
+
+    /// Returns when the last workload of the evicted pods had as many healthy pods as at the cordon.
+    private static func healthyAgain(
+        after events: [IndexedEvent],
+        cordon: Int64,
+        uncordon: Int64,
+        _ samples: [RunHealthSample]
+    ) -> Int64 {
+        let pods = events.compactMap { if case .evictionAdmitted(_, let pod, _) = $0.event { pod.name } else { nil } }
+        let times = Dictionary(grouping: samples, by: \.subject).compactMap { subject, series -> Int64? in
+            guard case .workload(let id) = subject,
+                pods.isEmpty || pods.contains(where: { $0.hasPrefix(id.name + "-") })
+            else { return nil }
+            let before = series.last { $0.observed && $0.at.milliseconds <= cordon }?.healthy ?? .max
+            let ends = series.dropFirst().map(\.at.milliseconds) + [.max]
+            let good = zip(series, ends).first {
+                $1 > uncordon && $0.observed && ($0.healthy >= before || $0.healthy >= $0.wanted)
+            }
+            return good.map { max(uncordon, $0.0.at.milliseconds) } ?? .max
+        }
+        return times.max() ?? .max
     }
 
     /// Adds up the phases and steps of one cordon period. Each phase lasts from its event to the next.

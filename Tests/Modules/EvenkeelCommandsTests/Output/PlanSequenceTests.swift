@@ -108,11 +108,11 @@ struct PlanSequenceTests {
     @Test func `the change request has the same order, also in Korean`() throws {
         let content = PlanFileContent(plan: try Self.upgrade(), notes: PlanNotes())
         let english = ChangeRequestDocument(content, file: nil).markdown
-        #expect(english.contains("| - | machine etcd-1 (etcd), for v1.33.4 | - |\n| 1 | cp-1 | 0 |"), "\(english)")
+        #expect(english.contains("machine etcd-1 (etcd), for v1.33.4 → wave 1: cp-1"), "\(english)")
         #expect(english.contains("## What runs on the operator's computer"))
         let korean = ChangeRequestDocument(content, file: nil, language: .ko).markdown
-        for words in ["1 machine", "| machine", "| once", "add-on due", "operator's"] {
-            #expect(english.contains(words.replacing("| ", with: "- | ")) && !korean.contains(words), "\(words)")
+        for words in ["1 machine", "machine etcd-1", "→ once", "add-on due", "operator's"] {
+            #expect(english.contains(words) && !korean.contains(words), "\(words)")
         }
     }
 

@@ -21,12 +21,14 @@ struct SimulationHTMLRendererTests {
             window: 3600,
             badUpdate: await rehearsal.simulateBadUpdate(runs: 2)
         )
+        let time: LocalizableMessage =
+            "Time: \("30 s to 3 min") for each round of evictions, \("2 min") for the playbook on a node, "
+            + "\("10 s") until the workloads have recovered after a wave\("")."
         let textRenderer = SimulationTextRenderer(
             report,
             planPath: "a<b>.json",
             command: "evenkeel rehearse a<b>.json",
-            assumptions: "Time: 30 s to 3 min for each round of evictions, 2 min for the playbook on a node, "
-                + "10 s until the workloads have recovered after a wave. Faults: slow-node 1.5 % of nodes, slow-pod 1 % of moves.",
+            assumptions: [time, FaultProbabilities().summaryText].joined(separator: " "),
             width: 100,
             usesColor: false
         )
@@ -34,6 +36,7 @@ struct SimulationHTMLRendererTests {
         #expect(page.contains("a&lt;b&gt;.json") && !page.contains("a<b>"))
         #expect(!page.contains("http:") && !page.contains("https:") && !page.contains("<script"))
         let korean = SimulationHTMLRenderer(textRenderer, runs, of: rehearsal, language: .ko).text
+        #expect(korean.contains("축출 한 차례 30초~3분") && korean.contains("(이동 기준)"))
         #expect(
             UntranslatedWordFinder.english(in: korean, names: ["node", "service", "evenkeel", "plan", "canary"]).isEmpty
         )

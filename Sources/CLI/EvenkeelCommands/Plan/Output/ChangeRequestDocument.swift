@@ -147,7 +147,7 @@ struct ChangeRequestDocument {
         }
         let all = PlanExecutionOutline(plan).sections.flatMap { section in
             section.work.map { language.text($0.textWithVersion) }
-                + section.waves.map { "(\($0.number)) \(names($0.nodes))" }
+                + section.waves.map { language.text("wave \($0.number)") + ": " + names($0.nodes) }
         }
         let shown = style.isVerbose ? all : Array(all.prefix(Self.maxWavesShown))
         let rest =
