@@ -455,6 +455,8 @@ enum KoreanRunMessages {
         "Way back to …": "$1 버전으로 되돌리기",
         "Maintenance": "점검",
         "Replacement of … by …": "노드 교체: $1 → $2",
+        "Drain …": "노드 드레인: $1",
+        "Replace …": "노드 교체: $1",
         "Drain of …": "노드 드레인: $1",
         "Removal of …": "노드 제거: $1",
     ]

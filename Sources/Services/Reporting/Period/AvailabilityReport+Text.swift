@@ -60,7 +60,17 @@ extension AvailabilityReport.Outage {
 
 extension AvailabilityReport.Run {
     /// The run's title, such as `Upgrade to v1.36.2`.
-    var title: LocalizableMessage { label ?? LocalizableMessage(purposeTitle) }
+    var title: LocalizableMessage {
+        if let label { return label }
+        // A report that was read from JSON has only `purpose`, whose format is fixed.
+        let words = purpose.split(separator: " ").map(String.init)
+        return switch (words.first, words.count) {
+        case ("upgrade", 3): "Upgrade to \(words[2])"
+        case ("drain", 2): "Drain \(words[1])"
+        case ("replace", 2): "Replace \(words[1])"
+        default: LocalizableMessage(purposeTitle)
+        }
+    }
 
     /// The run's title in CSV output. Do not change these texts, because users' scripts select rows by them.
     var purposeTitle: String {
