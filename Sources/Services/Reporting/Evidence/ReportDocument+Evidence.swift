@@ -89,10 +89,12 @@ extension NodeEvidence {
         let approval: ReportText =
             approvals.isEmpty ? "not recorded" : .list(approvals.map { .message($0.text) }, separator: "; ")
         let style: TextStyle = [.done: .good, .notNeeded: .plain, .failed: .bad][result] ?? .warning
+        let time = ReportText.time(from).with("until \(ReportText.time(to))")
+        let when: ReportText = result == .notStarted ? .verbatim("—") : time
+        let who: ReportText = result == .notStarted ? .verbatim("—") : .names(users)
         return [
-            ReportText.name(node).with(.list(what.compactMap(\.self))),
-            ReportText.time(from).with("until \(ReportText.time(to))"),
-            ReportText.names(users).with(.name(run)), approval.with(schedule.map { "schedule \(name: $0)" }),
+            ReportText.name(node).with(.list(what.compactMap(\.self))), when, who.with(.name(run)),
+            approval.with(schedule.map { "schedule \(name: $0)" }),
             ReportText.result(.words(result.word), style).with(reason.map(ReportText.message)), versionsCell,
         ]
     }
