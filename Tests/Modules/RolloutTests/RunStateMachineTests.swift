@@ -5,6 +5,17 @@ import Testing
 
 /// Tests the state machine with events and their expected effects. There is no I/O, no real clock and no waiting.
 struct RunStateMachineTests {
+    @Test func `a takeover does not repeat a node that has started early after a resume`() {
+        var replay = StateMachineHarness([["a", "b"]]).stateMachine
+        let events: [RunEvent] = [
+            .waveAdmitted(wave: 1, healthy: []), .resumed, .startedEarly(node: "a", healthy: []), .cordoned(node: "a"),
+            .drained(node: "a"), .patched(), .verified(node: "a"), .uncordoned(node: "a"), .recovered(node: "a"),
+            .resumed,
+        ]
+        for event in events { replay.apply(event, at: StateMachineHarness.start) }
+        #expect(replay.recorded.waveToValidate?.nodes == ["b"])
+    }
+
     @Test func `nothing happens before the cluster is observed, and a wave starts with its proof`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         #expect(machine.handle(.tick).isEmpty)

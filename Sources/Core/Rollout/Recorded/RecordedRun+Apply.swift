@@ -137,8 +137,10 @@ extension RecordedRun {
     private mutating func startEarly(_ node: String, _ healthy: [WorkloadHealth], at instant: Instant) {
         guard spec.waves.indices.contains(waveIndex) else { return }
         if !spec.waves[waveIndex].nodes.contains(node) { moveToCurrentWave(node) }
-        guard stopReason == nil, nodes[node]?.phase == .pending else { return }
-        update(node, at: instant) { $0.isAdmitted = true }
+        // The cluster's copy has the node in this wave from the start. So its replay has admitted the node already, and a
+        // resume in it has asked for a new validation. This event is that validation.
+        guard stopReason == nil, [.pending, .admitted].contains(nodes[node]?.phase) else { return }
+        update(node, at: instant) { ($0.isAdmitted, $0.needsDrainValidation) = (true, false) }
         for health in healthy {
             healthyPodsAtWaveStart[health.workload] = max(
                 healthyPodsAtWaveStart[health.workload, default: 0],
