@@ -43,6 +43,9 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// Nil if the orchestrator has no dry runs.
     var podAdmission: (any PodAdmissionAPI)? { get }
 
+    /// True while the API takes seconds for a write.
+    var isSlow: Bool { get }
+
     /// Deletes the pod with this UID and ignores all PDBs. Only used if the user has explicitly allowed the deletion.
     ///
     /// Returns `admitted`, `gone`, `overloaded` or `namespaceTerminating`.
@@ -84,6 +87,7 @@ extension ClusterMaintenanceAPI {
     package var startFirstMoves: (any StartFirstMoveAPI)? { nil }
     package var ownerHealth: (any OwnerHealthAPI)? { nil }
     package var podAdmission: (any PodAdmissionAPI)? { nil }
+    package var isSlow: Bool { false }
     package func leaseAcquireTime() async throws -> Instant? { nil }
     package func disableScaleDown(node: String) async throws {}
     package func closeForMaintenance(node: String, owner: String) async throws {}

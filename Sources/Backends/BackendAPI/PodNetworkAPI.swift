@@ -5,6 +5,12 @@ package protocol PodNetworkAPI: Sendable {
     func serviceTargets() async throws -> ServiceTargets
     /// Returns the pods of the node that have an address, including the probe pod.
     func podAddresses(on node: String) async throws -> [PodAddress]
+    /// Nil unless the address is known without a request.
+    func watchedAddress(ofProbePod pod: PodID) -> PodAddress?
+}
+
+extension PodNetworkAPI {
+    package func watchedAddress(ofProbePod pod: PodID) -> PodAddress? { nil }
 }
 
 package struct PodAddress: Sendable {

@@ -29,6 +29,16 @@ struct RequestRateLimiterTests {
         #expect(try await waits(limiter, 1) == [.milliseconds(600)])
     }
 
+    @Test func `a server is slow only while most of its recent writes were`() {
+        let tracker = WriteLatencyTracker()
+        let answers = [9, 0, 3, 0, 5, 0].map { seconds in
+            tracker.record(.seconds(seconds), at: time.now)
+            #expect(!tracker.isSlow(at: time.now + .seconds(91)))
+            return tracker.isSlow(at: time.now)
+        }
+        #expect(answers == [false, false, false, false, true, false])
+    }
+
     @Test func `Lease requests are urgent`() async throws {
         let script: StubResponses = ["GET /api/v1/nodes/a": [.json(object("a"))]]
         try await StubAPIServer.withClient(script, time: time, rate: RequestRateLimit(perSecond: 1, burst: 2)) {

@@ -12,6 +12,7 @@ final class APITransport: Sendable {
     /// How far the API server's clock was ahead of the local clock at the last response.
     private let clockOffset = Mutex(Duration.zero)
     private let rateLimiter: RequestRateLimiter
+    let writeLatency = WriteLatencyTracker()
     private let access = TransientAuthErrorDetector()
     private let onFailover: @Sendable (String) -> Void
     /// Makes requests wait for an API server that is down. Nil unless the command continues an existing run.
@@ -93,6 +94,8 @@ final class APITransport: Sendable {
     func exchange(_ request: Request) async throws -> Response {
         try await rateLimiter.waitForToken(isUrgent: request.isUrgent)
         return try await withFailover { client in
+            let sentAt = time.now
+            defer { if request.method != .GET { writeLatency.record(time.now.since(sentAt), at: time.now) } }
             var response = try await client.exchange(request)
             if serverWait?.isActive == true, response.isAllowed == false,
                 !access.hasVerdict(on: response.permission(for: request))

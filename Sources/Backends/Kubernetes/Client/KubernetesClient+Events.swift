@@ -8,7 +8,7 @@ extension KubernetesClient: EventRecorder {
     package var eventRecorder: (any EventRecorder)? { self }
 
     package func recordEvent(_ notice: NodeMaintenanceEvent) async throws {
-        guard let object = try await involvedObject(of: notice) else { return }
+        guard notice.workload == nil || !isSlow, let object = try await involvedObject(of: notice) else { return }
         let (namespace, time) = (quoted(object.namespace), quoted("\(notice.at)"))
         try await write(
             APITransport.Request(

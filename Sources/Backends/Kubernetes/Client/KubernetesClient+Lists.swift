@@ -30,7 +30,7 @@ extension KubernetesClient {
         if checksBalancer, let warning = await balancer?.warning(ifUnawareOf: all.nodes.map(\.name)) {
             all.notes.insert(warning)
         }
-        let eventMapper = WatchEventMapper(all, writeGuard: lease.writeGuard)
+        let eventMapper = WatchEventMapper(all, writeGuard: lease.writeGuard, watched: watched)
         var cluster = all.cluster()
         cluster.sharedServices.hasLoadBalancer = balancer != nil
         startFirstDeployments.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }

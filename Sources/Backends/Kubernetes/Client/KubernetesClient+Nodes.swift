@@ -1,6 +1,7 @@
 package import BackendAPI
 package import ClusterModel
 import HTTP
+import Support
 
 /// Cordons and uncordons nodes, and evicts and deletes pods. An annotation on the node records which run has set the
 /// cordon.
@@ -18,10 +19,26 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         try await balancer?.waitUntilIdle(node)
     }
 
+    package var isSlow: Bool { transport.writeLatency.isSlow(at: time.now) }
+
+    /// Tries a write that rests on the watch's copy of a node. After any failure, the caller reads the node.
+    func tryWrite(_ write: () async throws -> Void) async -> Bool {
+        do { try await write() } catch {
+            DebugLog.dropped(error)
+            return false
+        }
+        return true
+    }
+
     package func cancelWaits() { balancer?.cancelWaits() }
 
     private func markUnschedulable(_ node: String, owner: String) async throws -> CordonOutcome {
         try await writeRetryPolicy.run {
+            if let known = self.watched.takeNode(node)?.node, !known.unschedulable,
+                await self.tryWrite({ try await self.patch(known, annotation: quoted(owner), unschedulable: "true") })
+            {
+                return .cordoned
+            }
             guard let current = try await self.node(node) else { return .gone }
             if current.unschedulable {
                 return current.cordonOwner == owner ? .alreadyOurs : .cordonedByOther(owner: current.cordonOwner)
@@ -44,7 +61,12 @@ extension KubernetesClient: ClusterMaintenanceAPI {
             try await balancer.putBack(node)
         }
         return try await writeRetryPolicy.run {
-            guard let current = try await self.node(node) else { return .nothingToDo }
+            if let known = self.watched.takeNode(node)?.node, known.unschedulable, known.cordonOwner == owner,
+                await self.tryWrite({ try await self.patch(known, annotation: "null", unschedulable: "null") })
+            {
+                return .uncordoned
+            }
+            guard let current = try await self.node(node, isUrgent: true) else { return .nothingToDo }
             if current.unschedulable, current.cordonOwner != owner {
                 return .cordonedByOther(owner: current.cordonOwner)
             }
@@ -163,8 +185,10 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         try await writeRetryPolicy.run { try await self.node(name) }
     }
 
-    private func node(_ name: String) async throws -> Node? {
-        try await getIfExists(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
+    private func node(_ name: String, isUrgent: Bool = false) async throws -> Node? {
+        try await getIfExists(
+            APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes", isUrgent: isUrgent)
+        ) {
             try Node(json: &$0)
         }
     }
@@ -197,7 +221,8 @@ extension KubernetesClient: ClusterMaintenanceAPI {
                 {"metadata":{"resourceVersion":\(quoted(node.resourceVersion)),\
                 "annotations":{"\(Node.cordonOwnerAnnotation)":\(annotation)\(endOfWork)}}\(spec)}
                 """,
-            contentType: "application/merge-patch+json"
+            contentType: "application/merge-patch+json",
+            isUrgent: annotation == "null"
         )
         try await requireLease()
         try await write(request)

@@ -1,5 +1,5 @@
 package import BackendAPI
-import ClusterModel
+package import ClusterModel
 
 extension KubernetesClient: PodNetworkAPI {
     package func serviceTargets() async throws -> ServiceTargets {
@@ -18,6 +18,10 @@ extension KubernetesClient: PodNetworkAPI {
             }
             return targets
         }
+    }
+
+    package func watchedAddress(ofProbePod pod: PodID) -> PodAddress? {
+        watched.probePod(pod).flatMap { $0.address.host.isEmpty ? nil : $0.address }
     }
 
     /// With `resourceVersion=0`, the API server answers from its index of nodes, and does not read all pods from etcd.

@@ -1,16 +1,21 @@
 package import BackendAPI
 package import ClusterModel
 import HTTP
+import Support
+import Synchronization
 
 extension KubernetesClient: ProbePodAPI {
     package func createProbePod(on node: String) async throws -> ProbePodCreationResult {
         do {
             return try await retryPolicy.run {
-                let image = ProbePodManifest.image(among: try await self.imageNames(on: node))
+                let image = try await self.probeImage(on: node)
                 let manifest = ProbePodManifest.manifest(on: node, image: image)
-                for namespace in [ProbePodManifest.namespaces.own, ProbePodManifest.namespaces.fallback] {
+                let (own, fallback) = (ProbePodManifest.namespaces.own, ProbePodManifest.namespaces.fallback)
+                for namespace in self.probeNamespace.withLock({ $0 }) == fallback ? [fallback] : [own, fallback] {
                     let pod = PodID(namespace: namespace, name: ProbePodManifest.name(for: node))
-                    if let outcome = try await self.create(pod, manifest) { return outcome }
+                    guard let outcome = try await self.create(pod, manifest) else { continue }
+                    self.probeNamespace.withLock { $0 = if case .created = outcome { namespace } else { nil } }
+                    return outcome
                 }
                 return .refused(
                     reason: "the namespace \(ProbePodManifest.namespaces.own) is missing: apply docs/rbac.yaml"
@@ -23,6 +28,7 @@ extension KubernetesClient: ProbePodAPI {
     }
 
     package func status(ofProbePod pod: PodID, explain: Bool) async throws -> ProbePodStatus {
+        if let known = watched.probePod(pod)?.state.status, !explain || known == .started { return known }
         let request = APITransport.Request(path: Self.path(of: pod), purpose: "get pods in namespace \(pod.namespace)")
         let state = try await retryPolicy.run { try await self.getIfExists(request) { try ParsedProbePod(json: &$0) } }
         guard let state else { return .removed(reason: "the probe pod \(pod) was deleted") }
@@ -55,7 +61,15 @@ extension KubernetesClient: ProbePodAPI {
         )
         try await requireLease()
         let answer = try await transport.exchange(request)
-        if answer.isSuccess { return .created(pod) }
+        if answer.isSuccess {
+            let created = tryOrLog {
+                try answer.read(for: request, at: transport.serverName) {
+                    try WatchedNodesAndProbePods.ProbePod(json: &$0)
+                }
+            }
+            watched.recordCreation(of: pod, created)
+            return .created(pod)
+        }
         let status = APIStatus(answer)
         let failure = status.failure(request, at: transport.serverName)
         switch status.code {
@@ -84,18 +98,12 @@ extension KubernetesClient: ProbePodAPI {
         try await write(request, ignoringNotFound: true)
     }
 
-    private func imageNames(on node: String) async throws -> [String] {
+    private func probeImage(on node: String) async throws -> String {
+        if let known = watched.node(node) { return known.probeImage }
         let request = APITransport.Request(path: "/api/v1/nodes/\(node)", purpose: "get nodes")
-        let names = try await getIfExists(request) { cursor in
-            var names: [String] = []
-            try cursor.object(at: "status") { cursor in
-                try cursor.object(at: "images") { cursor in
-                    try cursor.array { try $0.object(at: "names") { names += try $0.strings() } }
-                }
-            }
-            return names
-        }
-        return names ?? []
+        let read = try await getIfExists(request) { try WatchedNodesAndProbePods.WatchedNode(json: &$0) }
+        if let read { watched.record(read) }
+        return read?.probeImage ?? ProbePodManifest.image(among: [])
     }
 
     private static let warningReasons: Set = [

@@ -13,7 +13,7 @@ extension KubernetesClient {
         transport.serverWait?.stopWaiting()
         while true {
             emit(.snapshot(listing.cluster))
-            let end = try await watchAll(listing, emit)
+            let end = try await watched.duringWatch { try await watchAll(listing, emit) }
             listing = try await listAgain(after: end) { emit(.interrupted(reason: $0)) }
         }
     }

@@ -23,6 +23,9 @@ package final class KubernetesClient: Sendable {
     let startFirstDeployments = Mutex<Set<WorkloadID>>([])
     /// A cache of the UIDs of workloads for which Events were recorded.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])
+    let watched = WatchedNodesAndProbePods()
+    /// The namespace in which the last probe pod was created.
+    let probeNamespace = Mutex<String?>(nil)
 
     var time: any WallClock { retryPolicy.time }
 

@@ -18,8 +18,8 @@ package struct RequestRateLimit: Hashable, Sendable {
 
 /// A token bucket that limits the request rate, and serves requests in order.
 ///
-/// Requests for Evenkeel's Lease also use a token, but never wait for one. Waiting could delay a renewal, and the run
-/// could then lose its Lease.
+/// Uncordons and requests for Evenkeel's Lease also use a token, but never wait for one. Waiting would keep a node out of
+/// service, or cost the run its Lease.
 final class RequestRateLimiter: Sendable {
     private struct TokenBucket {
         /// The available tokens. A negative value is the number of waiting requests.

@@ -33,10 +33,15 @@ final class WatchEventMapper: Sendable {
     private let known: Mutex<WatchedObjectCache>
     private let emitLock = Mutex(())
     private let writeGuard: LeaseWriteGuard?
+    private let watched: WatchedNodesAndProbePods?
 
     /// Starts from the listed objects in `collector`. The mapper tells `writeGuard` when the Lease holder changes.
-    init(_ collector: KubernetesObjectCollector, writeGuard: LeaseWriteGuard? = nil) {
-        self.writeGuard = writeGuard
+    init(
+        _ collector: KubernetesObjectCollector,
+        writeGuard: LeaseWriteGuard? = nil,
+        watched: WatchedNodesAndProbePods? = nil
+    ) {
+        (self.writeGuard, self.watched) = (writeGuard, watched)
         let owners = collector.ownersWithNodeFeatures
         known = Mutex(
             WatchedObjectCache(
@@ -78,7 +83,12 @@ final class WatchEventMapper: Sendable {
     func changes(of type: KubernetesObjectType, gone: Bool, _ cursor: inout JSONCursor) throws -> [ClusterChange] {
         let start = cursor
         let object = try ParsedKubernetesObject(type, &cursor, JSONParseCache())
-        if case .pod(let pod, _) = object, pod.isProbePod { return [] }
+        var again = start
+        if case .pod(let pod, _) = object, pod.isProbePod {
+            try watched?.record(WatchedNodesAndProbePods.ProbePod(json: &again), gone: gone)
+            return []
+        }
+        if case .node = object { try watched?.record(WatchedNodesAndProbePods.WatchedNode(json: &again), gone: gone) }
         let servers = gone ? [:] : object.apiServerPodsByNode(from: start)
         if case .lease(let lease) = object, lease.isEvenkeelLock {
             writeGuard?.recordWatchedHolder(gone ? "" : lease.holder)

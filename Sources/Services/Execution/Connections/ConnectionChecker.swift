@@ -58,7 +58,8 @@ package actor ConnectionChecker {
     }
 
     func address(of pod: PodID, on node: String) async -> PodAddress? {
-        await tryOrLog { try await api.podAddresses(on: node).first { $0.id == pod } }
+        if let address = api.watchedAddress(ofProbePod: pod) { return address }
+        return await tryOrLog { try await api.podAddresses(on: node).first { $0.id == pod } }
     }
 
     /// Connects to the ports of the Services of these pods.
