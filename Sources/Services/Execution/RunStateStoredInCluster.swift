@@ -119,6 +119,11 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
     }
 
     package func text() throws -> String {
+        var cache = EncodedEventCache()
+        return try text(reusing: &cache)
+    }
+
+    func text(reusing cache: inout EncodedEventCache) throws -> String {
         var copy = self
         if let index = events.lastIndex(where: \.event.isAdmission) {
             copy.baseline = events[index].event.healthyPodCounts.map(\.compactText)
@@ -126,9 +131,7 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
         }
         let all = allNodes
         for index in copy.events.indices { copy.events[index].event.dropNodeNames(all) }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return String(decoding: try encoder.encode(WithStoredMessages(copy)), as: UTF8.self)
+        return try cache.text(of: copy)
     }
 
     private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }
@@ -213,6 +216,7 @@ actor InClusterRunStateWriter {
     private var version: String?
     /// The most recent state that was passed to `save`.
     private var latest: RunStateStoredInCluster?
+    private var encodedEvents = EncodedEventCache()
     private var wanted = 0
     private var saved = 0
     private var isSaving = false
@@ -259,7 +263,7 @@ actor InClusterRunStateWriter {
         let target = wanted
         let wasFailing = nextTry != nil
         do {
-            try await write(try (latest ?? state).text())
+            try await write(try (latest ?? state).text(reusing: &encodedEvents))
             saved = target
             nextTry = nil
         } catch ClusterAPIError.unreachable(let reason) {

@@ -49,6 +49,20 @@ struct WatchGapTests {
         #expect(machine.observe(after: .seconds(500)).isEmpty)
     }
 
+    @Test func `a slow API server extends a node's timeout, but not for ever`() {
+        var machine = maintained(isInWatchGap: false)
+        for _ in 0..<410 { #expect(machine.handle(.serverIsSlow, after: .seconds(10)).isEmpty) }
+        #expect(!machine.handle(.serverIsSlow, after: .seconds(101)).isEmpty)
+    }
+
+    @Test func `a slow API server gets four evictions at once, and the rest when it has recovered`() {
+        let pods: [Pod] = (1...7).map { .named("p\($0)", on: "a") }
+        var machine = StateMachineHarness(pods: pods) { $0.defaultBudget = nil }.begun()
+        machine.handle(.serverIsSlow)
+        #expect(machine.record(.cordoned(node: "a")).count == 4)
+        #expect(machine.handle(.tick, after: .seconds(15)).count == 3)
+    }
+
     @Test func `an API outage does not count against the drain timeout`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         machine.pods[0].terminating = true

@@ -15,7 +15,7 @@ extension RunStateMachine {
     private static let maxEarlyStartCandidates = 100
 
     mutating func earlyStarts(during wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        guard spec.pace == .eager, !wave.isCanary, session.firstNode == nil, hasFreeNodeSlot(cluster),
+        guard spec.pace == .eager, !wave.isCanary, session.firstNode == nil, !isServerSlow, hasFreeNodeSlot(cluster),
             !isWorkloadStuck(in: cluster), !session.inFlight.contains(where: \.isEarlyStartProof)
         else {
             return []

@@ -28,11 +28,14 @@ extension RunStateMachine {
     /// True while an eviction request has no answer.
     var isEvicting: Bool { session.inFlight.nodeEffects.contains { if case .evict = $0 { true } else { false } } }
 
+    private static let maxEvictionsOnSlowServer = 4
+
     /// Returns how many more evictions may start, under the limit for concurrent evictions.
     func freeEvictionSlots() -> Int {
-        guard let limit = spec.maxConcurrentEvictions else { return .max }
+        guard spec.maxConcurrentEvictions != nil || isServerSlow else { return .max }
         let requestedEvictions = session.inFlight.nodeEffects.count { if case .evict = $0 { true } else { false } }
-        return max(0, limit - requestedEvictions - nodes.values.reduce(0) { $0 + $1.leaving.count })
+        let byPolicy = spec.maxConcurrentEvictions.map { $0 - nodes.values.reduce(0) { $0 + $1.leaving.count } } ?? .max
+        return max(0, min(byPolicy, isServerSlow ? Self.maxEvictionsOnSlowServer : .max) - requestedEvictions)
     }
 
     /// The pods that count as unavailable although they might look healthy, by UID. They are being evicted, or are on a

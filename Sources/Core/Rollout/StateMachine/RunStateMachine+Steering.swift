@@ -13,6 +13,9 @@ extension RunStateMachine {
             taintEffects = setTaints(on: [])
         } else if spec.steers, effects.contains(where: \.isProof) {
             taintEffects = setTaints(on: PreferNoScheduleTaintPlanner.nodes(of: spec.waves, at: waveIndex))
+            // Marking hundreds of nodes takes long. The first wave need not wait, because no node is done that pods could prefer.
+            let isFirstWave = waveIndex == 0 && !recorded.isAdmitted && nodes.count >= Self.nodesOfLargeRun
+            if isFirstWave, let taintEffects, taintEffects.allSatisfy(\.isSteering) { return taintEffects + effects }
         } else {
             taintEffects = nil
         }

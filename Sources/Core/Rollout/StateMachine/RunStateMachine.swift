@@ -13,6 +13,9 @@ package struct RunStateMachine: Sendable {
     package internal(set) var cluster: WatchedClusterCache?
     private(set) var now = Instant(milliseconds: 0)
 
+    /// From this size on, a run accepts short delays to save requests and CPU time.
+    package static let nodesOfLargeRun = 50
+
     package init(_ spec: RunStateMachineConfiguration) { recorded = RecordedRun(spec) }
 
     package var spec: RunStateMachineConfiguration { recorded.spec }
@@ -48,6 +51,8 @@ package struct RunStateMachine: Sendable {
         case clusterChanged(ClusterChange)
         /// The watch is down: changes of the cluster might have been missed since this time.
         case watchLost(since: Instant)
+        /// The API server answers slowly. The executor repeats this input while that lasts.
+        case serverIsSlow
         case tick
     }
 
@@ -122,6 +127,7 @@ package struct RunStateMachine: Sendable {
         case .watchLost(let since):
             session.watchGaps.begin(at: min(since, now))
             dropCluster()
+        case .serverIsSlow: session.watchGaps.recordSlowServer(at: now)
         case .tick: break
         }
         let clock = wallTime
@@ -135,6 +141,14 @@ package struct RunStateMachine: Sendable {
 
     /// The next time, on the run's internal clock, when a pod has been Ready for its `minReadySeconds`.
     var nextAvailability: Instant? { cluster?.nextAvailability.map { $0 + spec.windows.clockOffset } }
+
+    package var serverSlowSince: Instant? { session.watchGaps.slowSince(at: now) }
+    package var isServerSlow: Bool { serverSlowSince != nil }
+
+    /// When a timeout ends, without the time in which the watch was down or the API server was slow.
+    package func deadline(for limit: Duration, since start: Instant) -> Instant {
+        session.watchGaps.deadline(for: limit, since: start)
+    }
 
     /// The task that is running now.
     package var runningTask: BetweenWavesTask? {

@@ -90,19 +90,26 @@ extension RunExecutor {
         var outcome: ProbePodOutcome?
         while isWanted() {
             let waited = time.now.since(start)
-            switch try await probePods.status(ofProbePod: pod, explain: waited >= Self.explanationDelay) {
+            let isSlow = stateMachine.isServerSlow
+            let explains = waited >= Self.explanationDelay && !isSlow
+            switch try await probePods.status(ofProbePod: pod, explain: explains) {
             case .started: outcome = try await check(pod).map { .failed(reason: $0, hasStarted: true) } ?? .passed
             case .removed(let reason): outcome = .unavailable(reason: LocalizableMessage(reason))
+            case .waiting where isSlow: outcome = .failed(reason: Self.slowServerReason, hasStarted: false)
             case .waiting(let reason): outcome = .failed(reason: LocalizableMessage(reason), hasStarted: false)
             }
-            guard case .failed(let reason, let hasStarted) = outcome, timeout().map({ waited < $0 }) ?? true else {
+            guard case .failed(let reason, let hasStarted) = outcome,
+                timeout().map({ start + waited < stateMachine.deadline(for: $0, since: start) }) ?? true
+            else {
                 break
             }
             outcome = nil
             if stateMachine.wantsProbe(on: node) {
                 enqueue(.testPodPending(node: node, reason: reason, hasStarted: hasStarted))
             }
-            let interval = min(max(Self.shortestPollInterval, waited / 8), Self.longestPollInterval)
+            let interval =
+                explains && isLarge
+                ? Self.longestPollInterval : min(max(Self.shortestPollInterval, waited / 8), Self.longestPollInterval)
             try await time.sleep(until: time.now + interval)
         }
         try await deleteProbePod(pod, on: node, probePods)

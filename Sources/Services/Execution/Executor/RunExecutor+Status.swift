@@ -31,7 +31,7 @@ extension RunExecutor {
             done: counts.done,
             total: stateMachine.nodes.count,
             nodes: (counts.unrecovered + others).compactMap { self.status(of: $0) },
-            wait: stateMachine.waveWaitDescription(),
+            wait: slowServerWait ?? stateMachine.waveWaitDescription(),
             start: start,
             task: runningTaskStatus
         )

@@ -58,7 +58,20 @@ extension RunExecutor {
     }
 
     func saveSharedState(_ event: RunEvent, at instant: Instant) async throws {
-        guard let stateWriter, RunStateStoredInCluster.mustStore(event) else { return }
+        guard RunStateStoredInCluster.mustStore(event) else { return }
+        if isLarge, unsaved.add(event, at: instant) { return }
+        try await save(after: event, at: instant)
+    }
+
+    func saveUnsavedEvents() async throws {
+        guard unsaved.dueAt != nil, let last = unsaved.last else { return }
+        // Only the main loop starts effects, so only it may clear this list: another caller's write may not have ended.
+        unsaved = UnsavedRunEvents()
+        try await save(after: last.event, at: last.at)
+    }
+
+    private func save(after event: RunEvent, at instant: Instant) async throws {
+        guard let stateWriter else { return }
         var state = RunStateStoredInCluster(
             run: setup.storedRun,
             holder: setup.holder,

@@ -1,3 +1,4 @@
+import BackendAPI
 import ClusterModel
 import Planning
 import Rollout
@@ -28,6 +29,7 @@ extension RunExecutor {
                 until: time.now + (setup.showsWaitReasons ? Self.minReportedWait : WaitMessageThrottle.interval)
             )
             for wait in waitThrottle.current.values.sorted(by: { $0.key < $1.key }) { reportWait(wait) }
+            if control.isSlow || stateMachine.isServerSlow { enqueue(.outcome([], of: nil)) }
             if setup.showsWaitReasons { reportLongWaits() }
         }
     }

@@ -50,6 +50,7 @@ package actor RunExecutor {
     var start: RunStatus.ProgressAtStartOrResume?
     nonisolated let steps = RunningStepTracker()
     var stateWriter: InClusterRunStateWriter?
+    var unsaved = UnsavedRunEvents()
     /// The last failed validation of the next wave. Kept only in memory.
     var lastFailedValidation: LastFailedWaveSafetyCheck?
     /// Why the next wave failed its validation. Kept only in memory.
@@ -278,8 +279,13 @@ package actor RunExecutor {
             let conclusion = try await start(pending, in: &group)
             report(.status(status()))
             if let conclusion { return conclusion }
+            if let due = unsaved.dueAt {
+                if due <= time.now { try await saveUnsavedEvents() } else { scheduleTick(at: due, in: &group) }
+            }
+            try await pauseBetweenDecisions()
             guard let inputs = await inputQueue.takeAll(after: waitForPendingInputs) else { throw CancellationError() }
             for input in inputs { try await handleInput(input) }
+            checkServerSpeed()
             if stateMachine.stopReason == nil, await journal.isLowOnSpace {
                 try await recordEvent(
                     .drifted(reason: "the disk of the state folder is full: make room there, and go on")
@@ -307,7 +313,8 @@ package actor RunExecutor {
         var effects = effects
         while !effects.isEmpty {
             var hasRecorded = false
-            for effect in effects {
+            // With the records first, the actions that follow them share one write of the cluster's copy.
+            for effect in isLarge ? effects.filter(\.isRecord) + effects.filter({ !$0.isRecord }) : effects {
                 switch effect {
                 case .record(let wanted):
                     let event = try await finalize(wanted)
@@ -321,6 +328,7 @@ package actor RunExecutor {
                 case .conclude(let conclusion): return stateMachine.conclusion ?? conclusion
                 case .wake(let instant): scheduleTick(at: instant, in: &group)
                 default:
+                    if unsaved.mustBeSaved(before: effect) { try await saveUnsavedEvents() }
                     if effect.isMutating { try await journal.recordIntent(effect, run: setup.run.id, at: time.now) }
                     group.addTask { await tryOrLog { try await self.performAndEnqueue(effect) } }
                 }
@@ -434,4 +442,8 @@ package actor RunExecutor {
     }
 
     nonisolated func enqueue(_ input: RunExecutorMessage) { inputQueue.put(input) }
+}
+
+extension RunEffect {
+    fileprivate var isRecord: Bool { if case .record = self { true } else { false } }
 }

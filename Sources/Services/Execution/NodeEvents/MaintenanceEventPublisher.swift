@@ -32,7 +32,7 @@ package struct MaintenanceEventPublisher: Sendable {
         case .event(let event, let instant):
             if let notice = event.nodeEvent(of: run, at: instant) { outbox.put(notice) }
         case .evicting(let pod, let workload, let node, let instant):
-            guard workloads.isFirst(workload, on: node) else { return }
+            guard workloads.isDue(workload, on: node, at: instant) else { return }
             outbox.put(
                 NodeMaintenanceEvent(
                     node: node,
@@ -43,7 +43,8 @@ package struct MaintenanceEventPublisher: Sendable {
                 )
             )
         case .conditions(let changes): if let conditions, conditions.keeper.enqueue(changes) { conditions.bell.put(()) }
-        case .waiting, .notice, .status: break
+        case .status(let status): workloads.setNodeCount(status.total)
+        case .waiting, .notice: break
         }
     }
 
@@ -56,18 +57,26 @@ package struct MaintenanceEventPublisher: Sendable {
     }
 }
 
-/// Ensures that a workload gets only one Kubernetes Event for each drained node. Remembers which workloads already have
-/// their Event.
+/// Gives a workload one Kubernetes Event for each drained node. In a large run, it gets at most one in ten minutes.
 private final class WorkloadEventDeduplicator: Sendable {
-    private struct WorkloadOnNode: Hashable {
-        var workload: WorkloadID
-        var node: String
-    }
+    private static let intervalInLargeRun = Duration.seconds(600)
 
-    private let notified = Mutex<Set<WorkloadOnNode>>([])
+    private let isLargeRun = Mutex(false)
+    private let notified = Mutex<[WorkloadID: (nodes: Set<String>, at: Instant)]>([:])
 
-    func isFirst(_ workload: WorkloadID, on node: String) -> Bool {
-        notified.withLock { $0.insert(WorkloadOnNode(workload: workload, node: node)).inserted }
+    func setNodeCount(_ count: Int) { isLargeRun.withLock { $0 = count >= RunStateMachine.nodesOfLargeRun } }
+
+    func isDue(_ workload: WorkloadID, on node: String, at now: Instant) -> Bool {
+        let isLarge = isLargeRun.withLock { $0 }
+        return notified.withLock { all in
+            if let last = all[workload],
+                last.nodes.contains(node) || isLarge && now.since(last.at) < Self.intervalInLargeRun
+            {
+                return false
+            }
+            all[workload] = ((all[workload]?.nodes ?? []).union([node]), now)
+            return true
+        }
     }
 }
 

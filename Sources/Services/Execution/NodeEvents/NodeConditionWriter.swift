@@ -12,6 +12,7 @@ final class NodeConditionWriter: Sendable {
         var isSupported: Bool?
         /// True if no node conditions are written, because the feature is turned off or the user lacks the permission.
         var isRefused = false
+        var versionChecks = 0
     }
 
     private let state: Mutex<MutexProtectedState>
@@ -61,7 +62,14 @@ final class NodeConditionWriter: Sendable {
         let (isSupported, isRefused) = state.withLock { ($0.isSupported, $0.isRefused) }
         if isRefused { return false }
         if isSupported == true { return true }
-        guard let answer = await tryOrLog({ try await recorder.supportsConditions() }) else { return false }
+        // A large run has thousands of changes, so after the first ones only each twentieth asks.
+        let count = state.withLock { state in
+            state.versionChecks += 1
+            return state.versionChecks
+        }
+        guard count <= 40 || count.isMultiple(of: 20),
+            let answer = await tryOrLog({ try await recorder.supportsConditions() })
+        else { return false }
         state.withLock { $0.isSupported = answer }
         return answer
     }

@@ -1,0 +1,29 @@
+import BackendAPI
+import ClusterModel
+import Rollout
+import Support
+
+/// Keeps a run light on this computer and on the API server.
+extension RunExecutor {
+    static let slowServerReason: LocalizableMessage =
+        "the API server is slow: fewer pods move at once, and timeouts are extended"
+
+    /// A rehearsal has no store, and needs no pauses.
+    var isLarge: Bool { store != nil && stateMachine.nodes.count >= RunStateMachine.nodesOfLargeRun }
+
+    /// Lets inputs collect. A decision looks at all nodes that are out, so more of them mean fewer decisions.
+    func pauseBetweenDecisions() async throws {
+        guard isLarge else { return }
+        try await time.sleep(until: time.now + .milliseconds(min(500, 5 * stateMachine.nodeCounts().unavailable)))
+    }
+
+    var slowServerWait: WaitDescription? {
+        stateMachine.serverSlowSince.map { WaitDescription(Self.slowServerReason, since: $0, until: nil) }
+    }
+
+    func checkServerSpeed() {
+        guard control.isSlow else { return }
+        stateMachine.receive(.serverIsSlow, at: time.now)
+        reportWait(.run(reason: Self.slowServerReason, until: nil))
+    }
+}

@@ -1,0 +1,36 @@
+import ClusterModel
+import Rollout
+
+/// The events of a large run that its copy in the cluster still lacks. They share one write.
+///
+/// An event is saved before its node is changed again. So a takeover finds only what a crash between an action and its
+/// record can leave too.
+struct UnsavedRunEvents {
+    private static let maxDelay = Duration.seconds(3)
+
+    private(set) var last: TimestampedRunEvent?
+    private(set) var dueAt: Instant?
+    private var nodes: Set<String> = []
+
+    /// Returns false if the event must be saved at once.
+    mutating func add(_ event: RunEvent, at instant: Instant) -> Bool {
+        last = TimestampedRunEvent(at: instant, event: event)
+        switch event {
+        case .startedEarly, .readinessRecorded, .cordoned, .drained, .machineCompared, .verified, .uncordoned,
+            .recovered, .steered:
+            dueAt = dueAt ?? instant + Self.maxDelay
+        // A finished step must not be repeated, so it waits only for the events that have arrived with it.
+        case .stepFinished: dueAt = instant
+        default: return false
+        }
+        if let node = event.node { nodes.insert(node) }
+        return true
+    }
+
+    func mustBeSaved(before effect: RunEffect) -> Bool {
+        switch effect {
+        case .evict, .runProbePod, .compareMachine, .steer: false
+        default: effect.node.map(nodes.contains) ?? effect.isMutating
+        }
+    }
+}
