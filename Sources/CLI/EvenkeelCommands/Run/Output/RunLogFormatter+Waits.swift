@@ -23,6 +23,14 @@ extension RunLogFormatter {
         }
     }
 
+    /// Nodes that wait for the same reason share a line.
+    func lines(forWaiting nodes: [(node: String, reason: LocalizableMessage)], at instant: Instant) -> [String] {
+        SimilarWaits.groups(of: nodes) { SimilarWaits.kind(of: $0.reason) }.flatMap { group in
+            let name = group.count == 1 ? group[0].node : "\(group[0].node), like \(group.count - 1) other nodes"
+            return lines(for: .waiting(.node(name, reason: group[0].reason, until: nil), at: instant))
+        }
+    }
+
     private func deadlineText(_ deadline: Instant?, at instant: Instant) -> String {
         guard let deadline, deadline > instant else { return "" }
         let left = DurationFormatter.text(deadline.since(instant))

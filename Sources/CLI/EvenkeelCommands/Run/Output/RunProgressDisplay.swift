@@ -29,6 +29,8 @@ actor RunProgressDisplay {
     /// Suppresses eviction refusals whose reason has not changed.
     private var refusals = EvictionErrorDeduplicator()
     private var hasCorrectedEstimate = false
+    /// The run reports the waits of all nodes in a row, and then its status.
+    private var waitingNodes: [(node: String, reason: LocalizableMessage)] = []
     private let items = AsyncStream<DisplayEvent>.makeStream()
 
     /// - Parameters:
@@ -105,7 +107,13 @@ actor RunProgressDisplay {
         switch item {
         case .note(let text): draw([text])
         case .tick: draw([])
+        case .update(.waiting(.node(let node, let reason, _), _)) where verbosity == .normal && plan != nil:
+            waitingNodes.append((node, reason))
         case .update(let update):
+            if case .status(let status) = update, !waitingNodes.isEmpty {
+                draw(formatter.lines(forWaiting: waitingNodes, at: status.at))
+                waitingNodes = []
+            }
             let gap = gapLines(before: update)
             remember(update)
             draw(verbosity == .quiet || repeatsItself(update) ? [] : gap + logLines(of: update) + correctionLines())

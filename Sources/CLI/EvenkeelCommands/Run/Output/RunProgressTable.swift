@@ -42,12 +42,19 @@ struct RunProgressTable: Hashable, Sendable {
         // progress.
         let nodes = status.nodes.enumerated()
             .sorted { (Self.rank($0.element), $0.offset) < (Self.rank($1.element), $1.offset) }.map(\.element)
-        for node in nodes.prefix(maxRows) { table.add(cells(node, now)) }
+        let rows =
+            nodes.count > maxRows ? SimilarWaits.groups(of: nodes) { Self.kind(of: $0, now) } : nodes.map { [$0] }
+        for group in rows.prefix(maxRows) {
+            // The node that has been in this state longest stands for its group.
+            let node = group.min { $0.since ?? now < $1.since ?? now } ?? group[0]
+            let name = node.node + (group.count > 1 ? " +\(group.count - 1)" : "")
+            table.add([TextTable.Cell(name)] + cells(node, now).dropFirst())
+        }
         var lines = head
         if status.total > 0, status.task == nil || !nodes.isEmpty {
             lines += table.render(width: width, color: false).split(separator: "\n").map(String.init)
         }
-        if nodes.count > maxRows { lines.append("and \(nodes.count - maxRows) more nodes") }
+        if rows.count > maxRows { lines.append("and \(rows.dropFirst(maxRows).joined().count) more nodes") }
         // The terminal cannot redraw rows that have scrolled away, so the lines for the user replace the table's.
         let free = max(1, size.rows - 1)
         var shownNeeds = needs
@@ -128,6 +135,12 @@ struct RunProgressTable: Hashable, Sendable {
 
     private static func age(_ since: Instant, _ now: Instant) -> String {
         DurationFormatter.text(.seconds(max(0, now.since(since).components.seconds)))
+    }
+
+    private static func kind(of node: NodeRunStatus, _ now: Instant) -> String? {
+        if node.phase == .failed || node.mayHang(at: now) { return nil }
+        return
+            "\(node.phase) \(node.isCordoned) \(node.step ?? "") \(node.wait.map { SimilarWaits.kind(of: $0.reason) } ?? "")"
     }
 
     private static func rank(_ node: NodeRunStatus) -> Int {
