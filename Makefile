@@ -78,12 +78,15 @@ e2e:
 
 # The benchmark to run, with its arguments. The default is all benchmarks.
 SECTION ?=
-bench: ## Run the benchmarks: make bench SECTION=peers, journal, "planning SNAPSHOT --out 20,76" or "ssh --targets 50"
+bench: ## Run the benchmarks: make bench SECTION=peers, "large 100 plain", journal, "planning SNAPSHOT --out 20,76" or "ssh --targets 50"
 ifeq ($(firstword $(SECTION)),peers)
 	@Tests/Lab/kubeadm/lab.sh check
 	@scripts/debian-packages.sh python3:python3 ansible-core
 	@[ -n "$$EVENKEEL_PROGRAM" ] || { scripts/debian-packages.sh $(PACKAGES) && $(BUILD_OPTIMISED) --product evenkeel; }
 	EVENKEEL_PROGRAM=$${EVENKEEL_PROGRAM:-.build/release/evenkeel} Tests/Lab/kubeadm/benchmark.py $(wordlist 2,99,$(SECTION))
+else ifeq ($(firstword $(SECTION)),large)
+	@[ -n "$$EVENKEEL_PROGRAM" ] || $(MAKE) program
+	Tests/Lab/large/run.sh $(or $(wordlist 2,3,$(SECTION)),100 plain)
 else
 	@scripts/debian-packages.sh $(PACKAGES)
 	$(BUILD_OPTIMISED) --product evenkeel
@@ -92,18 +95,20 @@ else
 endif
 
 program: setup ## Build the optimised program and its manual pages in dist/
-	@scripts/debian-packages.sh libssl-dev zlib1g-dev dpkg-dev debian-archive-keyring make binutils:objdump
+	@scripts/debian-packages.sh libssl-dev zlib1g-dev dpkg-dev debian-archive-keyring make binutils:objdump python3:python3
 	@scripts/check-libssh2.sh
 	install -d dist .build/archives
 	for name in $(ARCHIVES); do ln -sf "$$(cc -print-file-name=lib$$name.a)" .build/archives/; done
 	scripts/curl-archive.sh .build/archives
+	scripts/icu-data.py .build/archives/icu-data.o >.build/archives/icu-symbol
 	@# Override every pkg-config file. If one named the system folder, the linker could find shared libraries there first.
 	for parts in 'libssh2 -lssh2' 'libcurl -lcurl -lssl' 'libcrypto ' 'zlib '; do \
 	  printf 'Name: %s\nDescription: as an archive\nVersion: 1\nLibs: -L%s %s -lcrypto -lz\n' "$${parts%% *}" \
 	    $(CURDIR)/.build/archives "$${parts#* }" >".build/archives/$${parts%% *}.pc"; done
 	@# Unreachable code refers to arc4random, which needs glibc 2.36, so define that symbol as 0.
 	PKG_CONFIG_PATH=$(CURDIR)/.build/archives $(BUILD_OPTIMISED) --static-swift-stdlib --product evenkeel \
-	  -Xlinker --defsym=arc4random=0 -Xlinker --no-export-dynamic
+	  -Xlinker --defsym=arc4random=0 -Xlinker --no-export-dynamic \
+	  -Xlinker $(CURDIR)/.build/archives/icu-data.o -Xlinker --wrap=$$(cat .build/archives/icu-symbol)
 	@# This builds only ArgumentParser and its generator, and no module of Evenkeel.
 	$(BUILD) --product generate-manual
 	install -s -m 0755 .build/release/evenkeel .build/evenkeel-stripped
@@ -142,7 +147,7 @@ format: ## Format the Swift code
 
 lint: ## Check the Swift format, and lint all shell and Python scripts
 	swift format lint --strict -r $(SOURCES)
-	@scripts/debian-packages.sh shellcheck:shellcheck mypy:mypy pyflakes3:pyflakes3
+	@scripts/debian-packages.sh shellcheck:shellcheck mypy:mypy pyflakes3:pyflakes3 python3-aiohttp
 	shellcheck --external-sources --source-path=SCRIPTDIR $(SHELL_SCRIPTS)
 	pyflakes3 $(PYTHON_SCRIPTS)
 	mypy --strict --cache-dir .build/mypy $(PYTHON_SCRIPTS)

@@ -13,6 +13,11 @@ let strict: [SwiftSetting] = [
 /// `make test ONLY=TARGET` turn this off, to start sooner.
 let optimised = Context.environment["EVENKEEL_UNOPTIMISED"] == nil ? ["ClusterModel", "Planning"] : []
 
+/// A release optimises these modules for size. They are large, and no plan or run spends its time in them.
+let optimisedForSize = [
+    "Config", "Docker", "ECS", "EvenkeelCommands", "NodeAccess", "Operations", "RemoteAgent", "Reporting", "Simulation",
+]
+
 /// A target has the name of its folder.
 func targetName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
@@ -21,12 +26,15 @@ func targetName(_ path: String) -> String { String(path.split(separator: "/").la
 ///   - embedded: files and folders in it that `CEmbeddedFiles` compiles into the program.
 func module(_ path: String, _ dependencies: [Target.Dependency] = [], embedded: [String] = []) -> Target {
     let name = targetName(path)
+    var settings = strict
+    if optimised.contains(name) { settings.append(.unsafeFlags(["-O"], .when(configuration: .debug))) }
+    if optimisedForSize.contains(name) { settings.append(.unsafeFlags(["-Osize"], .when(configuration: .release))) }
     return .target(
         name: name,
         dependencies: dependencies,
         path: "Sources/\(path)",
         exclude: embedded,
-        swiftSettings: strict + (optimised.contains(name) ? [.unsafeFlags(["-O"], .when(configuration: .debug))] : [])
+        swiftSettings: settings
     )
 }
 
@@ -257,7 +265,8 @@ let package = Package(
         tests(
             "Modules/RemoteAgentTests",
             [
-                "BackendAPI", "ClusterModel", "Execution", "Operations", "RemoteAgent", "Reporting", "Support",
+                "BackendAPI", "ClusterModel", "Execution", "Operations", "Planning", "RemoteAgent", "Reporting",
+                "Support",
                 "TestSupport", subprocess, systemPackage,
             ]
         ),
