@@ -79,8 +79,8 @@ struct CustomerPagesTests {
         for row in Self.keyFigures + Self.objectives { expected += row }
         for day in 1...31 { expected += ["\(day)", Self.calendar[day]].compactMap(\.self) }
         for row in Self.incidentsAndMaintenance { expected += row }
-        // The definitions have the formula `1 − …`, and the 30 d 21 h with data.
-        #expect(text.matches(of: figure).map { String($0.output) } == expected + ["1", "30", "21 h", "90 %"])
+        // The definitions have the 30 d 21 h with data.
+        #expect(text.matches(of: figure).map { String($0.output) } == expected + ["30", "21 h", "90 %"])
     }
 
     @Test(arguments: Format.allCases) func `the customer reads verdicts, causes and notes`(format: Format) {

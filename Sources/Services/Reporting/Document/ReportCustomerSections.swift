@@ -219,7 +219,7 @@ struct ReportCustomerSections {
             all.insert(
                 (
                     "Availability",
-                    "1 − downtime ÷ time with data (\(observed)). An average adds up both for its workloads."
+                    "One minus downtime ÷ time with data (\(observed)). An average adds up both for its workloads."
                 ),
                 at: 2
             )

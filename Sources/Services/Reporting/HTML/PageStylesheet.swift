@@ -49,6 +49,7 @@ package enum PageStylesheet {
         .ideal{stroke:var(--hatch);stroke-dasharray:3 4}.left{fill:none;stroke:var(--accent);stroke-width:2.5}
         .track{fill:var(--grid)}.spent{fill:var(--accent)}.over{fill:var(--bad)}.mean{fill:var(--service)}
         .longest{stroke:var(--soft);stroke-width:1.5}
+        .sites :is(td,time){white-space:normal}.sites .sub{overflow-wrap:anywhere;min-width:7rem}.sites .sub.bad{color:var(--bad)}
         .legend{display:flex;flex-wrap:wrap;gap:.3rem 1.2rem;list-style:none;margin:.5rem 0 0;padding:0;font-size:.84rem;
         color:var(--soft)}.legend svg{display:inline-block;width:18px;min-width:18px;height:10px;margin-right:.4rem}
         dl{display:grid;grid-template-columns:minmax(9rem,14rem) 1fr;gap:.35rem 1.2rem;font-size:.9rem;margin:.6rem 0}

@@ -119,8 +119,8 @@ enum KoreanReportTranslations {
         "before this period: …": "이 기간 이전: $1",
         "action taken: …": "조치: $1",
         "They lasted … together: ….": "이 중단의 합계는 $1입니다: $2.",
-        "1 − downtime ÷ time with data (…). An average adds up both for its workloads.":
-            "1 − 중단 시간 ÷ 관측 시간($1). 평균은 두 시간을 워크로드별로 합산합니다.",
+        "One minus downtime ÷ time with data (…). An average adds up both for its workloads.":
+            "관측 시간($1) 중 중단되지 않은 비율. 평균은 두 시간을 워크로드별로 합산합니다.",
         "These pages count only the workloads that have an objective.": "목표가 있는 워크로드만 산정합니다.",
         "Incidents of other workloads, which earlier reports counted too: ….": "이전 보고서에 포함되던 그 밖의 워크로드 중단은 $1건입니다.",
         "Scope": "산정 범위",

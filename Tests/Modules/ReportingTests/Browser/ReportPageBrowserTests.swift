@@ -46,7 +46,8 @@ struct ReportPageBrowserTests {
             ] {
                 try mode.show(in: browser)
                 for audit in [PageAuditScripts.numbers, PageAuditScripts.accessibility] {
-                    #expect(try #require(try browser.evaluate(audit) as? [String]).isEmpty, "\(mode.name)")
+                    let problems = try #require(try browser.evaluate(audit) as? [String])
+                    #expect(problems.isEmpty, "\(mode.name)")
                 }
             }
         }
@@ -77,7 +78,8 @@ struct ReportPageBrowserTests {
                 try mode.show(in: browser)
                 #expect(try browser.evaluate(cut) as? Int == 0, "\(mode.name)")
                 for audit in [PageAuditScripts.numbers, PageAuditScripts.accessibility] {
-                    #expect(try #require(try browser.evaluate(audit) as? [String]).isEmpty, "\(mode.name)")
+                    let problems = try #require(try browser.evaluate(audit) as? [String])
+                    #expect(problems.isEmpty, "\(mode.name)")
                 }
             }
             // An A4 sheet has room for 1,009 pixels. A tenth is left for rows that move to the next sheet.
