@@ -142,6 +142,9 @@ orders:                           # for `evenkeel agent`, at a closed site
   allowPrograms: true             # false: no order may replace the agent's program
   uploadFolders:                  # the folders of this site from which orders may upload; default: all
   allowedFiles:                   # secrets or keys of this site that orders may upload; default: none
+  silentAfter: 2h                 # after this time without a report, the desk counts the site as silent
+  sendReports: false              # true: the report and the evidence of each month leave the site
+  timeZone:                       # of those months; default: that of this computer
   approvals: 1                    # how many of them must have signed
   key:                            # the SSH key that signs the reports; default: none
   every: 5m

@@ -3,13 +3,19 @@ import Support
 
 /// Writes a file atomically and durably: after a power failure it is complete or unchanged.
 enum AtomicFile {
+    static func createFolder(_ folder: String) throws {
+        do { try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true) } catch {
+            throw UserError(writing: folder, error)
+        }
+    }
+
     static func write(_ data: Data, to path: String) throws {
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
         let draft = path + ".part"
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        try createFolder(folder)
         guard FileManager.default.createFile(atPath: draft, contents: nil),
             let file = FileHandle(forWritingAtPath: draft)
-        else { throw UserError("\(path): cannot be written: make room there, or name another --state-dir") }
+        else { throw UserError("\(path): cannot be written: make room there, or name another folder") }
         do {
             try file.write(contentsOf: data)
             try file.synchronize()

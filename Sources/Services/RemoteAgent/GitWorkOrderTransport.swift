@@ -44,7 +44,7 @@ struct GitWorkOrderTransport: WorkOrderTransport {
                 Int(words[3]) ?? .max <= WorkOrderFile.maxBytes
             else { continue }
             let (name, blob) = (String(parts[1]), String(words[2]))
-            if name.hasSuffix(".order") {
+            if WorkOrderAwaitingSignatureCheck.isTextFile(name) {
                 found.append(
                     WorkOrderAwaitingSignatureCheck(name: name, text: try await git(["cat-file", "blob", blob]))
                 )

@@ -29,7 +29,7 @@ struct HTTPWorkOrderTransport: WorkOrderTransport {
         let names = String(decoding: list, as: UTF8.self).split(whereSeparator: \.isNewline).map(String.init)
         var found: [WorkOrderAwaitingSignatureCheck] = []
         for name in Set(names).sorted() where Self.isSafeName(name) {
-            if name.hasSuffix(".order") {
+            if WorkOrderAwaitingSignatureCheck.isTextFile(name) {
                 found.append(WorkOrderAwaitingSignatureCheck(name: name, text: try await fetchCached(name)))
             } else if name.hasSuffix(".bundle"), let text = try await orderText(of: name) {
                 let bundle = WorkOrderBundleFetcher { try await download(name, size: maxBundleBytes(of: text)) }

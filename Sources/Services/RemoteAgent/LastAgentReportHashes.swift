@@ -15,13 +15,20 @@ struct LastAgentReportHashes: Codable {
         var report = report
         at = report.at
         (report.number, report.at, report.availability) = (0, Instant(milliseconds: 0), nil)
+        report.facts?.objectives = []
+        report.stagedOrders = report.stagedOrders?.map { progress in
+            var progress = progress
+            (progress.deskTime, progress.healthySeconds) = (nil, progress.healthySeconds.map { _ in 0 })
+            return progress
+        }
         contentDigest = try SignedDocument(report).digest
         let parts: [[String]?] = [
             [report.site, report.identity, "\(report.serial)", report.run?.run ?? ""],
             report.failures.flatMap { [$0.order, $0.reason.description] }, report.findings,
             report.notes?.map(\.description),
         ]
-        historyDigest = try SignedDocument(parts).digest
+        historyDigest = try SignedDocument(parts + (report.stagedOrders ?? []).map { [$0.order, "\($0.stateText)"] })
+            .digest
     }
 
     private enum CodingKeys: String, CodingKey {

@@ -68,11 +68,23 @@ struct PersistedAgentState: Codable {
     var needsSnapshot: Bool?
     /// The last halted run for which the agent has tried to take a cluster snapshot.
     var lastSnapshotRun: RunIDAndStartCount?
+    var staged: [StagedOrderRecord]?
+    /// No staged order with this serial number, or a lower one, may start any more.
+    var cancelledSerial: Int?
+    /// The serial number of the last `pause`, until a `resume` follows.
+    var pausedSerial: Int?
+    var facts: SiteFacts?
+    /// What `facts` and the monthly reports were last computed for.
+    var factsOccasion: String?
+    var monthsOccasion: String?
+    /// The times of incidents with a new note. Their months are sent again.
+    var notedIncidents: [Instant]?
 
     static func read(from file: String) throws -> PersistedAgentState {
         guard let data = FileManager.default.contents(atPath: file) else {
             var record = PersistedAgentState()
             (record.isNew, record.lastStartSerial, record.stopOrderDigests) = (true, 0, [])
+            record.cancelledSerial = 0
             return record
         }
         do {
@@ -80,6 +92,7 @@ struct PersistedAgentState: Codable {
             // Older Evenkeel versions saved only the serial number and digest of the last order. Fill the newer fields
             // from those two values.
             record.lastStartSerial = record.lastStartSerial ?? record.serial
+            record.cancelledSerial = record.cancelledSerial ?? record.serial
             record.stopOrderDigests = record.stopOrderDigests ?? Set([record.lastOrderDigest].compactMap(\.self))
             return record
         } catch {
@@ -115,6 +128,7 @@ struct PersistedAgentState: Codable {
         case fetchError = "deafness"
         case needsSnapshot = "needsPicture"
         case lastSnapshotRun = "pictured"
+        case staged, cancelledSerial, pausedSerial, facts, factsOccasion, monthsOccasion, notedIncidents
     }
 }
 
@@ -141,6 +155,9 @@ extension PersistedAgentState {
     mutating func markAccepted(_ order: WorkOrder, _ text: SignedDocument) {
         if order.serial > serial { (serial, lastOrderDigest) = (order.serial, text.digest) }
         if order.action.startsWork { lastStartSerial = order.serial }
+        if order.action == .abort { cancelledSerial = max(cancelledSerial ?? 0, order.serial) }
+        if order.action == .pause { pausedSerial = max(pausedSerial ?? 0, order.serial) }
+        if order.action == .resume { pausedSerial = nil }
         if order.action.isStopOrder { stopOrderDigests?.insert(text.digest) }
     }
 }

@@ -18,8 +18,27 @@ package struct PlaybookFilesToUpload: Sendable {
     /// - Parameter folder: the base folder for relative paths.
     /// - Throws: `UserError` if a file name depends on a value that is known only during the run, such as `RUN_ID`.
     package init(of plan: Plan, in folder: String, warn: (String) -> Void = { _ in }) throws {
+        try self.init(
+            of: plan.playbook,
+            nodes: plan.nodes + plan.request.machines.map(\.name),
+            versions: [plan.request.installedVersion?.description ?? ""],
+            upgradeStep: plan.request.trialPhase?.kind.rawValue ?? "",
+            in: folder,
+            warn: warn
+        )
+    }
+
+    /// - Parameter nodes: nil if only the site knows them.
+    init(
+        of attached: PlaybookStoredInPlan?,
+        nodes: [String]?,
+        versions: [String],
+        upgradeStep: String = "",
+        in folder: String,
+        warn: (String) -> Void
+    ) throws {
         self.folder = folder
-        guard let attached = plan.playbook else {
+        guard let attached else {
             paths = []
             return
         }
@@ -29,18 +48,23 @@ package struct PlaybookFilesToUpload: Sendable {
         var found: Set<String> = []
         for upload in playbook.distinctSteps.flatMap(\.uploads) {
             let names = Set(upload.file.variableNames ?? [])
-            guard names.isDisjoint(with: ["RUN_ID", ScriptEnvironmentVariables.fromVersionName]) else {
+            guard
+                names.isDisjoint(
+                    with: ["RUN_ID", ScriptEnvironmentVariables.fromVersionName] + (nodes == nil ? ["NODE"] : [])
+                )
+            else {
                 throw UserError("\(attached.file): only the site knows which file \(upload.file.text) is")
             }
-            for node in names.contains("NODE") ? plan.nodes + plan.request.machines.map(\.name) : [""] {
-                for role in names.contains("ROLE") ? playbook.roles : [.worker] {
+            for node in names.contains("NODE") ? nodes ?? [] : [""] {
+                let roles = names.contains("ROLE") ? playbook.roles : [.worker]
+                for (role, version) in roles.flatMap({ role in versions.map { (role, $0) } }) {
                     var environment = ScriptEnvironmentVariables(
                         node: node,
                         role: role,
-                        targetVersion: plan.request.installedVersion?.description ?? "",
+                        targetVersion: version,
                         runID: ""
                     )
-                    environment.upgradeStep = plan.request.trialPhase?.kind.rawValue ?? ""
+                    environment.upgradeStep = upgradeStep
                     let path = upload.file.expanded(with: environment.variables(inputs: inputs))
                     found.formUnion(upload.isFolder ? try Self.files(inFolder: path, from: folder, warn) : [path])
                 }
@@ -94,12 +118,25 @@ extension WorkOrder {
     /// The files that the playbooks upload, and that the order does not carry. They come from the agent's computer.
     package func siteFiles() throws -> [String] {
         if let standing { return try standing.requiredSiteFiles() }
-        guard let plan = try plan.map({ try ParsedPlanWithRawJSON(text: $0, named: "its plan").plan }) else {
-            return []
-        }
+        let uploads =
+            try staged?.uploads()
+            ?? parsedPlan().map { try PlaybookFilesToUpload(of: $0, in: $0.playbook?.uploadFolder ?? ".") }
         let carried = (files ?? []).map { $0.path.split(separator: "/") }
-        return try PlaybookFilesToUpload(of: plan, in: plan.playbook?.uploadFolder ?? ".").paths.filter { path in
+        return (uploads?.paths ?? []).filter { path in
             !carried.contains { $0.starts(with: path.split(separator: "/")) }
         }
+    }
+
+    /// The files that the order carries, each with its path on the computer that has made the order.
+    package func localFiles() throws -> [(file: WorkOrderAttachment, place: String)] {
+        let folder = try runPlaybook()?.uploadFolder ?? "."
+        return allFiles.map { ($0, $0.path.hasPrefix("/") ? $0.path : "\(folder)/\($0.path)") }
+    }
+
+    /// The playbook of an order with the action `run`.
+    package func runPlaybook() throws -> PlaybookStoredInPlan? { try staged?.playbook ?? parsedPlan()?.playbook }
+
+    private func parsedPlan() throws -> Plan? {
+        try plan.map { try ParsedPlanWithRawJSON(text: $0, named: "its plan").plan }
     }
 }

@@ -1,14 +1,17 @@
+import Availability
 import BackendAPI
 import ClusterModel
+import Config
 import Execution
 import Foundation
 import Operations
 import Planning
+import Reporting
+import Rollout
 import Support
 
 extension RemoteSiteAgent {
     func planFile(_ serial: Int) -> String { "\(folder)/order-\(serial).json" }
-    private func filesFolder(_ serial: Int) -> String { "\(folder)/files-\(serial)" }
 
     // MARK: Checks before an order is accepted
 
@@ -23,30 +26,46 @@ extension RemoteSiteAgent {
         if order.action == .maintain { return try savePendingStandingOrder(verified) }
         guard order.action == .run, let text = order.plan else { return }
         var source = try restoringRealNames(try Self.source(of: text, verified.incoming.name))
-        if !files.isEmpty {
-            if let bundle = verified.incoming.bundle {
-                let folder = filesFolder(order.serial)
-                try await bundle.fetch().unpack(
-                    files.map { ($0, PlaybookStoredInPlan.unpackedPath(of: $0.path, in: folder)) }
-                )
-                source.plan.playbook = try source.plan.playbook?.moved(to: folder)
-                if let playbook = source.plan.playbook {
-                    try Data(playbook.text.utf8).write(to: URL(fileURLWithPath: playbook.file), options: .atomic)
-                }
-                source.text = try source.plan.text()
-            } else if let file = files.first(where: { !$0.path.hasPrefix("/") || !$0.matchesFile(at: $0.path) }) {
-                throw WorkOrderRejectedError("comes without \(file.path): carry it in a bundle", isTemporary: true)
-            }
+        if let playbook = source.plan.playbook, let moved = try await unpackFiles(of: verified, for: playbook) {
+            source.plan.playbook = moved
+            source.text = try source.plan.text()
         }
         if let uploads = tryOrLog({
             try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
         }) {
             try requirePermission(toUpload: uploads.paths.map(uploads.localPath))
         }
+        try await save(plan: source.text, of: order)
+    }
+
+    /// Returns the playbook with the paths of the unpacked files. Nil if nothing had to be unpacked.
+    func unpackFiles(
+        of verified: VerifiedWorkOrder,
+        for playbook: PlaybookStoredInPlan
+    ) async throws -> PlaybookStoredInPlan? {
+        guard let files = verified.order.files, !files.isEmpty else { return nil }
+        guard let bundle = verified.incoming.bundle else {
+            guard let file = files.first(where: { !$0.path.hasPrefix("/") || !$0.matchesFile(at: $0.path) }) else {
+                return nil
+            }
+            throw WorkOrderRejectedError("comes without \(file.path): carry it in a bundle", isTemporary: true)
+        }
+        // Several staged orders can wait with the same serial number.
+        let suffix = verified.order.staged == nil ? "" : "-\(verified.text.digest.prefix(10))"
+        let folder = "\(folder)/files-\(verified.order.serial)\(suffix)"
+        let places = files.map { ($0, PlaybookStoredInPlan.unpackedPath(of: $0.path, in: folder)) }
+        if !places.allSatisfy({ $0.matchesFile(at: $1) }) { try await bundle.fetch().unpack(places) }
+        let moved = try playbook.moved(to: folder)
+        try Data(moved.text.utf8).write(to: URL(fileURLWithPath: moved.file), options: .atomic)
+        return moved
+    }
+
+    /// Saves the plan for its run, and uploads the order's files to the nodes.
+    func save(plan text: String, of order: WorkOrder) async throws {
         let plan = planFile(order.serial)
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        try Data(source.text.utf8).write(to: URL(fileURLWithPath: plan), options: .atomic)
-        if files.isEmpty { return }
+        try Data(text.utf8).write(to: URL(fileURLWithPath: plan), options: .atomic)
+        if order.files?.isEmpty != false { return }
         note("evenkeel: order \(order.serial): brings its files to the nodes")
         if let failure = try await program.run(["stage", plan, "--quiet"] + program.clusterOptions).failure {
             throw WorkOrderRejectedError(LocalizableMessage(failure), isTemporary: true)
@@ -88,7 +107,13 @@ extension RemoteSiteAgent {
     func execute(_ work: PersistedAgentState.ActiveWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool
     {
         var result: EvenkeelSubprocessRunner.CommandResult?
+        let isIdle = try await status().map { [.finished, .aborted].contains($0.state) } ?? true
+        // A stop for many sites, or for a staged order that waits, also reaches sites without a run. That is no failure.
+        let needsNoRun = work.order.sites != nil || record.stagedOrders.contains(where: \.isOpen)
         switch work.order.action {
+        case .pause where isIdle && needsNoRun: if standingSerial != nil { _ = try await pause(by: work.order) }
+        case .resume where isIdle && needsNoRun, .abort where isIdle && needsNoRun: break
+        case .note: result = try await addIncidentNote(of: work, &record)
         case .run:
             result = try await withStopOrderPolling(
                 &record,
@@ -131,6 +156,21 @@ extension RemoteSiteAgent {
         return false
     }
 
+    private func addIncidentNote(
+        of work: PersistedAgentState.ActiveWorkOrder,
+        _ record: inout PersistedAgentState
+    ) async throws -> EvenkeelSubprocessRunner.CommandResult {
+        guard let incidentNote = work.order.incidentNote, let id = IncidentID(incidentNote.incident) else {
+            return EvenkeelSubprocessRunner.CommandResult(output: "", failure: "names no incident")
+        }
+        record.notedIncidents = (record.notedIncidents ?? []) + [id.time.start]
+        let author = "--author=\((work.approval?.approvers ?? []).joined(separator: ", "))"
+        let settingsFile = maintenance.operations.access.settingsPath.map { ["--config", $0] } ?? []
+        return try await program.run(
+            ["history", "note", author] + incidentNote.arguments + settingsFile + program.stateOptions
+        )
+    }
+
     /// Continues the instruction that the previous agent process was executing when it died. A run that a user paused
     /// stays paused.
     func resumeInterrupted(
@@ -164,6 +204,8 @@ extension RemoteSiteAgent {
                 try await resumeInterrupted(work, &record)
             }
         case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, .aborted), (.abort, .finished): return
+        // The desk may have stopped the order while the agent was down, so the order waits for its signal again.
+        case (.run, _) where work.order.staged != nil: record.reopenStagedOrder()
         default:
             _ = try await execute(work, &record)
             // A leftover child process might have just started the same run. Then `execute` above has failed, so wait

@@ -15,8 +15,7 @@ extension RemoteSiteAgent {
         if order.newProgram != nil, try !maintenance.settings().remoteAgent.allowsPrograms {
             throw WorkOrderRejectedError(SiteLimits.programRefusal, isTemporary: true)
         }
-        guard order.action == .run, let text = order.plan else { return }
-        try requirePermission { try ParsedPlanWithRawJSON(text: text, named: "its plan").plan.playbook }
+        if order.action == .run { try requirePermission(for: order.runPlaybook) }
     }
 
     /// Throws if a scheduled playbook would run steps on the local computer without permission. Included files are

@@ -13,6 +13,7 @@ extension RemoteSiteAgent {
     /// The minimum interval between two reports with the same content, if reports go to a Git repository. Each report
     /// creates a commit there.
     private static let commitInterval = Duration.seconds(1800)
+    private static let maxReportedOrders = 10
 
     /// Writes a status report to the outbox folder, and delivers it. The report stays there until it is delivered, so a
     /// network outage loses nothing.
@@ -20,6 +21,12 @@ extension RemoteSiteAgent {
         let outbox = "\(folder)/outbox"
         try FileManager.default.createDirectory(atPath: outbox, withIntermediateDirectories: true)
         let status = try await status()
+        recordStagedRun(status, &record)
+        try await checkHealthAfterStagedOrders(&record)
+        do {
+            try await updateFacts(status, &record)
+            try await writeMonthlyReports(to: outbox, status, &record)
+        } catch  where !Task.isCancelled { note("evenkeel: cannot report the month: \(error)") }
         var report = try await currentReport(status, record)
         let hasHalted = status?.state == .halted && record.lastSnapshotRun != status?.marker
         if cluster.hasSnapshots, cluster.connectionError == nil, hasHalted || record.needsSnapshot == true {
@@ -34,10 +41,7 @@ extension RemoteSiteAgent {
         if !isRepetition(digests, of: record.lastReportDigests) {
             if digests.historyDigest != record.lastReportDigests?.historyDigest { record.reportNumber += 1 }
             (report.number, record.lastReportDigests) = (record.reportNumber, digests)
-            var text = try SignedDocument(report)
-            if let key = settings.reportSigningKey {
-                text = try await WorkOrderSignatures.sign(text, as: .report, with: key)
-            }
+            let text = try await signed(report)
             let file = URL(fileURLWithPath: "\(outbox)/\(Self.paddedNumber(record.reportNumber)).json")
             try text.fileContents.write(to: file, options: .atomic)
         }
@@ -46,9 +50,15 @@ extension RemoteSiteAgent {
         try await deliver(from: outbox)
     }
 
+    func signed(_ report: some Encodable) async throws -> SignedDocument {
+        let text = try SignedDocument(report)
+        guard let key = settings.reportSigningKey else { return text }
+        return try await WorkOrderSignatures.sign(text, as: .report, with: key)
+    }
+
     private func isRepetition(_ digests: LastAgentReportHashes, of last: LastAgentReportHashes?) -> Bool {
         guard settings.isRepository, let last, last.contentDigest == digests.contentDigest else { return false }
-        return (.zero..<Self.commitInterval).contains(digests.at.since(last.at))
+        return (.zero..<min(Self.commitInterval, settings.silentAfter / 4)).contains(digests.at.since(last.at))
     }
 
     private func currentReport(
@@ -69,6 +79,12 @@ extension RemoteSiteAgent {
         let standing = standingOrder
         (report.standingOrderSerial, report.standingOrderExpiry) = (standing?.serial, standing?.until)
         report.limits = SiteLimits(tryOrLog { try maintenance.settings().remoteAgent } ?? settings)
+        (report.facts, report.silentAfterSeconds) = (record.facts, Int(settings.silentAfter.components.seconds))
+        // The failure of an expired order must not keep the site red for ever.
+        let staged = record.staged?.filter { time.now < $0.notAfter || !$0.progress.needsPerson }
+        report.stagedOrders = staged?.sorted { $0.madeAt < $1.madeAt }.suffix(Self.maxReportedOrders).map(
+            \.progress
+        )
         report.revocation = record.revocation
         report.availability = try await availability()
         let files = MaintenanceStateFiles(in: program.stateFolder)
@@ -156,7 +172,7 @@ extension RemoteSiteAgent {
         {
             return cached
         }
-        guard let report = try await maintenance.operations.recentAvailability() else { return nil }
+        guard let report = try await maintenance.operations.report(onLast: .seconds(30 * 86_400)) else { return nil }
         var service = RemoteSiteReport.AvailabilitySummary(
             at: time.now,
             availability: report.totals.availability,

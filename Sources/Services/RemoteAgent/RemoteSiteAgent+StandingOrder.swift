@@ -58,7 +58,7 @@ extension RemoteSiteAgent {
     private func readStandingOrder() throws -> (text: SignedDocument, order: WorkOrder)? {
         guard let file = FileManager.default.contents(atPath: standingOrderFile) else { return nil }
         let text = try SignedDocument(fileContents: file)
-        return (text, try text.read(WorkOrder.self))
+        return (text, try order(in: text))
     }
 
     /// Returns the scheduled maintenances of a signed instruction. Their windows come either from the instruction or

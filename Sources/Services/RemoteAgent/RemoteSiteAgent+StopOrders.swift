@@ -65,10 +65,10 @@ extension RemoteSiteAgent {
         _ record: PersistedAgentState
     ) async -> [(order: WorkOrder, digest: String)] {
         var found: [(order: WorkOrder, digest: String)] = []
-        for file in files {
+        for file in files where !file.isSignal {
             guard let text = tryOrLog({ try SignedDocument(fileContents: file.text) }),
                 let signers = await tryOrLog({ try await signers(of: text) }),
-                signers.count >= settings.requiredSignatures, let order = tryOrLog({ try text.read(WorkOrder.self) }),
+                signers.count >= settings.requiredSignatures, let order = tryOrLog({ try self.order(in: text) }),
                 order.action.isStopOrder,
                 record.isPending(stop: order, text, standing: standingSerial),
                 tryOrLog({ try order.validate(validationContext(record)) }) != nil

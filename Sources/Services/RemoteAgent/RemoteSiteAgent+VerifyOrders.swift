@@ -42,7 +42,7 @@ extension RemoteSiteAgent {
                         tooFewSignatures(0, hint: WorkOrderSignatures.unknownSignersHint(of: text))
                     )
                 }
-                let order = try text.read(WorkOrder.self)
+                let order = try order(in: text)
                 guard try isUnprocessed(order, text, record) else { continue }
                 if signers.count >= settings.requiredSignatures {
                     verified.append(VerifiedWorkOrder(incoming: file, text: text, order: order, signers: signers))
@@ -56,8 +56,13 @@ extension RemoteSiteAgent {
         return verified.sorted { $0.sortKey < $1.sortKey }
     }
 
+    func order(in text: SignedDocument) throws -> WorkOrder {
+        try text.read(WorkOrder.self).resolved(at: site, cluster: cluster.identity)
+    }
+
     private func isUnprocessed(_ order: WorkOrder, _ text: SignedDocument, _ record: PersistedAgentState) throws -> Bool
     {
+        if order.staged != nil { return record.stagedOrders.first { $0.progress.order == text.digest }?.isOpen ?? true }
         if order.action.isStopOrder { return record.isPending(stop: order, text, standing: standingSerial) }
         if record.hasSerialConflict(order, text) { throw WorkOrderRejectedError(usedSerial: order.serial) }
         return order.serial > record.serial

@@ -18,6 +18,8 @@ package struct RemoteSiteAgent: Sendable {
     package let maintenance: any ScheduledMaintenanceDataStore
     let release: String
     let time: any WallClock
+    /// The time since this computer has started.
+    let uptime: @Sendable () -> Duration
     let note: @Sendable (String) -> Void
 
     /// Creates the agent.
@@ -35,13 +37,14 @@ package struct RemoteSiteAgent: Sendable {
         release: String,
         authorities: String?,
         time: some WallClock,
+        uptime: @escaping @Sendable () -> Duration,
         note: @escaping @Sendable (String) -> Void
     ) {
         var program = program
         program.followsOrders = true
         folder = Self.folder(in: program.stateFolder)
         transport = WorkOrderTransportFactory.make(settings, from: from, folder: folder, authorities: authorities)
-        (self.settings, self.cluster, self.program) = (settings, cluster, program)
+        (self.settings, self.cluster, self.program, self.uptime) = (settings, cluster, program, uptime)
         (self.maintenance, self.release, self.time, self.note) = (maintenance, release, time, note)
     }
 
@@ -61,13 +64,18 @@ package struct RemoteSiteAgent: Sendable {
             try await resumeInterrupted(work, &record)
             try await finish(&record)
         }
-        var orders = try await verifiedOrders(try await fetchOrders(&record), &record)
+        let files = try await fetchOrders(&record)
+        var orders = try await verifiedOrders(files.filter { !$0.isSignal }, &record)
         if record.isNew == true { rejectOrdersOlderThanAgent(&orders, &record) }
+        let staged = orders.filter { $0.order.staged != nil }
+        orders.removeAll { $0.order.staged != nil }
         rejectStoppedOrders(&orders, &record)
+        if record.staged != nil { recordStagedRun(try await status(), &record) }
         for verified in orders {
             // Stop if the agent has just updated itself. The new executable has already sent a report.
             if try await process(verified, &record) { return }
         }
+        try await follow(staged: staged, among: files, &record)
         try await maintain(&record)
         record.latestSeenTime = max(record.latestSeenTime, time.now)
         try await sendReport(&record)
@@ -78,7 +86,7 @@ package struct RemoteSiteAgent: Sendable {
     ///
     /// - Returns: true if the order has replaced the agent's executable.
     private func process(_ verified: VerifiedWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
-        let (name, order) = (verified.incoming.name, verified.order)
+        let order = verified.order
         if order.action.isStopOrder, !record.isPending(stop: order, verified.text, standing: standingSerial) {
             return false
         }
@@ -92,6 +100,12 @@ package struct RemoteSiteAgent: Sendable {
             reject(verified.incoming, rejection, &record)
             return false
         }
+        return try await accept(verified, &record)
+    }
+
+    /// Executes an order that has passed all checks. Returns true if it has replaced the agent's executable.
+    func accept(_ verified: VerifiedWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool {
+        let (name, order) = (verified.incoming.name, verified.order)
         note("evenkeel: \(verified.summary)")
         // Record the order (a signed instruction) as accepted before executing it. The agent then never executes the
         // same order again, even after a failure.
@@ -105,6 +119,7 @@ package struct RemoteSiteAgent: Sendable {
         )
         record.work = work
         try record.write(to: recordFile)
+        if order.staged != nil { await tryOrLog { try await sendReport(&record) } }
         let isUpdated = try await execute(work, &record)
         try await finish(&record)
         return isUpdated
@@ -127,7 +142,7 @@ package struct RemoteSiteAgent: Sendable {
     /// Exception: an instruction to revoke the active recurring maintenance is kept.
     private func rejectOrdersOlderThanAgent(_ orders: inout [VerifiedWorkOrder], _ record: inout PersistedAgentState) {
         record.serial = orders.map(\.order.serial).max() ?? 0
-        (record.lastStartSerial, record.isNew) = (record.serial + 1, nil)
+        (record.lastStartSerial, record.cancelledSerial, record.isNew) = (record.serial + 1, record.serial, nil)
         let rejection = WorkOrderRejectedError(
             "is older than this agent, which cannot know whether it was carried out: make it again with "
                 + "`--serial \(record.serial + 1)`"
@@ -203,9 +218,10 @@ package struct RemoteSiteAgent: Sendable {
         )
     }
 
-    private func finish(_ record: inout PersistedAgentState) async throws {
+    func finish(_ record: inout PersistedAgentState) async throws {
         try await removeFilesIfRunEnded()
         record.work = nil
+        if record.staged != nil { recordStagedRun(try await status(), &record) }
         try record.write(to: recordFile)
     }
 }

@@ -122,6 +122,14 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     /// The number of findings for each check of `evenkeel doctor`. The names of the affected objects are left out.
     package var findings: [String]?
     package var limits: SiteLimits?
+    /// The site's `orders.silentAfter`. Nil from an earlier release.
+    var silentAfterSeconds: Int?
+    var facts: SiteFacts?
+    /// The oldest first.
+    var stagedOrders: [StagedOrderProgress]?
+
+    /// False for an agent of an earlier release, which also takes no notes on incidents.
+    package var takesOrdersForManySites: Bool { silentAfterSeconds != nil }
 
     package init(
         site: String,
@@ -148,6 +156,6 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         case failures = "refusals"
         case notes, unsigned
         case fetchError = "deafness"
-        case findings, limits
+        case findings, limits, silentAfterSeconds, facts, stagedOrders
     }
 }

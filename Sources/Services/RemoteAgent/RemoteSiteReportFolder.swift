@@ -27,6 +27,21 @@ package struct RemoteSiteReportFolder {
     /// The newest report. Nil if there is none.
     package func latest(now: Instant) -> RemoteSiteReport? { Self.sortedByTime(reports, now: now).last }
 
+    /// The newest report of each site, sorted by the site's name.
+    package func latestOfEachSite(now: Instant) -> [RemoteSiteReport] {
+        Dictionary(grouping: reports, by: \.site).sorted { $0.key < $1.key }.compactMap {
+            Self.sortedByTime($0.value, now: now).last
+        }
+    }
+
+    /// A site chooses its own name, so the name must not lead out of `folder`.
+    static func subfolder(of site: String, in folder: String) throws -> String {
+        if site.contains("/") || ["", ".", ".."].contains(site) {
+            throw UserError("\(site): cannot be the name of a folder: change `orders.site` there")
+        }
+        return "\(folder)/\(site)"
+    }
+
     /// The files with the anonymized cluster snapshots that one remote agent has sent, the newest first.
     package static func snapshots(in folder: String) -> [String] {
         paths(in: folder).filter { $0.hasSuffix(snapshotSuffix) }.reversed()

@@ -1,4 +1,5 @@
 package import ClusterModel
+import Config
 import Reporting
 
 /// The status of one site (a remote location with an Evenkeel agent), summarized from the agent's reports. Used for the
@@ -9,7 +10,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     /// The ID of the cluster. An order (a signed instruction for the agent) must have this ID in its `cluster` field.
     package var identity: String
     package var lastReportAt: Instant
-    /// True if the last report is more than two hours old.
+    /// True if the last report is older than the site's `orders.silentAfter`.
     package var isSilent: Bool
     package var release: String
     /// The serial number of the last order (a signed instruction) that the site's agent has accepted.
@@ -30,9 +31,14 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     package var notes: [LocalizableMessage]
     /// The findings of the last cluster health check that the agent was asked to run.
     package var findings: [String]?
+    var facts: SiteFacts?
+    var stagedOrders: [StagedOrderProgress]?
+    var silentAfter: Duration
+    /// The problems that make the last report no proof of the site's present state.
+    var contactProblems: [LocalizableMessage] = []
+    /// The orders that the site has not taken, the latest first.
+    var refusals: [RemoteSiteReport.WorkOrderFailure] = []
 
-    /// A remote site counts as silent if its agent has sent no report for this long.
-    private static let silenceThreshold = Duration.seconds(2 * 3600)
     private static let maxShownRuns = 5
     /// Warn when the certificate expires within this many days. `evenkeel doctor` uses the same threshold.
     private static let certificateWarningDays = 30
@@ -45,7 +51,9 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         guard let last = reports.last else { return nil }
         (site, cluster, identity, lastReportAt) = (last.site, last.clusterName, last.identity, last.at)
         (release, serial, availability) = (last.release, last.serial, last.availability)
-        isSilent = now.since(last.at) > Self.silenceThreshold
+        (facts, stagedOrders) = (last.facts, last.stagedOrders)
+        silentAfter = last.silentAfterSeconds.map { .seconds(max(0, $0)) } ?? RemoteAgentSettings().silentAfter
+        isSilent = now.since(last.at) > silentAfter
         findings = reports.last { $0.findings != nil }?.findings
         notes = reports.last { $0.serial == last.serial && $0.notes != nil }?.notes ?? []
         runs = Self.runs(reports)
@@ -58,16 +66,13 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         }
         if let fetchError = last.fetchError { problems.append("it gets no orders: \(fetchError)") }
         if let clusterError = last.clusterError { problems.append("it cannot reach its cluster: \(clusterError)") }
+        (contactProblems, refusals) = (problems, last.unsigned ?? [])
         if let run = last.run { add(run) }
+        addPresentOrder()
         addStandingOrder(of: last, now: now)
         addMaintenance(of: last)
         if let end = last.certificateExpiry { addCertificate(endingAt: end, now: now) }
-        for missed in (last.availability?.objectives ?? []).filter({ $0.outcome.met == false }) {
-            let (actual, target) = (
-                ReportNumberFormatter.percent(missed.outcome.availability), ReportNumberFormatter.percent(missed.target)
-            )
-            problems.append("workloads were available for \(actual) of the time, and the objective is \(target)")
-        }
+        addObjectives()
         // List the rejected instructions as problems. Skip those that only need more signatures, and those that a newer
         // accepted instruction made obsolete.
         let unsigned = Set((last.unsigned ?? []).map(\.order))
@@ -75,6 +80,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         for failure in reports.filter({ $0.serial == last.serial }).reversed().flatMap({ $0.failures.reversed() })
         where !unsigned.contains(failure.order) && seen.insert(failure.order).inserted {
             problems.append("\(failure.order): \(failure.reason)")
+            refusals.append(failure)
         }
     }
 
@@ -127,6 +133,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         var entries = Dictionary(grouping: reports, by: \.site).values.compactMap { RemoteSiteStatus($0, now: now) }
         for index in entries.indices where unsigned.contains(entries[index].site) {
             entries[index].problems.insert("its last report is not signed with its key", at: 0)
+            entries[index].contactProblems.append(entries[index].problems[0])
         }
         return entries.sorted { $0.site < $1.site }
     }
@@ -138,7 +145,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         case availability = "service"
         case maintenance, certificateDaysLeft, runs, waiting
         case problems = "troubles"
-        case notes, findings
+        case notes, findings, facts, stagedOrders
     }
 }
 
@@ -175,15 +182,5 @@ extension RemoteSiteReport.AvailabilitySummary {
         guard let availability else { return "no data" }
         if let coverage, !MinimumMonitoredTimeCheck.isEnough(coverage) { return "no data" }
         return ReportNumberFormatter.availability(availability)
-    }
-
-    /// True if no availability objective (SLO) was missed.
-    var areObjectivesMet: Bool { objectives.allSatisfy { $0.outcome.met != false } }
-
-    /// How many availability objectives are met, for example `2 of 3 met`. Empty if there are no objectives.
-    var objectivesText: String {
-        let known = objectives.compactMap(\.outcome.met)
-        if known.isEmpty { return objectives.isEmpty ? "" : "no data" }
-        return "\(known.count(where: \.self)) of \(objectives.count) met"
     }
 }

@@ -21,8 +21,8 @@ package struct RemoteSitesHTMLRenderer {
             header:
                 "<p class=\"soft\">\(page.localize("As their reports said until … (UTC).", page.time("\(now)")))</p>",
             main: """
-                \(tiles)\(page.section("What they need", open.map(attentionCard).joined))\
-                \(page.section("All sites", page.table("All sites", Self.columnTitles, left: Self.columnTitles.count, entries.map(row))))\
+                \(tiles)<div class="sites">\(page.section("All sites", page.table("All sites", Self.columnTitles, left: Self.columnTitles.count, entries.map(row))))</div>\
+                \(page.section("What they need", open.map(attentionCard).joined))\
                 \(page.section("Last runs", runs))
                 """,
             footer: "\(page.localize("Made by Evenkeel. Availability is that of all workloads over the last 30 days."))"
@@ -38,38 +38,60 @@ package struct RemoteSitesHTMLRenderer {
         return page.tiles([
             tile("Need you", entries.count { !$0.problems.isEmpty }, "sites with trouble"),
             tile("Wait", entries.count { !$0.waiting.isEmpty }, "for a person or a time", isBad: false),
-            tile("Silent", entries.count(where: \.isSilent), "for more than two hours"),
+            tile("Silent", entries.count(where: \.isSilent), "for longer than they allow"),
             tile("Sites", entries.count, "with reports", isBad: false),
         ])
     }
 
     private static let columnTitles = [
-        "Site", "State", "Available", "Objectives", "Last run", "Last report", "Release", "Order",
+        "Site", "State", "Kubernetes, kernel", "Last patch", "Available", "Objectives", "Order", "Last report",
     ]
 
     private func row(_ entry: RemoteSiteStatus) -> HTMLMarkup {
-        let (word, style) = entry.state
+        let cells: [HTMLMarkup] = [
+            page.badge(entry.state.word, entry.state.style), entry.facts.map(versions) ?? "—",
+            entry.facts?.lastPatch.map(age) ?? "—", "\(page.localize(entry.availability?.availabilityText ?? "—"))",
+            objectives(of: entry), order(of: entry),
+            "\(page.time("\(entry.lastReportAt)"))\(detail(page.untranslated("Evenkeel \(entry.release)")))",
+        ]
+        let rest = cells.map { "<td class=\"l\">\($0)</td>" as HTMLMarkup }.joined
+        return "<th class=\"l\" scope=\"row\" translate=\"no\">\(entry.site)</th>\(rest)"
+    }
+
+    private func detail(_ text: HTMLMarkup, style: String = "") -> HTMLMarkup {
+        "<span class=\"sub \(style)\">\(text)</span>"
+    }
+
+    private func versions(_ facts: SiteFacts) -> HTMLMarkup {
+        "\(page.untranslated(facts.versions.joined(separator: ", ")))\(facts.kernels.map { detail(page.untranslated($0)) }.joined)"
+    }
+
+    private func age(_ instant: Instant) -> HTMLMarkup {
+        let days = max(0, Int(now.since(instant).components.seconds / 86_400))
+        return "\(page.translate("\(days, "day") ago"))"
+    }
+
+    private func order(of entry: RemoteSiteStatus) -> HTMLMarkup {
+        guard let order = entry.presentOrder else { return "\(entry.serial)" }
+        let place = page.localize("stage … of …", "\(order.stage)", "\(order.stages)")
         return """
-            <th class="l" scope="row" translate="no">\(entry.site)</th><td class="l">\(page.badge(word, style))</td>\
-            <td class="l">\(page.localize(entry.availability?.availabilityText ?? "—"))</td>\
-            <td class="l">\(entry.availability.map(objectives) ?? "—")</td>\
-            <td class="l">\(page.translate(entry.runs.first?.summaryText ?? "none"))</td><td class="l">\(page.time("\(entry.lastReportAt)"))</td>\
-            <td class="l" translate="no">\(entry.release)</td><td class="l">\(entry.serial)</td>
+            <span class="\(order.needsPerson ? "bad" : "")">\(page.translate(order.stateText))</span>\
+            \(detail(page.untranslated(order.title)))\(detail(place))
             """
     }
 
-    /// Renders each availability objective (SLO), with the measured availability.
-    private func objectives(_ service: RemoteSiteReport.AvailabilitySummary) -> HTMLMarkup {
-        if service.objectives.isEmpty { return "\(page.localize("none"))" }
-        return service.objectives.map { objective -> HTMLMarkup in
-            guard let availability = objective.outcome.availability, objective.outcome.met != nil else {
-                return "<span class=\"sub\">\(page.localize("no data"))</span>"
+    private func objectives(of entry: RemoteSiteStatus) -> HTMLMarkup {
+        if entry.objectives.isEmpty { return "\(page.localize("none"))" }
+        let lines = entry.objectives.map { objective -> HTMLMarkup in
+            let name = page.untranslated(objective.name.map { "\($0): " } ?? "")
+            guard let availability = objective.availability, objective.met != nil else {
+                return detail("\(name)\(page.localize("no data"))")
             }
             let actual = ReportNumberFormatter.availability(availability, target: objective.target)
-            let target = ReportNumberFormatter.percent(objective.target)
-            let text = page.localize("…, target …", "\(actual)", "\(target)")
-            return "<span class=\"sub\(objective.outcome.met == false ? " bad" : "")\">\(text)</span>"
-        }.joined
+            let text = page.localize("…, target …", "\(actual)", "\(ReportNumberFormatter.percent(objective.target))")
+            return detail("\(name)\(text)", style: objective.met == false ? "bad" : "")
+        }
+        return "\(entry.facts?.month ?? page.localize("last 30 days"))\(lines.joined)"
     }
 
     private func attentionCard(_ entry: RemoteSiteStatus) -> HTMLMarkup {

@@ -13,7 +13,7 @@ package struct RemoteSitesTableRenderer {
     package func text(width: Int, color: Bool) -> String {
         var table = TextTable([
             .name("SITE"), .right("HEARD"), .left("RELEASE", isExtra: true),
-            .right("ORDER", isExtra: true),
+            .right("ORDER", isExtra: true), .left("KUBERNETES", isExtra: true),
             .right("AVAILABLE"), .left("OBJECTIVES"), .left("LAST RUN"), .left("STATE"),
         ])
         for entry in entries {
@@ -23,10 +23,12 @@ package struct RemoteSitesTableRenderer {
                     "\(DurationFormatter.text(.seconds(now.since(entry.lastReportAt).components.seconds))) ago",
                     entry.isSilent ? .bad : .plain
                 ),
-                .init(entry.release), .init("\(entry.serial)"), .init(entry.availability?.availabilityText ?? "—"),
+                .init(entry.release), .init("\(entry.serial)"),
+                .init(entry.facts?.versions.joined(separator: ", ") ?? ""),
+                .init(entry.availability?.availabilityText ?? "—"),
                 .init(
-                    entry.availability?.objectivesText ?? "",
-                    entry.availability?.areObjectivesMet == false ? .bad : .plain
+                    entry.objectivesText,
+                    entry.objectives.contains { $0.met == false } ? .bad : .plain
                 ),
                 .init(entry.runs.first?.summaryText.description ?? "none"),
                 .init(entry.state.word, ["bad": .bad, "good": .good][entry.state.style] ?? .plain),
@@ -39,5 +41,14 @@ package struct RemoteSitesTableRenderer {
         }
         return table.render(width: width, color: color)
             + (needs.isEmpty ? "" : "\n" + needs.map { TerminalText.sanitized($0) + "\n" }.joined())
+    }
+}
+
+extension RemoteSiteStatus {
+    /// For example `2 of 3 met`. Empty if there are no objectives.
+    fileprivate var objectivesText: String {
+        let known = objectives.compactMap(\.met)
+        if known.isEmpty { return objectives.isEmpty ? "" : "no data" }
+        return "\(known.count(where: \.self)) of \(objectives.count) met"
     }
 }

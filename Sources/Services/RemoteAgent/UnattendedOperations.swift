@@ -1,8 +1,10 @@
 import Availability
+import BackendAPI
 import ClusterModel
 import Config
 import Execution
 import Foundation
+import Monitoring
 package import Operations
 import Planning
 import Reporting
@@ -14,7 +16,8 @@ package struct UnattendedOperations: Sendable {
     private let context: OperationContext
     private let stateFolder: String
 
-    private static let reportedTime: Duration = .seconds(30 * 86_400)
+    /// A recorder saves its data at least once in this time.
+    private static let recordingDelay = Duration.seconds(30)
 
     package init(on access: any ClusterAccess, in context: OperationContext, stateFolder: String) {
         (self.access, self.context, self.stateFolder) = (access, context, stateFolder)
@@ -33,6 +36,49 @@ package struct UnattendedOperations: Sendable {
         return try await operation.run(on: access, in: context).document
     }
 
+    /// Plans a staged order, with the checks of the machines.
+    func plan(_ work: StagedWork, _ settings: Settings, runOptions: [String]) async throws -> PlanFileContent {
+        let playbook = try ChosenPlaybook(work.playbook)
+        let policy = try work.policy(from: MaintenancePolicy(settings.policy, file: access.settingsFileName))
+        var operation = PlanOperation(try work.goal(), settings, policy: policy, playbook: playbook)
+        (operation.usesSSH, operation.onlyNeeded) = (
+            playbook.playbook.needsSSH, work.to == nil && playbook.neededScript != nil
+        )
+        (operation.runOptions, operation.stateFolder) = (runOptions, hasFile("journal.sqlite") ? stateFolder : nil)
+        let (document, cluster) = try await operation.run(on: access, in: context)
+        // A site without such a node must not count as proof for the next stage.
+        if !document.plan.hasWork, !cluster.nodes.contains(where: { document.plan.request.selector.matches($0.labels) })
+        {
+            throw WorkOrderRejectedError("no node has the labels of its selector")
+        }
+        return document
+    }
+
+    /// Nil if the cluster cannot be read.
+    func cluster(_ settings: () throws -> Settings) async throws -> Cluster? {
+        try await loggingFailure { try await access.withBackend(settings()) { try await $0.snapshot() } }
+    }
+
+    /// What does not work now, or has failed in the given time. Nil if that cannot be read.
+    func problems(_ settings: () throws -> Settings, inLast time: Duration?) async throws -> SiteProblems? {
+        guard let cluster = try await cluster(settings) else { return nil }
+        var problems = SiteProblems(in: cluster)
+        guard isMeasuring else { return problems }
+        guard let recorded = try await report(onLast: (time ?? .zero) + Self.recordingDelay) else { return nil }
+        problems.add(recorded, includesEnded: time != nil)
+        return problems
+    }
+
+    var isMeasuring: Bool {
+        let locks = HealthRecordingLocks(stateFolder: stateFolder)
+        return locks.isHeldByAgent || locks.isHeldByWatch
+    }
+
+    func lastMaintenance() async throws -> Instant? {
+        guard hasFile("journal.sqlite") else { return nil }
+        return try await loggingFailure { try await location.lastMaintenance() }.flatMap(\.self)
+    }
+
     /// Nil if the cluster cannot be checked.
     func diagnose(_ settings: () throws -> Settings) async throws -> ClusterDiagnosis? {
         try await loggingFailure {
@@ -47,19 +93,26 @@ package struct UnattendedOperations: Sendable {
         return if case .run(let status) = result { status.report } else { nil }
     }
 
-    /// The report of the last 30 days. Nil if nothing is recorded, or if it cannot be read.
-    func recentAvailability() async throws -> AvailabilityReport? {
-        guard hasFile("journal.sqlite") || hasFile("observations.sqlite") else { return nil }
+    func report(onLast time: Duration) async throws -> AvailabilityReport? {
         let now = context.time.now
-        let period = ReportPeriod(
-            TimeRange(from: now + (.zero - Self.reportedTime), to: now),
-            name: "last 30d",
-            zone: .current
+        return try await report(
+            on: ReportPeriod(TimeRange(from: now + (.zero - time), to: now), name: "recent", zone: .current)
         )
+    }
+
+    /// Nil if nothing is recorded, or if it cannot be read.
+    func report(on period: ReportPeriod, hasEvidence: Bool = false) async throws -> AvailabilityReport? {
+        guard hasFile("journal.sqlite") || hasFile("observations.sqlite") else { return nil }
         return try await loggingFailure {
-            try await PeriodReportOperation(location, location.settings(), period: period, zone: .current).run(
-                in: context
+            let settings = try await location.settings()
+            var operation = PeriodReportOperation(location, settings, period: period, zone: period.zone)
+            operation.hasEvidence = hasEvidence
+            operation.prometheus = PrometheusHistoryReader(
+                configuredProbes: settings.probes.filter { !$0.isSentByEvenkeel },
+                authorities: settings.caFile,
+                warn: context.note
             )
+            return try await operation.run(in: context)
         }
     }
 

@@ -1,4 +1,5 @@
 package import ClusterModel
+package import Config
 import Foundation
 
 /// An instruction (an order) for `evenkeel agent`. The agent runs at a site that accepts no connections from outside.
@@ -17,6 +18,8 @@ package struct WorkOrder: Hashable, Sendable, Codable {
         case maintain
         /// Ends the recurring maintenance that a `maintain` order has set up.
         case revoke
+        /// Adds a note to an incident.
+        case note
 
         /// True for pause, abort and revoke. These actions start no work, so the agent executes them even after they
         /// expire.
@@ -33,7 +36,9 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     /// A number that increases with each instruction. The agent accepts each number only once, except for pause, abort
     /// and revoke.
     package var serial: Int
-    package var action: Action
+    package var action: Action { incidentNote == nil ? storedAction : .note }
+    /// A note is stored as `check`. An agent of an earlier release can then read the order, and say why it refuses it.
+    private var storedAction: Action
     /// The ID of the target cluster, as shown in the `identity` field of the agent's reports.
     package var cluster: String
     /// The earliest time at which the agent accepts this instruction.
@@ -54,6 +59,20 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     package var trialSeconds: Int?
     /// A free-text explanation for people.
     package var note: String?
+    /// Set in an order for many sites. Its `serial` and `cluster` then count only after `resolved(at:cluster:)`.
+    package internal(set) var sites: [OrderRecipient]?
+    /// By the desk's clock. Set in an order for many sites.
+    var madeAt: Instant?
+    /// Takes the place of `plan` in an order for many sites.
+    package var staged: StagedWork?
+    package private(set) var incidentNote: IncidentNoteSettings?
+
+    private enum CodingKeys: String, CodingKey {
+        case apiVersion, kind, serial
+        case storedAction = "action"
+        case cluster, notBefore, notAfter, plan, standing, until, files, program, trialSeconds, note
+        case sites, madeAt, staged, incidentNote
+    }
 
     package init(
         serial: Int,
@@ -65,7 +84,7 @@ package struct WorkOrder: Hashable, Sendable, Codable {
         files: [WorkOrderAttachment]? = nil,
         note: String? = nil
     ) {
-        (self.serial, self.action, self.cluster) = (serial, action, cluster)
+        (self.serial, storedAction, self.cluster) = (serial, action, cluster)
         (self.notBefore, self.notAfter, self.plan, self.note) = (notBefore, notAfter, plan, note)
         self.files = files
     }
@@ -73,6 +92,12 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     /// The `apiVersion` to use if `until` is set. Older agents reject this version, which is intended: they would
     /// ignore `until`, and repeat the maintenance forever.
     fileprivate static let versionWithEnd = "evenkeel/v2"
+    /// The `apiVersion` of an order for many sites, or with a note on an incident.
+    static let versionWithSites = "evenkeel/v3"
+
+    package mutating func attach(_ note: IncidentNoteSettings) {
+        (incidentNote, storedAction, apiVersion) = (note, .check, Self.versionWithSites)
+    }
 
     /// Sets the end time of the recurring maintenance that this `maintain` order requests.
     package mutating func setExpiry(at moment: Instant) {
@@ -143,10 +168,11 @@ extension WorkOrder {
     /// Checks that the agent may accept this instruction. For pause, abort and revoke, `PersistedAgentState.isPending`
     /// checks the serial number instead.
     package func validate(_ context: ValidationContext) throws(WorkOrderRejectedError) {
-        guard ["evenkeel/v1", Self.versionWithEnd].contains(apiVersion), kind == "Order" else {
+        guard ["evenkeel/v1", Self.versionWithEnd, Self.versionWithSites].contains(apiVersion), kind == "Order" else {
             throw WorkOrderRejectedError("is an order of a newer release: renew Evenkeel at the site")
         }
-        if serial <= context.lastSerial, !action.isStopOrder {
+        // Other orders may pass a staged order while it waits. `StagedOrderRecord` keeps it from running twice.
+        if serial <= context.lastSerial, staged == nil, !action.isStopOrder {
             throw WorkOrderRejectedError(usedSerial: context.lastSerial)
         }
         if cluster != context.cluster {
@@ -156,7 +182,7 @@ extension WorkOrder {
             throw WorkOrderRejectedError(problem, isTemporary: true)
         }
         if context.now >= notAfter, !action.isStopOrder { throw WorkOrderRejectedError("has expired at \(notAfter)") }
-        if let notBefore, context.now < notBefore {
+        if let notBefore, staged == nil, context.now < notBefore {
             throw WorkOrderRejectedError("is not valid before \(notBefore)", isTemporary: true)
         }
         try validateContent()
@@ -164,7 +190,10 @@ extension WorkOrder {
 
     /// Checks what every site requires.
     package func validateContent() throws(WorkOrderRejectedError) {
-        if action == .run, plan == nil { throw WorkOrderRejectedError("has no plan in it") }
+        if action == .run, plan == nil, staged == nil { throw WorkOrderRejectedError("has no plan in it") }
+        if staged != nil, action != .run || plan != nil || sites == nil {
+            throw WorkOrderRejectedError("is not a complete order or report of Evenkeel")
+        }
         if action == .renew, files?.count != 1 { throw WorkOrderRejectedError("has no program in it") }
         if let file = allFiles.first(where: { !$0.isValid }) {
             throw WorkOrderRejectedError("names an odd file: \(file.path)")

@@ -1,4 +1,5 @@
 import Foundation
+import Operations
 import Support
 
 /// A file that contains an order: a signed instruction for `evenkeel agent`.
@@ -24,6 +25,13 @@ package struct WorkOrderFile {
     /// Decodes the signed order.
     package func order() throws -> WorkOrder {
         do { return try text.read(WorkOrder.self) } catch { throw UserError("\(path): \(error)") }
+    }
+
+    package func requireSignature() throws {
+        guard text.signatures.isEmpty else { return }
+        throw CommandError(
+            "\(path): is not signed: run `evenkeel order sign \(ShellCommandFormatter.quoted(path)) --key KEY` first"
+        )
     }
 
     /// Writes the order back to its file, with its current signatures.

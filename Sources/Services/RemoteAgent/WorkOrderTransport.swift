@@ -12,6 +12,14 @@ struct WorkOrderAwaitingSignatureCheck: Sendable {
     /// The archive with the order (a signed instruction for the agent) and its files. Nil if the order came as a plain
     /// file.
     var bundle: WorkOrderBundleFetcher?
+
+    /// True for a ``StageSignal``, which travels with the orders.
+    var isSignal: Bool { name.hasSuffix(StageSignal.fileSuffix) }
+
+    /// True for the files that are fetched whole.
+    static func isTextFile(_ name: String) -> Bool {
+        name.hasSuffix(".order") || name.hasSuffix(StageSignal.fileSuffix)
+    }
 }
 
 /// The files that come with an order (a signed instruction for the agent). The files are fetched only after the order
@@ -93,7 +101,7 @@ struct FolderWorkOrderTransport: WorkOrderTransport {
 
     private static func order(in file: URL, size: Int) -> WorkOrderAwaitingSignatureCheck? {
         switch file.pathExtension {
-        case "order":
+        case _ where WorkOrderAwaitingSignatureCheck.isTextFile(file.lastPathComponent):
             guard size <= WorkOrderFile.maxBytes, let data = tryOrLog({ try Data(contentsOf: file) }) else {
                 return nil
             }

@@ -12,14 +12,14 @@ struct HistoryNoteTests {
     private static let start = Instant(milliseconds: 1_735_689_600_000)
     private static let note = "history note 20250101-010000"
 
-    private static func record(in scratch: ScratchFolder) async throws {
+    private static func record(in scratch: ScratchFolder, folder: String = "a") async throws {
         let api = WorkloadID(kind: "Deployment", namespace: "shop", name: "api")
         let web = SmallShopSnapshot.web
         let steps = [(web, 0, 1), (api, 0, 1), (web, 3600, 0), (api, 3660, 0), (web, 3720, 1), (api, 3780, 1)]
         let seen = steps.map {
             HealthObservation(at: start + .seconds($0.1), subject: .workload($0.0), healthy: $0.2, wanted: 1)
         }
-        let file = try HealthObservationDatabase.open(path: scratch.path("a/observations.sqlite"))
+        let file = try HealthObservationDatabase.open(path: scratch.path("\(folder)/observations.sqlite"))
         let span = try await file.beginSpan(Array(seen.prefix(2)), at: start)
         try await file.extendSpan(span, with: Array(seen.dropFirst(2)), until: start + .seconds(86_400))
         try await file.save(Orchestrator.compose)
@@ -29,6 +29,23 @@ struct HistoryNoteTests {
     private static func report(_ folder: String, _ scratch: ScratchFolder) async throws -> AvailabilityReport {
         let line = "report --month 2025-01 --time-zone UTC --output json --state-dir \(folder)"
         return try JSONDecoder().decode(AvailabilityReport.self, from: Data(try await scratch.run(line).output.utf8))
+    }
+
+    @Test func `an order adds a note at a site, which sends that month again`() async throws {
+        try await SSHClusterFixture.takingOrders(from: "out/customer-a") { site in
+            try await Self.record(in: site.scratch, folder: "state")
+            try site.scratch.replace("every: 1s", with: "sendReports: true, timeZone: UTC", in: "evenkeel.yaml")
+            try site.scratch.write("incident: 20250101-010000\ncause: Power cut\nexcluded: true\n", to: "note.yaml")
+            try await site.order("note.order", "note.yaml --action note")
+            try await site.run("order deliver note.order --reports reports --to out")
+            try await site.pollOnce()
+            try await site.run("\(Self.note) --state-dir state").prints("Power cut; excluded by kim, lee")
+            try await site.run("sites reports --month 2025-01 --save month --language ko")
+            let local = try await site.run(
+                "report --month 2025-01 --time-zone UTC --output html --no-appendix --language ko --state-dir state"
+            )
+            #expect(try site.scratch.text("month/customer-a/2025-01.html") == local.prints("Power cut").output)
+        }
     }
 
     @Test func `notes from two computers give one result, in any order of imports and after repeats`() async throws {

@@ -69,6 +69,51 @@ import Testing
         }
     }
 
+    @Test(.thorough) func `one order takes three practice clusters through two stages`() async throws {
+        try await withCluster(["demo", "--stay"]) { first in
+            try await withCluster(["demo", "--stay"]) { second in
+                try await withCluster(["demo", "--stay"]) { try await patchInStages([first, second, $0]) }
+            }
+        }
+    }
+
+    private func patchInStages(_ sites: [SecondTerminal]) async throws {
+        let (desk, folder) = (sites[0], sites[0].scratch.folder)
+        func poll() async throws -> [Bool] {
+            var hasRun: [Bool] = []
+            for site in sites {
+                hasRun.append(
+                    try await site.type("evenkeel agent --once").ends(.exited(0)).errors.contains("signed by kim")
+                )
+            }
+            return hasRun
+        }
+        try await desk.type("ssh-keygen -q -t ed25519 -N '' -f kim && echo kim $(cat kim.pub) >signers").ends(
+            .exited(0)
+        )
+        for (name, site) in zip(["a", "b", "c"], sites) {
+            let orders =
+                "site: \(name), from: \(folder)/orders/\(name), reports: \(folder)/reports, signers: \(folder)/signers"
+            try await site.type("echo 'orders: {\(orders)}' >>$EVENKEEL_PRACTICE/evenkeel.yaml").ends(.exited(0))
+        }
+        #expect(try await poll() == [false, false, false])
+        try desk.scratch.write(
+            "playbook: kernel-reboot\nselector: kubernetes.io/hostname=worker-1\nwait: 0s\nstages: [a, [b, c]]\n",
+            to: "up.yaml"
+        )
+        try await desk.type(
+            "evenkeel order make up.yaml --reports reports -o up.order && evenkeel order sign up.order --key kim"
+        ).ends(.exited(0))
+        let deliver = "evenkeel order deliver up.order --reports reports --to orders"
+        try await desk.type("\(deliver) --dry-run").prints("0 of 3 sites are ready")
+        #expect(try await poll() == [false, false, false])
+        try await desk.type(deliver).prints("stage 1 of 2")
+        #expect(try await poll() == [true, false, false])
+        try await desk.type(deliver).prints("stage 2 of 2")
+        #expect(try await poll() == [false, true, true])
+        try await desk.type(deliver).prints("all sites are done")
+    }
+
     /// A comment such as `<!-- practice: HALTED -->` marks the screen of the command before it. The command must print
     /// that text, and `evenkeel status` is repeated until it does. `EVENKEEL_RECORD=1` records the screens again.
     @Test(.thorough) func `the commands of the guided ten minutes do what its screens show`() async throws {

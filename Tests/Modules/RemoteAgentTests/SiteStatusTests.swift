@@ -120,6 +120,27 @@ struct SiteStatusTests {
         )
     }
 
+    @Test func `a site says how long it may be silent`() {
+        var report = Self.report("by-stick", 1, ago: 6 * 86_400)
+        #expect(RemoteSiteStatus([report], now: Self.now)?.isSilent == true)
+        report.silentAfterSeconds = 7 * 86_400
+        #expect(RemoteSiteStatus([report], now: Self.now)?.problems == [])
+    }
+
+    @Test func `an objective without data needs a person, also at an agent of an earlier release`() {
+        var report = Self.report("new", 1)
+        report.availability = .init(
+            at: Self.now,
+            availability: nil,
+            objectives: [.init(target: 0.99, availability: nil, isMet: nil)]
+        )
+        #expect(RemoteSiteStatus([report], now: Self.now)?.state.word == "needs you")
+        report.facts = SiteFacts(month: "2026-12", objectives: [.init(target: 0.99)], isMeasuring: true)
+        #expect(RemoteSiteStatus([report], now: Self.now)?.state.word == "needs you")
+        report.facts?.objectives[0].hasData = true
+        #expect(RemoteSiteStatus([report], now: Self.now)?.state.word == "waits")
+    }
+
     /// The facts that every output format must contain.
     private static let facts = ["1.2.3", "has expired", "1 of 2 people", "waits for a person", "finished", "silent"]
 

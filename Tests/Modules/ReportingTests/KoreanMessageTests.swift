@@ -15,7 +15,7 @@ struct KoreanMessageTests {
         "/SSHNodeShell+Steps",
         "/ChangeRequestFacts", "/PlanRequest+Title", "/RunStatusReport", "/RunLogFormatter.swift", "/RemoteSiteStatus+",
         "/MaintenanceScheduler+Windows",
-        "/MaintenanceScheduler+Plans",
+        "/MaintenanceScheduler+Plans", "/StagedOrderRecord", "/StagedOrderProgress",
     ]
     /// The text of these calls goes only to a terminal or a log, which are always in English.
     private static let englishCalls: Set = ["UserError", "notice", "noteOnce", "log", "retry", "takenOver"]

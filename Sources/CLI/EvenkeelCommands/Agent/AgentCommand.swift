@@ -2,6 +2,7 @@ import ArgumentParser
 import BackendAPI
 import ClusterModel
 import Config
+import Foundation
 import Operations
 import RemoteAgent
 import Storage
@@ -15,7 +16,7 @@ struct AgentCommand: AsyncParsableCommand {
             The agent fetches orders from a folder or a Git branch; it accepts no connections. It checks the signatures, the \
             cluster, the serial number and the dates, then runs the plan as `evenkeel run` does. `orders` in the settings file \
             says who may sign. Run it as a service, or with --once from a timer. With `deadMachines`, it also frees the pods of \
-            machines that are off.
+            machines that are off. As a service, it also measures the `objectives`, as `evenkeel watch` does.
 
               evenkeel agent --config /etc/evenkeel/evenkeel.yaml
               evenkeel agent --once
@@ -54,7 +55,8 @@ struct AgentCommand: AsyncParsableCommand {
                 return selfUpdate.execSelected(arguments)
             }
             let interval = settings.remoteAgent.pollInterval
-            try await untilSignalled([{ try await poll(every: interval, agent) }, machines.watch]) {
+            let health = AgentHealthMonitor(clusterOptions: clusterOptions, agent: agent, time: MonotonicWallClock())
+            try await untilSignalled([{ try await poll(every: interval, agent) }, machines.watch, health.watch]) {
                 Console.printNote(
                     "evenkeel: checks for orders every \(DurationFormatter.text(interval)); Ctrl-C ends it"
                 )
@@ -128,10 +130,10 @@ struct AgentCommand: AsyncParsableCommand {
             ),
             release: ProgramVersion.version,
             authorities: settings.caFile,
-            time: SystemWallClock()
-        ) {
-            Console.printNote($0)
-        }
+            time: SystemWallClock(),
+            uptime: { .seconds(ProcessInfo.processInfo.systemUptime) },
+            note: { Console.printNote($0) }
+        )
     }
 
     /// Reads the cluster's name and other details. If the cluster is unreachable, returns the last known values. So the

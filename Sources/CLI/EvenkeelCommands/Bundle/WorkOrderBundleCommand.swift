@@ -1,8 +1,6 @@
 import ArgumentParser
 import ClusterModel
-import Execution
 import Operations
-import Planning
 import RemoteAgent
 
 struct WorkOrderBundleCommand: AsyncParsableCommand {
@@ -33,22 +31,12 @@ struct WorkOrderBundleCommand: AsyncParsableCommand {
             }
             let source = try WorkOrderFile(file)
             let order = try source.order()
-            if source.text.signatures.isEmpty {
-                throw CommandError(
-                    "\(file): is not signed: run `evenkeel order sign \(ShellCommandFormatter.quoted(file)) --key KEY` first"
-                )
-            }
+            try source.requireSignature()
             let files = order.allFiles
             if files.isEmpty { Console.printNote("evenkeel: \(file): has no files, so you can also carry it as it is") }
-            let folder = try order.plan.map {
-                try ParsedPlanWithRawJSON(text: $0, named: file).plan.playbook?.uploadFolder
-            }
-            let sources = files.map {
-                ($0, $0.path.hasPrefix("/") ? $0.path : "\(folder.flatMap(\.self) ?? ".")/\($0.path)")
-            }
             let bytes = files.reduce(0) { $0 + $1.bytes }
             if bytes > 100 << 20 { Console.printNote("evenkeel: writing \(ByteCount.text(UInt64(bytes)))") }
-            try WorkOrderBundle(path: output).write(source.text.fileContents, sources)
+            try WorkOrderBundle(path: output).write(source.text.fileContents, try order.localFiles())
             Console.printResult("\(output): order \(order.serial) with \(files.count.counted("file"))")
         }
     }

@@ -12,9 +12,9 @@ import Support
 struct WorkOrderCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "order",
-        abstract: "Writes and signs orders for a closed site.",
+        abstract: "Writes, signs and delivers orders for closed sites.",
         discussion: """
-            An order is one file: a plan with its playbook, for one cluster, with a serial number and an expiry date. \
+            An order is one file: a plan for one cluster, or a playbook for many sites in stages, with an expiry date. \
             `evenkeel agent` at the site follows it if enough people have signed it.
 
               evenkeel order make plan.json --reports reports/customer-a --file 42.order
@@ -23,7 +23,7 @@ struct WorkOrderCommand: AsyncParsableCommand {
             """,
         subcommands: [
             WorkOrderMakeCommand.self, WorkOrderSignCommand.self, WorkOrderVerifyCommand.self,
-            WorkOrderShowCommand.self,
+            WorkOrderShowCommand.self, WorkOrderDeliverCommand.self,
         ]
     )
 }
@@ -116,11 +116,23 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let order = try WorkOrderFile(file).order()
-            var lines = ["Order \(order.serial): \(order.action.rawValue), for cluster \(order.cluster)"]
+            var lines = [
+                order.sites.map { "Order: \(order.action.rawValue), for \($0.count.counted("site"))" }
+                    ?? "Order \(order.serial): \(order.action.rawValue), for cluster \(order.cluster)"
+            ]
             let plan = try order.plan.map { try ParsedPlanWithRawJSON(text: $0, named: file).plan }
             lines += try risks(of: order, plan)
             if let note = order.note { lines.append(note) }
             lines.append("From \(order.notBefore.map { "\($0)" } ?? "now") on, \(order.validityText)")
+            lines += (order.sites ?? []).map {
+                "  stage \($0.stage): \($0.name), order \($0.serial), cluster \($0.cluster)"
+            }
+            if let work = order.staged { lines += Self.lines(work) }
+            if let note = order.incidentNote {
+                lines.append(
+                    "evenkeel history note " + note.arguments.map(ShellCommandFormatter.quoted).joined(separator: " ")
+                )
+            }
             if let plan { lines += Self.lines(plan) }
             if let standingOrder = order.standing {
                 lines += ["In each window:", ""]
@@ -148,6 +160,15 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
         return lines + (plan.playbook.map { PlaybookSourceRenderer($0).lines } ?? [])
     }
 
+    private static func lines(_ work: StagedWork) -> [String] {
+        let stops = work.through.isEmpty ? "" : ", through \(work.through.joined(separator: ", "))"
+        return [
+            "\(work.title)\(stops), on \(work.selector.map { "the nodes with \($0)" } ?? "all nodes"). Each site makes its own plan.",
+            work.maxOut.map { "At most \($0) of the nodes are out at a time." } ?? "The limits of each site count.",
+            "A stage starts when the sites before it have been healthy for \(DurationFormatter.text(.seconds(work.waitSeconds))).",
+        ] + PlaybookSourceRenderer(work.playbook).lines
+    }
+
     /// What a signature approves beyond steps on nodes, the most dangerous first.
     private func risks(of order: WorkOrder, _ plan: Plan?) throws -> [String] {
         var lines: [String] = []
@@ -158,7 +179,7 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
                 "    It has \(order.trialSeconds ?? WorkOrder.defaultTrialSeconds) s for its first report.",
             ]
         }
-        let playbooks = try order.standing?.playbooks(named: file) ?? [plan?.playbook].compactMap(\.self)
+        let playbooks = try order.standing?.playbooks(named: file) ?? [order.runPlaybook()].compactMap(\.self)
         for warning in playbooks.compactMap(\.operatorStepWarning) {
             lines += ["\(warning)", "The site runs it only with `allowOperatorSteps: true` in its settings file."]
         }
@@ -171,7 +192,8 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             lines.append("It sends these files of the site to the nodes: \(files.joined(separator: ", "))")
         }
         if plan?.request.deletesNode == true { lines.append("It deletes the Node after its drain.") }
-        return lines + (plan?.policy.waivers ?? []).map { "It waives \($0.text)" }
+        return lines
+            + (plan?.policy.waivers.map { "\($0.text)" } ?? order.staged?.waivers ?? []).map { "It waives \($0)" }
     }
 }
 

@@ -6,12 +6,13 @@ import Foundation
 import Operations
 import Planning
 import RemoteAgent
+import Reporting
 import Support
 
 struct WorkOrderMakeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "make",
-        abstract: "Writes an order for a site.",
+        abstract: "Writes an order for one site, or for many.",
         discussion: """
             The cluster ID and the next serial number come from the site's last report. Without a report, give \
             --cluster-id and --serial.
@@ -19,6 +20,12 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
               evenkeel order make plan.json --reports reports/customer-a --file 42.order
               evenkeel order make --action pause \\
                 --reports reports/customer-a --file 43.order
+
+            With the folder of all sites, the order is for many. Its file names a playbook and the sites in `stages`, \
+            and each site makes its own plan. Other actions then go to all sites:
+
+              evenkeel order make upgrade.yaml --reports reports --file up.order
+              evenkeel order make --action pause --reports reports --file stop.order
 
             The order names the SHA-256 digest of each file that the playbook uploads to the nodes. `evenkeel bundle` \
             packs the order with these files. `--action renew` replaces the program of the agent:
@@ -37,15 +44,16 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     )
 
     @Argument(
-        help: "The plan to carry out, from `evenkeel plan … --save FILE`; with --action maintain, a settings file.",
+        help:
+            "The plan to carry out, from `evenkeel plan … --save FILE`; or the YAML file with the stages, the maintenance or the note.",
         completion: .file()
     )
     var plan: String?
 
-    @Option(help: "run, pause, resume, abort, check, renew, maintain or revoke.")
+    @Option(help: "run, pause, resume, abort, check, renew, maintain, revoke or note.")
     var action: WorkOrder.Action = .run
 
-    @Option(name: .customLong("reports"), help: "The folder with the site's reports.")
+    @Option(name: .customLong("reports"), help: "The folder with the site's reports, or the folder of all sites.")
     var site: String?
 
     @Option(
@@ -65,9 +73,12 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     @Option(
         name: .customLong("valid-for"),
-        help: ArgumentHelp("How long the order is valid, for example 72h.", valueName: "time")
+        help: ArgumentHelp(
+            "How long the order is valid, for example 72h; by default 168h for each stage, and the waits.",
+            valueName: "time"
+        )
     )
-    var valid = "168h"
+    var valid: String?
 
     @Option(
         help: ArgumentHelp(
@@ -92,24 +103,36 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     @Option(name: [.customLong("file"), .customShort("o")], help: "The file to write.")
     var output: String
 
+    static let defaultValidity = Duration.seconds(7 * 86_400)
+
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let order = try await order(at: MonotonicWallClock().now)
             try UserSpecifiedOutputFile(output).write(SignedDocument(order).fileContents)
-            let isAlone = order.allFiles.isEmpty
+            let file = ShellCommandFormatter.quoted(output)
+            var next = ["evenkeel order sign \(file) --key KEY"]
+            if order.sites != nil {
+                next.append(
+                    "evenkeel order deliver \(file) --reports \(ShellCommandFormatter.quoted(site ?? "")) --to orders"
+                        + (order.staged == nil ? "" : " --dry-run")
+                )
+            } else if !order.allFiles.isEmpty {
+                next.append("evenkeel bundle \(file) --file FILE.bundle")
+            }
+            let name = order.sites.map { "an order for \($0.count.counted("site"))" } ?? "order \(order.serial)"
             Console.printResult(
-                "\(output): order \(order.serial), \(order.validityText).\n\nNext:  evenkeel order sign \(ShellCommandFormatter.quoted(output)) --key KEY"
-                    + (isAlone
-                        ? "" : "\n       evenkeel bundle \(ShellCommandFormatter.quoted(output)) --file FILE.bundle")
+                "\(output): \(name), \(order.validityText).\n\nNext:  \(next.joined(separator: "\n       "))"
             )
         }
     }
 
     private func order(at now: Instant) async throws -> WorkOrder {
-        let last = try await lastReport(at: now)
+        let allSites = try await reportsOfAllSites(at: now)
+        let last = allSites.isEmpty ? try await lastReport(at: now) : allSites.first
         let (cluster, serial) = try clusterAndSerial(after: last)
         let (start, end) = try validity(at: now)
-        let source = action == .maintain ? nil : try planSource()
+        let hasYAMLFile = [.maintain, .note].contains(action) || action == .run && !allSites.isEmpty
+        let source = hasYAMLFile ? nil : try planSource()
         var order = WorkOrder(
             serial: serial,
             action: action,
@@ -117,15 +140,18 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             notBefore: start,
             notAfter: end,
             plan: source?.text,
-            files: try source.flatMap(attachments),
+            files: try source.flatMap(attachments(of:)),
             note: note
         )
         if action == .maintain { order.standing = try standingOrder() }
-        let playbooks = try order.standing?.playbooks(named: output) ?? [source?.plan.playbook].compactMap(\.self)
+        if action == .note { order.attach(try incidentNote()) }
+        if let end = try endOfStandingOrder(after: max(now, start ?? now)) { order.setExpiry(at: end) }
+        let recipients =
+            allSites.isEmpty ? [last].compactMap(\.self) : try address(&order, toSitesOf: allSites, at: now)
+        let playbooks = try order.standing?.playbooks(named: output) ?? [order.runPlaybook()].compactMap(\.self)
         if playbooks.contains(where: { $0.operatorStepWarning != nil }) {
             Console.printNote("evenkeel: steps run on the agent's computer: the site needs `allowOperatorSteps: true`")
         }
-        if let end = try endOfStandingOrder(after: max(now, start ?? now)) { order.setExpiry(at: end) }
         let program = try programFile()
         if action == .renew { order.files = program.map { [$0] } } else { order.program = program }
         order.trialSeconds = try trialSeconds()
@@ -134,8 +160,17 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
                 "the site would refuse this order, which \(error): keep it below the playbook's folder, or name it by its absolute path"
             )
         }
-        if let refusal = try last?.limits?.refusal(of: order) {
-            throw CommandError("the site would refuse this order, which \(refusal)")
+        for report in recipients {
+            if let refusal = try report.limits?.refusal(of: order) {
+                throw CommandError(
+                    "\(order.sites == nil ? "the site" : report.site) would refuse this order, which \(refusal)"
+                )
+            }
+            if order.sites != nil || action == .note, !report.takesOrdersForManySites {
+                Console.printNote(
+                    "evenkeel: warning: the older agent of \(report.site) will refuse this order: renew it by an order of its own"
+                )
+            }
         }
         return order
     }
@@ -206,8 +241,11 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     }
 
     private func validity(at now: Instant) throws -> (start: Instant?, end: Instant) {
-        guard let length = DurationSyntax.parse(valid), length > .zero else {
-            throw CommandError("--valid-for \(valid): is not a duration: write it as 72h, up to 8760h", code: .usage)
+        guard let length = valid.map({ DurationSyntax.parse($0) }) ?? Self.defaultValidity, length > .zero else {
+            throw CommandError(
+                "--valid-for \(valid ?? ""): is not a duration: write it as 72h, up to 8760h",
+                code: .usage
+            )
         }
         let start = try notBefore.map { text in
             guard let start = Instant(typed: text) else {
@@ -227,6 +265,10 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         let carried = try PlaybookFilesToUpload(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".") {
             Console.printNote("warning: \($0)")
         }
+        return try attachments(carried)
+    }
+
+    func attachments(_ carried: PlaybookFilesToUpload) throws -> [WorkOrderAttachment]? {
         let files = try carried.paths.compactMap { path -> WorkOrderAttachment? in
             let location = carried.localPath(of: path)
             if FileManager.default.fileExists(atPath: location) { return try readAttachment(path, at: location) }
@@ -267,7 +309,26 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         return Int(length.components.seconds)
     }
 
-    private func inputFile(_ example: String) throws -> String {
+    static func text(of file: String) throws -> String {
+        guard let data = try UserSpecifiedFileReader.contents(of: file) else {
+            throw CommandError("\(file): there is no such file")
+        }
+        return try TextFileDecoder.decode(data, of: file)
+    }
+
+    private func incidentNote() throws -> IncidentNoteSettings {
+        let file = try inputFile("note.yaml")
+        let note = try IncidentNoteSettings.load(file: file, text: Self.text(of: file))
+        if IncidentID(note.incident) == nil {
+            throw CommandError("\(file): \(note.incident) is no ID of an incident: take it from the report's appendix")
+        }
+        do { _ = try HistoryNoteCommand.parse(note.arguments) } catch {
+            throw CommandError("\(file): \(HistoryNoteCommand.message(for: error))")
+        }
+        return note
+    }
+
+    func inputFile(_ example: String) throws -> String {
         guard let plan else { throw CommandError("name the file: evenkeel order make \(example) …", code: .usage) }
         return plan
     }

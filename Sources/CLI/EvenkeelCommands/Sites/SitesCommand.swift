@@ -1,4 +1,7 @@
 import ArgumentParser
+import Availability
+import ClusterModel
+import Foundation
 import Operations
 import RemoteAgent
 import Reporting
@@ -11,11 +14,13 @@ struct SitesCommand: AsyncParsableCommand {
         discussion: """
               evenkeel sites reports
               evenkeel sites reports --output html > sites.html
+              evenkeel sites reports --month 2026-11 --save november
 
-            A site needs attention if it has not reported for two hours, if its run waits for a person, if its last \
+            A site needs attention if it is silent, if an objective is missed or has no data, if its run waits for a person, if its last \
             window has failed, or if it has refused an order.
 
-            Exit codes: 0 shown, 1 no reports, or with --signers a last report that its site has not signed.
+            Exit codes: 0 shown, 1 no reports, or with --signers a last report that its site has not signed; \
+            with --month, a site whose report is missing.
             """
     )
 
@@ -25,7 +30,7 @@ struct SitesCommand: AsyncParsableCommand {
     @Option(help: "text, json or html (one file, for a browser).")
     var output: SitesOutputFormat = .text
 
-    @Option(help: "The language of the HTML page: en or ko.")
+    @Option(help: "The language of the HTML pages: en or ko.")
     var language: ReportLanguage = .en
 
     @Option(
@@ -33,6 +38,21 @@ struct SitesCommand: AsyncParsableCommand {
         completion: .file()
     )
     var signers: String?
+
+    @Option(help: "Write each site's report and evidence of this month instead: 2026-11. Needs --save.")
+    var month: String?
+
+    @Option(help: ArgumentHelp("With --month: the folder to write to.", valueName: "folder"), completion: .directory)
+    var save: String?
+
+    func validate() throws {
+        if (month == nil) != (save == nil) { throw ValidationError("--month and --save go together") }
+        guard let month else { return }
+        if output == .json { throw ValidationError("--month writes pages and CSV: remove --output") }
+        if ReportPeriod(month: month, zone: .gmt) == nil {
+            throw ValidationError("--month \(month): is not a month: write it as 2026-11")
+        }
+    }
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
@@ -45,6 +65,10 @@ struct SitesCommand: AsyncParsableCommand {
                 )
             }
             let entries = RemoteSiteStatus.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
+            if let month, let save {
+                let sites = Set(entries.map(\.site)).union(found.unsigned.keys).sorted()
+                return try await writeReports(of: sites, month: month, to: save, now: now)
+            }
             switch output {
             case .json: Console.printResult(try PrintableJSON.text(of: entries))
             case .html: Console.writeOutput(RemoteSitesHTMLRenderer(entries, now: now, language: language).text)
@@ -54,6 +78,29 @@ struct SitesCommand: AsyncParsableCommand {
             }
             try found.requireSignatures()
         }
+    }
+
+    private func writeReports(of sites: [String], month: String, to target: String, now: Instant) async throws {
+        // A day after its end in UTC, the month has ended everywhere.
+        let hasEnded = ReportPeriod(month: month, zone: .gmt).map { now > $0.interval.end + .seconds(86_400) } == true
+        var missing = 0
+        for site in sites {
+            do {
+                let report = try await MonthlySiteReport(of: site, month: month, in: folder, signers: signers)
+                let path = try report.write(to: target, language: language)
+                Console.printResult(
+                    path
+                        + (report.isComplete
+                            ? ""
+                            : " (made before the month's end: its data ends at \(LocalTimeFormatter(.gmt).text(report.at)) UTC)")
+                )
+                if hasEnded, !report.isComplete { missing += 1 }
+            } catch {
+                Console.printNote("evenkeel: \(site): \(error)")
+                missing += 1
+            }
+        }
+        if missing > 0 { throw CommandError("\(missing) of \(sites.count) reports are missing or not complete") }
     }
 }
 

@@ -9,9 +9,13 @@ func untilSignalled(
 ) async throws {
     let signals = await UnixSignalsSequence(trapping: terminationSignals)
     onListening()
+    try await untilFirstEnds(work + [{ for await _ in signals { return } }])
+}
+
+/// Runs all `work` at once, and cancels the rest when one part returns or throws.
+func untilFirstEnds(_ work: [@Sendable () async throws -> Void]) async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
         for work in work { group.addTask { try await work() } }
-        group.addTask { for await _ in signals { return } }
         defer { group.cancelAll() }
         try await group.next()
     }

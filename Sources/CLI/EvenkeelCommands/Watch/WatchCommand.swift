@@ -4,7 +4,6 @@ import BackendAPI
 import ClusterModel
 import Config
 import Monitoring
-import NodeAccess
 import Operations
 import Storage
 import Support
@@ -68,75 +67,22 @@ struct WatchCommand: AsyncParsableCommand {
                     config: clusterOptions.config,
                     time: MonotonicWallClock()
                 )
-                let path = HealthObservationDatabase.path(beside: journal)
-                let probes = try await probes(settings, backend, path)
-                let file = try HealthObservationDatabase.open(path: path)
-                try await file.save(clusterOptions.orchestrator(settings))
-                if let promises = settings.reportSettingsYAML {
-                    try await file.save(objectives: promises, at: MonotonicWallClock().now)
+                let recording = HealthRecording(
+                    clusterOptions: clusterOptions,
+                    settings: settings,
+                    journal: journal,
+                    retention: retention,
+                    isQuiet: quiet
+                )
+                try await recording.run(on: backend, identity: cluster.identity) { watcher, recorders in
+                    var work = recorders
+                    if let server {
+                        work.append { try await server.run { try await page.text(of: await watcher.liveState) } }
+                    }
+                    try await untilSignalled(work)
                 }
-                try file.close()
-                try await watch(backend, path, retention, server, page, probes, cluster.identity)
             }
         }
-    }
-
-    /// Creates the availability probes from the settings. Some probes are tunneled through a node, so the cluster is
-    /// read to find those nodes.
-    private func probes(
-        _ settings: Settings,
-        _ backend: any ClusterBackend,
-        _ path: String
-    ) async throws -> AvailabilityProbeMonitor {
-        let needsCluster = settings.probes.contains(where: \.isSentByEvenkeel)
-        let cluster = needsCluster ? try await backend.snapshot() : Cluster(nodes: [])
-        return try await AvailabilityProbeMonitor.open(
-            settings,
-            try SSHAccessResolver(settings, clusterOptions),
-            in: cluster,
-            on: backend,
-            path: path
-        ) {
-            Console.printNote($0)
-        }
-    }
-
-    private func watch(
-        _ backend: any ClusterBackend,
-        _ path: String,
-        _ retention: Duration,
-        _ server: PrometheusMetricsEndpoint?,
-        _ page: CachedAvailabilityMetrics,
-        _ probes: AvailabilityProbeMonitor,
-        _ identity: String?
-    ) async throws {
-        let file = try HealthObservationDatabase.open(path: path)
-        try StateFolder.claim(path, for: identity)
-        let lock = try HealthDatabaseLock(observations: path)
-        let isQuiet = quiet
-        let causes = OutageCauseRecorder(path: path, heartbeats: backend.nodeHeartbeats) { Console.printNote($0) }
-        let watcher = HealthWatcher(
-            control: backend,
-            checkLiveness: { try await backend.confirmLiveState() },
-            clockShift: { MonotonicWallClock.systemTimeAdjustment },
-            log: file,
-            time: MonotonicWallClock(),
-            retention: retention,
-            causes: causes
-        ) { update in
-            if !isQuiet { Console.printNote("evenkeel: \(Self.logLine(update, path))") }
-        }
-        if !quiet, probes.count > 0 {
-            Console.printNote("evenkeel: \(probes.count.counted("probe")) running, recorded in \(path)")
-        }
-        var work: [@Sendable () async throws -> Void] = [{ try await watcher.run() }]
-        if let server { work.append { try await server.run { try await page.text(of: await watcher.liveState) } } }
-        work.append { try await probes.run() }
-        try await causes.during { try await untilSignalled(work) }
-        try await watcher.finish()
-        try await probes.finish()
-        try file.close()
-        _ = consume lock
     }
 
     static func logLine(_ update: HealthWatcherEvent, _ path: String) -> String {
@@ -151,23 +97,6 @@ struct WatchCommand: AsyncParsableCommand {
         case .alreadyRecorded(let time):
             "\(path) already holds records from \(time.start) to \(time.end), as the clock was ahead earlier: they stay, and "
                 + "nothing new is recorded for that time"
-        }
-    }
-}
-
-/// A file lock, so that only one `evenkeel watch` writes to the health database. The kernel releases it when the
-/// process ends.
-private struct HealthDatabaseLock: ~Copyable {
-    private let lock: RunLock
-
-    init(observations path: String) throws {
-        do {
-            lock = try RunLock(journal: path)
-        } catch {
-            DebugLog.dropped(error)
-            throw CommandError(
-                "\(path): another `evenkeel watch` records into it: stop that one, or name another --state-dir"
-            )
         }
     }
 }

@@ -1,3 +1,5 @@
+package import Foundation
+
 /// The settings of `evenkeel agent`, which maintains a cluster that accepts no connections from outside. The agent
 /// fetches signed instructions and sends reports.
 package struct RemoteAgentSettings: Hashable, Sendable {
@@ -25,6 +27,12 @@ package struct RemoteAgentSettings: Hashable, Sendable {
     package var uploadFolders: [String]?
     /// The files of the site that orders may upload in any case, even if they are secrets.
     package var allowedFiles: [String] = []
+    /// After this time without a report, the desk counts the site as silent.
+    package var silentAfter = Duration.seconds(2 * 3600)
+    /// True if the report and the evidence of each month may leave the site. They have real names.
+    package var sendsMonthlyReports = false
+    /// The time zone of those months. Nil for that of the agent's computer.
+    package var timeZone: TimeZone?
 
     package init(
         site: String? = nil,

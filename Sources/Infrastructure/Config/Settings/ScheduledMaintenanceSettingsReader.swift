@@ -29,10 +29,7 @@ enum ScheduledMaintenanceSettingsReader {
             name: keys["name"]?.singleLine("a name") ?? defaultName,
             playbook: playbook
         )
-        for input in keys["inputs"]?.mapping(of: "the playbook's inputs")?.entries ?? [] {
-            let value = input.value
-            entry.inputs[input.name] = value.scalarText == "" ? "" : value.singleLine("a value")
-        }
+        entry.inputs = keys["inputs"]?.playbookInputs() ?? [:]
         // Parse the label selector only to report a syntax error early. Then store the selector as the user wrote it.
         entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
         entry.windows = keys["windows"]?.windows() ?? []

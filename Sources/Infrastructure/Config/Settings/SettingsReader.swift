@@ -108,6 +108,12 @@ private enum SettingsReader {
         orders.allowsPrograms = keys["allowPrograms"]?.boolean() ?? true
         orders.uploadFolders = keys["uploadFolders"]?.oneOrMore(of: "folders") { $0.filePath() }
         orders.allowedFiles = keys["allowedFiles"]?.oneOrMore(of: "files") { $0.filePath() } ?? []
+        orders.silentAfter = keys["silentAfter"]?.duration() ?? defaults.silentAfter
+        orders.sendsMonthlyReports = keys["sendReports"]?.boolean() ?? false
+        if let node = keys["timeZone"], let name = node.singleLine("a time zone") {
+            orders.timeZone = TimeZoneParser.zone(name)
+            if orders.timeZone == nil { node.reportProblem("is not a time zone", fix: TimeZoneParser.formatHint) }
+        }
         return orders
     }
 

@@ -62,7 +62,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .orders:
             [
                 "site", "from", "branch", "reports", "signers", "approvals", "key", "every", "allowPrograms",
-                "uploadFolders", "allowedFiles",
+                "uploadFolders", "allowedFiles", "silentAfter", "sendReports", "timeZone",
             ]
         case .probe:
             [

@@ -113,4 +113,12 @@ extension YAMLValueWithLocation {
     func windows() -> [MaintenanceWindowSettings]? {
         items(of: "windows", mayHaveSpaces: true)?.compactMap { $0.window() }
     }
+
+    func playbookInputs() -> [String: String] {
+        var inputs: [String: String] = [:]
+        for input in mapping(of: "the playbook's inputs")?.entries ?? [] {
+            inputs[input.name] = input.value.scalarText == "" ? "" : input.value.singleLine("a value")
+        }
+        return inputs
+    }
 }

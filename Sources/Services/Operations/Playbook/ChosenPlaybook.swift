@@ -2,7 +2,7 @@ import ClusterModel
 package import Config
 package import Execution
 import Foundation
-import Planning
+package import Planning
 import Support
 
 /// The playbook that `--playbook` names. It is validated before the cluster is read.
@@ -17,18 +17,27 @@ package struct ChosenPlaybook: Sendable {
     /// - Parameter inputs: the values of the playbook's inputs, each as `NAME=VALUE`.
     package init(file: String, inputs: [String]) throws {
         let source = try PlaybookFile(file)
-        playbook = source.playbook
+        let playbook = source.playbook
         let folder = FileManager.default.currentDirectoryPath
         let playbookFolder = URL(fileURLWithPath: file).deletingLastPathComponent().path
         let providedInputs = playbook.resolvingPaths(
             in: try PlaybookInputParser.read(inputs),
             relativeTo: playbookFolder
         )
-        try playbook.refuseSecrets(in: providedInputs)
+        try self.init(playbook, PlaybookStoredInPlan(file: file, in: folder, text: source.text, inputs: providedInputs))
+    }
+
+    /// Validates a playbook that has come in an order. No file is read.
+    package init(_ stored: PlaybookStoredInPlan) throws {
+        try self.init(try Playbook.load(file: stored.file, text: stored.text), stored)
+    }
+
+    private init(_ playbook: Playbook, _ stored: PlaybookStoredInPlan) throws {
+        try playbook.refuseSecrets(in: stored.inputs)
         var open = playbook
         open.inputs.removeAll(where: \.secret)
-        self.inputs = try open.resolveInputs(provided: providedInputs)
-        embeddedPlaybook = PlaybookStoredInPlan(file: file, in: folder, text: source.text, inputs: providedInputs)
+        inputs = try open.resolveInputs(provided: stored.inputs)
+        (self.playbook, embeddedPlaybook) = (playbook, stored)
     }
 
     /// The script that checks whether a node needs maintenance.

@@ -220,10 +220,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
     private static func summary(of document: PlanFileContent) -> MaintenancePlanSummary {
         let plan = document.plan
         let unknown = plan.findings.filter { $0.rule == .machineUnknown && $0.severity == .obstacle }
-        let texts = plan.obstacles.map { obstacle -> LocalizableMessage in
-            let node = obstacle.node.flatMap { obstacle.message.contains($0) ? nil : "\($0): " } ?? ""
-            return "\(node)\(obstacle.problem). Fix: \(obstacle.advice)"
-        }
+        let texts = plan.obstacleTexts
         var planned = MaintenancePlanSummary(
             nodes: plan.request.machines.map(\.name) + plan.nodes,
             blockingFindings: texts

@@ -65,9 +65,11 @@ package enum KoreanHTMLTranslations {
             "Evenkeel이 작성했습니다. 가용성은 최근 30일 동안 모든 워크로드의 값입니다.",
         "Need you": "조치 필요", "needs you": "조치 필요", "Needs you": "조치 필요", "sites with trouble": "문제가 있는 사이트",
         "Wait": "대기", "waits": "대기", "Waits": "대기", "for a person or a time": "사람이나 시간을 기다림", "Silent": "보고 없음",
-        "for more than two hours": "두 시간 넘게", "with reports": "보고가 있는 사이트", "Available": "가용성", "Last run": "최근 실행",
-        "Last report": "최근 보고", "Release": "릴리스", "Order": "지시", "good": "양호", "Note": "참고", "Run": "실행",
+        "for longer than they allow": "허용 시간을 넘김", "with reports": "보고가 있는 사이트", "Available": "가용성",
+        "Last report": "최근 보고", "Order": "지시", "good": "양호", "Note": "참고", "Run": "실행",
         "Reason": "이유",
+        "Kubernetes, kernel": "쿠버네티스, 커널", "Last patch": "최근 패치", "stage … of …": "$2단계 중 $1단계",
+        "last 30 days": "최근 30일",
         "None yet.": "아직 없습니다.",
         // Simulations (`evenkeel rehearse`).
         "When the last node is back": "마지막 노드가 복귀하는 때", "The worst run": "가장 나쁜 경우", "Who notices": "영향을 받는 워크로드",

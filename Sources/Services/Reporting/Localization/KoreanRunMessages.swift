@@ -177,6 +177,8 @@ enum KoreanRunMessages {
     ]
 
     private static let actions: [String: String] = [
+        "the API server is slow: fewer pods move at once, and timeouts are extended":
+            "API 서버가 느립니다. 한 번에 옮기는 파드를 줄이고 제한 시간을 늘립니다",
         "no pod was worth a move to an emptier node": "더 비어 있는 노드로 옮길 파드가 없었습니다",
         "… moved to emptier nodes (requested CPU or memory: …)": "더 비어 있는 노드로 이동: $1 (요청된 CPU 또는 메모리: $2)",
         "fullest node from …% to …%, emptiest node from …% to …%": "가장 찬 노드 $1% → $2%, 가장 빈 노드 $3% → $4%",
@@ -489,6 +491,28 @@ enum KoreanRunMessages {
         "never": "없음",
         "…: last window: …; last success: …": "$1: 최근 점검 시간대: $2, 최근 성공: $3",
         "…; reason: …": "$1, 이유: $2",
+        "… ago": "$1 전",
+        "ready": "준비됨",
+        "blocked": "차단됨",
+        "cancelled": "취소됨",
+        "done, but not healthy": "완료했으나 비정상",
+        "is for other sites, and does not name …": "다른 사이트를 위한 지시이며 $1 사이트는 포함되지 않습니다",
+        "its permission to start is too old: repeat `evenkeel order deliver`":
+            "시작 허가가 오래되었습니다. `evenkeel order deliver`를 다시 실행하세요",
+        "its health cannot be checked": "상태를 확인할 수 없습니다",
+        "… was healthy before the order, and is not now": "$1: 지시 전에는 정상이었으나 지금은 아닙니다",
+        "it was aborted, or is older than this agent: make it again": "중단되었거나 이 에이전트보다 오래된 지시입니다. 다시 만드세요",
+        "a newer order has replaced it": "더 새로운 지시로 대체되었습니다",
+        "order … has paused it: send `resume` or `abort`": "지시 $1에 의해 일시 중지되었습니다. `resume` 또는 `abort`를 보내세요",
+        "it waits for the next window": "다음 작업 시간대를 기다립니다",
+        "… is not finished: resume or abort it first": "$1 실행이 끝나지 않았습니다. 먼저 재개하거나 중단하세요",
+        "no node has the labels of its selector": "셀렉터의 레이블을 가진 노드가 없습니다",
+        "an objective has no data: renew the agent, or run `evenkeel watch` there":
+            "데이터가 없는 목표가 있습니다. 에이전트를 갱신하거나 사이트에서 `evenkeel watch`를 실행하세요",
+        "nothing measures its objectives: run the agent as a service, without --once":
+            "목표를 측정하고 있지 않습니다. 에이전트를 --once 없이 서비스로 실행하세요",
+        "an objective has no data: check that its workloads exist": "데이터가 없는 목표가 있습니다. 해당 워크로드가 있는지 확인하세요",
+        "it measures now, but has too little data to judge this month": "지금은 측정 중이지만 이번 달을 판정하기에는 데이터가 부족합니다",
         "it is silent": "보고가 없습니다",
         "its clock is ahead by at least …: set it right": "시계가 $1 이상 빠릅니다. 시계를 맞추세요",
         "it gets no orders: …": "지시를 받지 못합니다: $1",

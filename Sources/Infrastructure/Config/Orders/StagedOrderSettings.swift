@@ -1,0 +1,61 @@
+package import ClusterModel
+
+/// The file from which `evenkeel order make` makes one order for many sites.
+package struct StagedOrderSettings: Sendable {
+    package var playbook: String
+    /// The names of the sites of each stage.
+    package var stages: [[String]]
+    /// Nil for a maintenance without an upgrade.
+    package var version: Version?
+    package var intermediateVersions: [String] = []
+    package var inputs: [String: String] = [:]
+    package var selector: String?
+    package var maxOut: CountOrPercent?
+    package var waivers: [String] = []
+    package var wait = Duration.seconds(86_400)
+
+    private static let keys = ["to", "through", "playbook", "inputs", "selector", "maxOut", "waive", "stages", "wait"]
+
+    package static func load(file: String, text: String) throws(YAMLValidationError) -> Self {
+        let report = YAMLDiagnosticCollector(file: file, emptyValue: .refused)
+        let root = YAMLValueWithLocation.root(of: text, report: report)
+        if root == nil, report.isEmpty {
+            report.add("is empty", fix: "write `playbook` and `stages`", line: 1, column: 1)
+        }
+        return try report.finish(root?.mapping(keys: keys).flatMap(read))
+    }
+
+    private static func read(_ keys: YAMLMapping) -> Self? {
+        let stages = keys.required("stages").flatMap(stages)
+        guard let playbook = keys.required("playbook")?.filePath(), let stages else { return nil }
+        var order = Self(playbook: playbook, stages: stages)
+        order.version = keys["to"].flatMap(version)
+        order.intermediateVersions = keys["through"]?.oneOrMore(of: "versions", version)?.map(\.description) ?? []
+        if !keys.has("to") { keys["through"]?.reportProblem("needs `to`", fix: "name the last version there") }
+        order.inputs = keys["inputs"]?.playbookInputs() ?? [:]
+        order.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
+        order.maxOut = keys["maxOut"]?.countOrPercent(zeroMeans: "no node could ever leave service")
+        order.waivers = keys["waive"]?.oneOrMore(of: "waivers") { $0.singleLine("a waiver") } ?? []
+        order.wait = keys["wait"]?.duration(min: .zero) ?? order.wait
+        return order
+    }
+
+    private static func version(_ node: YAMLValueWithLocation) -> Version? {
+        guard let text = node.singleLine("a version") else { return nil }
+        if let version = Version(text), version.patch != nil { return version }
+        return node.reportProblem("is not a version with a patch", fix: "write it as 1.34.3")
+    }
+
+    private static func stages(_ node: YAMLValueWithLocation) -> [[String]]? {
+        if node.isEmptyList { return node.reportProblem("has no stage", fix: "name at least one site") }
+        var named: Set<String> = []
+        return node.items(of: "stages")?.compactMap { stage -> [String]? in
+            if stage.isEmptyList { return stage.reportProblem("has no site", fix: "remove this stage") }
+            return stage.oneOrMore(of: "sites") { site -> String? in
+                guard let name = site.singleLine("a site's name") else { return nil }
+                if named.insert(name).inserted { return name }
+                return site.reportProblem("`\(name)` is named twice", fix: "keep it in one stage")
+            }
+        }
+    }
+}

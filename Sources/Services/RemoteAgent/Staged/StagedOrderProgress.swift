@@ -1,0 +1,43 @@
+import ClusterModel
+
+/// What a site reports about a staged order.
+struct StagedOrderProgress: Hashable, Sendable, Codable {
+    enum State: String, Sendable, Codable {
+        case ready, blocked, running, done
+        /// The run has halted, was aborted, has left nodes out, or could not begin.
+        case failed
+        /// A person or an order has paused it, before or during its run.
+        case paused
+        /// It has not begun, and never will.
+        case cancelled
+    }
+
+    /// The digest of the order.
+    var order: String
+    var title: String
+    var stage: Int
+    var stages: Int
+    var state = State.blocked
+    var hasBegun = false
+    /// Why the site waits or has failed. If it is done: what worked before, and does not work now.
+    var reasons: [LocalizableMessage] = []
+    /// How long the site has been done and healthy, without a break. Nil if it is not.
+    var healthySeconds: Int?
+    /// The desk's clock showed at least this time when the site wrote the report. A wrong clock at the site cannot make
+    /// it later.
+    var deskTime: Instant?
+
+    var needsPerson: Bool { [.blocked, .failed, .paused].contains(state) || state == .done && !reasons.isEmpty }
+
+    var stateText: LocalizableMessage {
+        switch state {
+        case .ready: "ready"
+        case .blocked: "blocked"
+        case .running: "running"
+        case .done: reasons.isEmpty ? "done" : "done, but not healthy"
+        case .failed: "failed"
+        case .paused: "paused"
+        case .cancelled: "cancelled"
+        }
+    }
+}
