@@ -44,6 +44,7 @@ from owner_health import owner_health
 from planted import planted_defects
 from reboots import reboot_rounds
 from single_pod import start_first
+from staged_order import staged_order
 from unattended import maintain_pod, maintain_service
 from whole_site import whole_site
 
@@ -305,6 +306,7 @@ CASES = [
     Case("replace-control-plane", LARGE, replace_control_plane),
     Case("two-minors", Shape(1, 2, (OLDEST, OLD, NEW)), two_minors),
     Case("whole-site", Shape(2, 2, (OLDEST, OLD, NEW), has_kubespray_layout=True), whole_site),
+    Case("staged-order", TINY, partial(staged_order, ETCD_WAIVER[1])),
     Case("rollback", TINY, rollback, (RIGHTS, PROJECT / "docs/rbac-way-back.yaml")),
     Case("one-node", Shape(1, 0, (OLD, NEW), has_workloads=False), partial(one_node, ETCD_WAIVER)),
     Case("start-first", SMALL, partial(start_first, WORKERS), (RIGHTS, PROJECT / "docs/rbac-start-first.yaml")),

@@ -53,12 +53,18 @@ def collect_programs(cluster: Cluster) -> Path:
     return folder
 
 
-def set_up_site(cluster: Cluster, evenkeel: Evenkeel) -> None:
-    """Lets the agent trust the key `vendor` and change the add-on, and lets it write its first report."""
+def trust_vendor(cluster: Cluster, evenkeel: Evenkeel) -> Path:
+    """Returns a new key that may sign orders."""
     key = cluster.folder / "vendor"
     cluster.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(key))
     public_key = " ".join(key.with_suffix(".pub").read_text().split()[:2])
     (evenkeel.folder / "signers").write_text(f'vendor namespaces="order@evenkeel" {public_key}\n')
+    return key
+
+
+def set_up_site(cluster: Cluster, evenkeel: Evenkeel) -> None:
+    """Lets the agent trust the key `vendor` and change the add-on, and lets it write its first report."""
+    trust_vendor(cluster, evenkeel)
     (cluster.folder / "orders").mkdir()
     cluster.kubectl("create", "rolebinding", "add-on", "-n", "shop", "--clusterrole", "edit", "--user", "evenkeel")
     evenkeel.add_settings(SETTINGS.format(orders=cluster.folder / "orders"))
