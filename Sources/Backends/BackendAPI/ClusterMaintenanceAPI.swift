@@ -16,9 +16,9 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// Marks the node unschedulable, and records who cordoned it, in one conditional write.
     func cordon(node: String, owner: String) async throws -> CordonOutcome
 
-    /// Protects a node in maintenance from removal by autoscalers. Evenkeel removes its protection when it uncordons
-    /// the node. A protection that another tool has set is never removed.
-    func disableScaleDown(node: String) async throws
+    /// Cordons the node, and protects it from removal by autoscalers until the uncordon. A protection that another tool
+    /// has set is never removed.
+    func cordonAndDisableScaleDown(node: String, owner: String) async throws -> CordonOutcome
 
     /// Gracefully stops the containers that are still on the node, unless the orchestrator stops them by itself. Called
     /// after the drain, just before the maintenance of the node's machine.
@@ -42,6 +42,9 @@ package protocol ClusterMaintenanceAPI: Sendable {
 
     /// Nil if the orchestrator has no dry runs.
     var podAdmission: (any PodAdmissionAPI)? { get }
+
+    /// Asks the API server for its version. Nil for an orchestrator that Evenkeel does not upgrade.
+    func readServerVersion() async throws -> Version?
 
     /// True while the API takes seconds for a write.
     var isSlow: Bool { get }
@@ -87,9 +90,12 @@ extension ClusterMaintenanceAPI {
     package var startFirstMoves: (any StartFirstMoveAPI)? { nil }
     package var ownerHealth: (any OwnerHealthAPI)? { nil }
     package var podAdmission: (any PodAdmissionAPI)? { nil }
+    package func readServerVersion() async throws -> Version? { nil }
     package var isSlow: Bool { false }
     package func leaseAcquireTime() async throws -> Instant? { nil }
-    package func disableScaleDown(node: String) async throws {}
+    package func cordonAndDisableScaleDown(node: String, owner: String) async throws -> CordonOutcome {
+        try await cordon(node: node, owner: owner)
+    }
     package func closeForMaintenance(node: String, owner: String) async throws {}
     package func revertDrain(node: String) async throws {}
     package func waitForReturningNodes() async throws {}

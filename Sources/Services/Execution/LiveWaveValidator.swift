@@ -52,7 +52,7 @@ package struct LiveWaveValidator: WaveValidator {
     }
 
     package func quorumProblem(without node: String, in cluster: Cluster) -> LocalizableMessage? {
-        guard cluster.controlPlane.contains(node) else { return nil }
+        guard cluster.isInControlPlane(node) else { return nil }
         return verifier(of: relevantPart(forDraining: [node], in: cluster)).quorumViolation(
             without: [node],
             at: time.now

@@ -24,6 +24,9 @@ struct GoldenPlanTests {
         if let version = cluster.currentVersion {
             _ = record.plan(.upgrade(to: Version(major: version.major, minor: version.minor + 1)), at: Self.now)
         }
+        #expect(
+            cluster.nodes.allSatisfy { cluster.isInControlPlane($0.name) == cluster.controlPlane.contains($0.name) }
+        )
         let workers = cluster.nodes.filter { !cluster.controlPlane.contains($0.name) && !$0.isVirtual }
         if let last = workers.last { _ = record.plan(.replace(node: last.name, with: nil), at: Self.now) }
         let rehearsal = PlanSimulator(service, on: cluster, SimulationParameters(), pace: .eager, seed: 1)

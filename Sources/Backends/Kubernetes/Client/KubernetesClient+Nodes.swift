@@ -15,6 +15,22 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         return outcome
     }
 
+    package func cordonAndDisableScaleDown(node: String, owner: String) async throws -> CordonOutcome {
+        // A second request would conflict with the controller that taints a cordoned node, so one request does both.
+        if let known = watched.takeNode(node), known.allowsScaleDown, !known.node.unschedulable,
+            await tryWrite({
+                try await patch(known.node, annotation: quoted(owner), unschedulable: "true", disablesScaleDown: true)
+            })
+        {
+            try await balancer?.takeOut(node, isNewCordon: true)
+            return .cordoned
+        }
+        let outcome = try await cordon(node: node, owner: owner)
+        // A policy might forbid these annotations, which must not stop the maintenance.
+        if outcome == .cordoned || outcome == .alreadyOurs { await tryOrLog { try await disableScaleDown(node: node) } }
+        return outcome
+    }
+
     package func closeForMaintenance(node: String, owner: String) async throws {
         try await balancer?.waitUntilIdle(node)
     }
@@ -208,8 +224,14 @@ extension KubernetesClient: ClusterMaintenanceAPI {
     /// Patches `spec.unschedulable` and the annotation that records who cordoned the node. Fails if the node has
     /// changed since it was read. The `unschedulable` taint is not written, because a Kubernetes controller maintains
     /// it.
-    private func patch(_ node: Node, annotation: String, unschedulable: String?) async throws {
+    private func patch(
+        _ node: Node,
+        annotation: String,
+        unschedulable: String?,
+        disablesScaleDown: Bool = false
+    ) async throws {
         let spec = unschedulable.map { ",\"spec\":{\"unschedulable\":\($0)}" } ?? ""
+        let startOfWork = disablesScaleDown ? ",\(Self.disableScaleDownPatch)" : ""
         let endOfWork = annotation == "null" && node.isKeptFromScaleDown ? ",\(Self.allowScaleDownPatch)" : ""
         let request = APITransport.Request(
             method: .PATCH,
@@ -219,7 +241,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
             purpose: "patch nodes",
             json: """
                 {"metadata":{"resourceVersion":\(quoted(node.resourceVersion)),\
-                "annotations":{"\(Node.cordonOwnerAnnotation)":\(annotation)\(endOfWork)}}\(spec)}
+                "annotations":{"\(Node.cordonOwnerAnnotation)":\(annotation)\(startOfWork)\(endOfWork)}}\(spec)}
                 """,
             contentType: "application/merge-patch+json",
             isUrgent: annotation == "null"

@@ -15,21 +15,24 @@ extension KubernetesClient {
     /// The JSON for a merge patch that removes the node annotations which prevent scale-down.
     static var allowScaleDownPatch: String { annotations("null") }
 
+    static var disableScaleDownPatch: String { annotations("\"true\"") }
+
+    /// Reads a node's metadata, with only the annotations that prevent scale-down.
+    static func scaleDownMetadata(ofNode cursor: inout JSONCursor) throws -> ObjectMetadata {
+        var head = ObjectMetadata()
+        try cursor.object(at: "metadata") { try head.read(&$0, annotations: .only(noScaleDownAnnotations)) }
+        return head
+    }
+
     private static func annotations(_ value: String) -> String {
         (noScaleDownAnnotations + [Node.scaleDownAnnotation]).map { "\(quoted($0)):\(value)" }.joined(separator: ",")
     }
 
-    package func disableScaleDown(node: String) async throws {
+    func disableScaleDown(node: String) async throws {
         let path = "/api/v1/nodes/\(node)"
         try await writeRetryPolicy.run {
             let request = APITransport.Request(path: path, purpose: "get nodes")
-            let head = try await self.getIfExists(request) { cursor in
-                var head = ObjectMetadata()
-                try cursor.object(at: "metadata") {
-                    try head.read(&$0, annotations: .only(Self.noScaleDownAnnotations))
-                }
-                return head
-            }
+            let head = try await self.getIfExists(request) { try Self.scaleDownMetadata(ofNode: &$0) }
             // If the node already has an annotation that prevents scale-down, change nothing. Only the tool or user
             // that set the annotation should remove it.
             guard let head, head.annotations.isEmpty else { return }
@@ -41,7 +44,7 @@ extension KubernetesClient {
                     purpose: "patch nodes",
                     json: """
                         {"metadata":{"resourceVersion":\(quoted(head.resourceVersion)),\
-                        "annotations":{\(Self.annotations("\"true\""))}}}
+                        "annotations":{\(Self.disableScaleDownPatch)}}}
                         """,
                     contentType: "application/merge-patch+json"
                 )

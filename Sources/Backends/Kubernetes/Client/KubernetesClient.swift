@@ -1,5 +1,5 @@
 package import BackendAPI
-import ClusterModel
+package import ClusterModel
 package import Support
 import Synchronization
 
@@ -129,6 +129,8 @@ package final class KubernetesClient: Sendable {
     }
 
     var requester: RetryingAPIReader { RetryingAPIReader(transport: transport, retryPolicy: retryPolicy) }
+
+    package func readServerVersion() async throws -> Version? { try await Self.serverVersion(requester).release }
 
     /// Reads the server's current version, which changes during a control plane upgrade.
     static func serverVersion(_ requester: RetryingAPIReader) async throws -> APIServerVersion {

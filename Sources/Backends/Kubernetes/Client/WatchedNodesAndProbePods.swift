@@ -10,9 +10,11 @@ final class WatchedNodesAndProbePods: Sendable {
         var node: Node
         var steering: NodeTaintState
         var probeImage: String
+        var allowsScaleDown: Bool
 
         init(json cursor: inout JSONCursor) throws {
-            var (forNode, forTaint, images) = (cursor, cursor, [String]())
+            var (forNode, forTaint, forScaleDown, images) = (cursor, cursor, cursor, [String]())
+            allowsScaleDown = try KubernetesClient.scaleDownMetadata(ofNode: &forScaleDown).annotations.isEmpty
             node = try Node(json: &forNode)
             steering = try NodeTaintState(json: &forTaint, KubernetesClient.steeringTaint)
             try cursor.object(at: "status") { cursor in

@@ -38,10 +38,11 @@ extension ControlPlane {
         var declaredMembers: Set<String> = []
         var withoutEtcd: Set<String> = []
         var voteProblems: [String: EtcdMemberProblem] = [:]
+        let datastoreHosts = cluster.datastoreHosts.withShortNames
         for node in cluster.nodes {
             let roles = node.declaredRoles
             if roles.contains(.apiServer) || node.isHost(in: cluster.apiHosts) { servers.insert(node.name) }
-            let isMember = roles.contains(.etcdMember) || node.isDatastoreHost(in: cluster.datastoreHosts)
+            let isMember = roles.contains(.etcdMember) || node.isHost(in: datastoreHosts)
             if isMember { declaredMembers.insert(node.name) }
             if roles == .apiServer || node.labelsEtcdMembers { withoutEtcd.insert(node.name) }
             if let problem = node.etcdMemberProblem { voteProblems[node.name] = problem }
@@ -71,6 +72,17 @@ extension ControlPlane {
 extension Cluster {
     /// The control-plane roles of the nodes. Each access scans all pods.
     package var controlPlane: ControlPlane { ControlPlane(of: self) }
+
+    /// The same as `controlPlane.contains(name)`, but fast for a worker of a large cluster.
+    package func isInControlPlane(_ name: String) -> Bool {
+        if let node = node(name), node.declaredRoles.isEmpty, !node.isHost(in: apiHosts),
+            !node.isDatastoreHost(in: datastoreHosts),
+            !podIndices(whereTemplate: \.mayRunControlPlane).contains(where: { pods[$0].node == name })
+        {
+            return false
+        }
+        return controlPlane.contains(name)
+    }
 }
 
 extension Set<String> {

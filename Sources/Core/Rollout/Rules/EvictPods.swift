@@ -93,7 +93,8 @@ struct EvictPods: NodeRule {
             .filter { !run.session.inFlight.contains($0) }
         let slots = node.wave.evictionSlots ?? run.freeEvictionSlots()
         node.wave.evictionSlots = max(0, slots - requests.count)
-        let hasNoSlot = slots == 0 && requests.count == pods.count && !run.isServerSlow
+        let hasNoSlot =
+            slots == 0 && requests.count == pods.count && !run.isServerSlow && run.spec.maxConcurrentEvictions != nil
         let reason: LocalizableMessage? = pods.first.map {
             hasNoSlot ? "\($0.id): podsAtOnce lets no further pod leave now" : "\($0.id) has to leave"
         }

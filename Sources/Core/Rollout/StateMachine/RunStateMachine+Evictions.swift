@@ -29,13 +29,17 @@ extension RunStateMachine {
     var isEvicting: Bool { session.inFlight.nodeEffects.contains { if case .evict = $0 { true } else { false } } }
 
     private static let maxEvictionsOnSlowServer = 4
+    /// Each request without an answer has its own connection to the API server.
+    private static let maxEvictionRequests = 48
 
     /// Returns how many more evictions may start, under the limit for concurrent evictions.
     func freeEvictionSlots() -> Int {
-        guard spec.maxConcurrentEvictions != nil || isServerSlow else { return .max }
         let requestedEvictions = session.inFlight.nodeEffects.count { if case .evict = $0 { true } else { false } }
         let byPolicy = spec.maxConcurrentEvictions.map { $0 - nodes.values.reduce(0) { $0 + $1.leaving.count } } ?? .max
-        return max(0, min(byPolicy, isServerSlow ? Self.maxEvictionsOnSlowServer : .max) - requestedEvictions)
+        return max(
+            0,
+            min(byPolicy, isServerSlow ? Self.maxEvictionsOnSlowServer : Self.maxEvictionRequests) - requestedEvictions
+        )
     }
 
     /// The pods that count as unavailable although they might look healthy, by UID. They are being evicted, or are on a

@@ -49,7 +49,7 @@ extension RunExecutor {
             },
             finishedNodes: Set(nodes([.returned, .recovered]))
         )
-        let known = nextPods.added(to: cluster.snapshot)
+        let known = await withCurrentServerVersion(nextPods.added(to: cluster.snapshot))
         let earlyStarts = await inBackground { [validator] in validator.earlyStarts(for: request, in: known) }
         guard !earlyStarts.isEmpty, try await askAboutNextPods(on: earlyStarts.map(\.node), in: known) else {
             return []

@@ -51,7 +51,7 @@ extension RunExecutor {
         let later = stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
         let remaining = wave.nodes + later.filter { !stateMachine.recorded.isSkipPermanent($0) }
         try await askAboutNextPods(on: wave.nodes, in: cluster.snapshot)
-        let known = nextPods.added(to: cluster.snapshot)
+        let known = await withCurrentServerVersion(nextPods.added(to: cluster.snapshot))
         let question = LastFailedWaveSafetyCheck.CheckedWaveAndCluster(
             wave: wave,
             remaining: remaining,
@@ -158,14 +158,15 @@ extension RunExecutor {
             return [.skipped(node: node, because: reason)]
         }
         do {
-            switch try await control.cordon(node: node, owner: setup.run.id) {
+            let outcome =
+                stateMachine.spec.returnsNodes
+                ? try await control.cordonAndDisableScaleDown(node: node, owner: setup.run.id)
+                : try await control.cordon(node: node, owner: setup.run.id)
+            switch outcome {
             case .cordoned where wasOut:
                 report(.notice("\(node) was uncordoned during its drain: it is cordoned again"))
                 return [.foundUncordoned(node: node), .cordoned(node: node)]
             case .cordoned, .alreadyOurs:
-                // Ask autoscalers not to remove the node. Ignore errors: the user might lack the permission to write
-                // annotations.
-                if stateMachine.spec.returnsNodes { await tryOrLog { try await control.disableScaleDown(node: node) } }
                 if let wait = stateMachine.jobWaitMessage(on: node) { report(.notice(wait)) }
                 return [.cordoned(node: node)]
             case .gone: return [.skipped(node: node, because: .gone)]

@@ -45,7 +45,11 @@ extension SSHAccessForPlan {
         return try await context.progress.during(
             "checking \(work.count.counted("machine"))"
         ) {
-            try await Self.check(work, through: shell, closesConnections: !keepsUploads)
+            try await Self.check(
+                work,
+                through: shell,
+                closesConnections: !keepsUploads || work.count > Self.maxKeptConnections
+            )
         }
     }
 

@@ -18,6 +18,8 @@ package struct SSHAccessForPlan: Sendable {
 
     /// The maximum number of concurrent logins.
     private static let maxConcurrentLogins = 32
+    /// With more nodes, each connection is closed after its test. An idle one costs about 100 KiB.
+    static let maxKeptConnections = 200
 
     /// Determines the playbook steps and SSH address of each node.
     ///
@@ -96,7 +98,11 @@ package struct SSHAccessForPlan: Sendable {
             var waiting = jobs[...]
             func add() {
                 guard let job = waiting.popFirst() else { return }
-                group.addTask { (job.target.node, try await loginFailure(of: job, through: shell)) }
+                group.addTask {
+                    let failure = try await loginFailure(of: job, through: shell)
+                    if jobs.count > maxKeptConnections { await shell.closeConnection(job.target) }
+                    return (job.target.node, failure)
+                }
             }
             for _ in 0..<maxConcurrentLogins { add() }
             var failures: [String: String] = [:]

@@ -166,8 +166,9 @@ actor RunProgressDisplay {
     }
 
     private func repeatsItself(_ update: RunProgressUpdate) -> Bool {
-        guard case .event(let event, _) = update else { return false }
-        return verbosity != .verbose && refusals.repeats(event)
+        guard verbosity != .verbose, case .event(let event, let instant) = update else { return false }
+        let isLarge = progressTable?.status.total ?? 0 >= RunStateMachine.nodesOfLargeRun
+        return isLarge && refusals.isRecent(event, at: instant) || refusals.repeats(event)
     }
 
     private func draw(_ history: [String]) {
