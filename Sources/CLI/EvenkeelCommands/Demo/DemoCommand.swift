@@ -16,7 +16,8 @@ struct DemoCommand: AsyncParsableCommand {
         abstract: "Upgrades a simulated cluster of 12 nodes in 3 zones, with real SSH, and leaves nothing behind.",
         discussion: """
             Starts a simulated cluster and an SSH server, both on loopback addresses only, then plans the upgrade, \
-            runs it and reports. Takes a minute or two. One of the machines is slow: the others do not wait for it.
+            runs it and reports. One of the machines is slow: the others do not wait for it. Then a bad patch \
+            breaks the pod network, and the run stops at the first node. Takes about two minutes.
 
               evenkeel demo
               evenkeel demo --pace wave          to see the difference
@@ -113,13 +114,18 @@ struct DemoCommand: AsyncParsableCommand {
             if let record { try await Self.requireNoUnfinishedRun(in: record) }
             let folder = try DemoTemporaryDirectory()
             defer { folder.remove() }
-            try folder.writePlaybook()
+            try folder.writePlaybooks()
             let sshd = try await DemoSSHServer.prepare(in: folder, addresses: (1...12).map { "127.0.77.\($0)" })
             let server = FakeAPIServer(
                 cluster: .demo(seed: seed, startingAt: MonotonicWallClock().now),
                 speed: 2
             )
-            let walkthrough = DemoWalkthrough(folder: folder, stateFolder: record, runOptions: runOptions)
+            let walkthrough = DemoWalkthrough(
+                folder: folder,
+                sshPort: sshd.port,
+                stateFolder: record,
+                runOptions: runOptions
+            )
             try await withThrowingTaskGroup(of: Void.self) { group in
                 defer { group.cancelAll() }
                 group.addTask { try await server.run() }
@@ -163,39 +169,5 @@ struct DemoCommand: AsyncParsableCommand {
             let left = record.map { "the simulated cluster is gone, and only the record in \($0) is left" }
             throw CommandError("interrupted: \(left ?? "the demo leaves nothing behind")", code: .interrupted)
         }
-    }
-}
-
-/// Runs the demo's commands (plan, run, report) as a user would type them, and shows their output.
-struct DemoWalkthrough: Sendable {
-    let folder: DemoTemporaryDirectory
-    /// The folder in which the run's journal is kept. Nil if it is deleted with the demo.
-    let stateFolder: String?
-    let runOptions: [String]
-
-    func run() async throws {
-        Console.printNote("A simulated cluster of 12 nodes in 3 zones is up.")
-        Console.printNote("The playbook practice-upgrade is the file upgrade.yaml in a temporary folder.")
-        Console.printNote("This is what you would type there:\n")
-        let target = ["--to", "1.36.2", "--playbook", "upgrade.yaml", "--max-out", "3"]
-        let state = stateFolder.map { ["--state-dir", $0] } ?? []
-        try await step(["plan", "upgrade"] + target + state + ["--save", "plan.json"])
-        Console.printNote("\nBy default, a node starts before its wave when that is safe. A run can need fewer waves.")
-        try await step(["run", "plan.json", "--board"] + runOptions + state)
-        try await step(["report", "--output", "json"] + state, into: "report.json")
-        try folder.verifyReport()
-        if let stateFolder {
-            Console.printNote(
-                "\nThe record is kept: \(ShellCommandFormatter.command(["report", "--state-dir", stateFolder]))"
-            )
-        }
-    }
-
-    private func step(_ arguments: [String], into file: String? = nil) async throws {
-        if file == nil { Console.printNote("$ \(ShellCommandFormatter.command(arguments))") }
-        let output = file.map(folder.path)
-        let allArguments = LogDestination.childArguments + arguments
-        let succeeded = try await DemoSubprocess.runEvenkeel(allArguments, in: folder.root, output: output)
-        if !succeeded { throw CommandError("the demo ended early: evenkeel \(arguments[0]) failed") }
     }
 }

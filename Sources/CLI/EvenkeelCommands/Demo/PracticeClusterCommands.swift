@@ -72,6 +72,7 @@ struct PracticeClusterCommands: Sendable {
               evenkeel run plan.json
 
             \(playbooks)
+            Its settings are in $\(PracticeEnvironment.variable)/evenkeel.yaml.
             Switch a fault with `evenkeel demo --break FAULT` or `--repair FAULT`:
 
             \(Self.table(of: cluster.faults))

@@ -1,5 +1,5 @@
 /// Simulates the kubelets of the demo. After the playbook has installed a version on a node, the simulated kubelet
-/// reports that version to the fake API server.
+/// reports that version to the fake API server. After the bad patch, it starts no pod.
 package struct DemoKubelet: Sendable {
     private let server: FakeAPIServer
     private let folder: DemoTemporaryDirectory
@@ -11,8 +11,13 @@ package struct DemoKubelet: Sendable {
     /// Runs until the task is cancelled.
     package func run() async throws {
         var reported: [String: String] = [:]
+        var broken: Set<String> = []
         while true {
             try await ContinuousClock().sleep(for: .milliseconds(200))
+            for node in folder.patchedNodes where broken.insert(node).inserted {
+                await server.withCluster { $0.setPodNetwork(node: node, works: false) }
+                try folder.write("", to: "broken-\(node)")
+            }
             for (node, version) in folder.installedVersions() where reported[node] != version {
                 reported[node] = version
                 await server.withCluster { $0.setKubeletVersion(node: node, version: version) }
