@@ -146,6 +146,8 @@ package struct RunningStepStatus: Hashable, Sendable, Codable {
     package var lastOutputAt: Instant?
     /// The last line of the output that names a part of the work, such as a task of Ansible.
     package var heading: String?
+    /// True while the step waits for the machine to return from a reboot.
+    package var isMachineAway: Bool?
 
     /// The line of the output that says best what the step does now.
     package var headline: String? { heading ?? output.last }

@@ -9,6 +9,7 @@ final class RunningStepTracker: Sendable {
         var since: Instant
         var until: Instant?
         var isBlocked = false
+        var isMachineAway = false
         var lastOutputAt: Instant?
         var output: (@Sendable () -> String)?
     }
@@ -44,12 +45,16 @@ final class RunningStepTracker: Sendable {
         }
     }
 
+    /// The machine counts as away until the step's next script starts there.
+    func recordReboot(of node: String) { state.withLock { $0.steps[node]?.isMachineAway = true } }
+
     func record(_ activity: PlaybookStepProgress, on node: String, at now: Instant) {
         state.withLock { state in
             guard var step = state.steps[node] else { return }
             switch activity {
             case .script(let limit, let output):
                 (step.until, step.output, step.isBlocked) = (now + limit, output, false)
+                step.isMachineAway = false
             case .printed: step.lastOutputAt = now
             // Each new attempt to start the script ends the block for a moment, and must not look like a silent step.
             case .busyMachine: (step.until, step.isBlocked, step.lastOutputAt) = (nil, true, now)
@@ -85,6 +90,7 @@ final class RunningStepTracker: Sendable {
             output: lines.suffix(Self.maxOutputLines).map { String($0.prefix(300)) },
             isBlocked: step.isBlocked
         )
+        status.isMachineAway = step.isMachineAway ? true : nil
         status.lastOutputAt = step.lastOutputAt
         let heading = lines.last { line in Self.headingPrefixes.contains(where: line.hasPrefix) }
         status.heading = heading.map { String($0.prefix(300).reversed().drop { "* ".contains($0) }.reversed()) }
@@ -111,6 +117,7 @@ extension RunningStepStatus {
         if let medianDuration { text = "\(text) (\(DurationFormatter.text(medianDuration)) on other nodes)" }
         if isBlocked { return "\(text): another script that Evenkeel started is still at work there" }
         if let until, until > now { text = "\(text), and fails in \(DurationFormatter.text(until.since(now)))" }
+        if isMachineAway == true { return "\(text); the machine is not back from its reboot yet" }
         return headline.map { "\(text); it says: \($0)" } ?? text
     }
 }

@@ -173,7 +173,7 @@ extension EndToEndTests {
                 }
                 #expect(site.maintainedNodes == others)
                 let plan = try await site.run("plan maintenance \(SSHClusterFixture.selection) --only-needed")
-                #expect(!plan.says("nothing is to be done on worker-2").output.contains("worker-2 "), plan.transcript)
+                #expect(!plan.says("up to date: worker-2").output.contains("worker-2 "), plan.transcript)
             }
         }
     }

@@ -15,6 +15,16 @@ struct DurationFormatterTests {
 }
 
 struct TextTableTests {
+    @Test func `columns that do not fit continue below, with the name of each row`() {
+        var table = TextTable([.left("NODE"), .left("KERNEL"), .right("UP")])
+        table.add([.init("worker-1"), .init("6.1.0"), .init("3d")])
+        #expect(table.renderInParts(width: 20, color: false) == table.render(color: false))
+        #expect(
+            table.renderInParts(width: 19, color: false)
+                == "NODE      KERNEL\nworker-1  6.1.0\n\nNODE      UP\nworker-1  3d\n"
+        )
+    }
+
     @Test func `columns line up by what the terminal shows`() {
         var table = TextTable([.left("NAME"), .right("COUNT"), .left("NOTE")])
         table.add([.init("node"), .init("1"), .init("x")])

@@ -41,9 +41,9 @@ extension DashboardPage {
           const clock = moment => new Date(moment).toLocaleTimeString('en-GB');
           const length = milliseconds => {
             const seconds = Math.max(0, Math.floor(milliseconds / 1000));
-            const units = language === 'ko' ? ['시간', '분', '초'] : ['h', 'min', 's'];
-            if (seconds >= 3600) return `${Math.floor(seconds / 3600)} ${units[0]} ${Math.floor(seconds / 60) % 60} ${units[1]}`;
-            return seconds >= 60 ? `${Math.floor(seconds / 60)} ${units[1]} ${seconds % 60} ${units[2]}` : `${seconds} ${units[2]}`;
+            const units = language === 'ko' ? ['시간', '분', '초'] : [' h', ' min', ' s'];
+            if (seconds >= 3600) return `${Math.floor(seconds / 3600)}${units[0]} ${Math.floor(seconds / 60) % 60}${units[1]}`;
+            return seconds >= 60 ? `${Math.floor(seconds / 60)}${units[1]} ${seconds % 60}${units[2]}` : `${seconds}${units[2]}`;
           };
 
           const drawHead = () => {
@@ -151,7 +151,8 @@ extension DashboardPage {
             const step = steps.find(one => span / one <= (width - label) / 90) || steps[steps.length - 1];
             for (let moment = Math.ceil(start / step) * step; moment <= end; moment += step) {
               pen.fillStyle = style.getPropertyValue('--soft');
-              pen.fillText(clock(moment).slice(0, step < 60000 ? 8 : 5), Math.min(x(moment), width - 50), height - 6);
+              const time = clock(moment).slice(0, step < 60000 ? 8 : 5);
+              if (x(moment) + pen.measureText(time).width <= width) pen.fillText(time, x(moment), height - 6);
               pen.fillStyle = style.getPropertyValue('--grid');
               pen.fillRect(x(moment), 0, 1, height - 20);
             }

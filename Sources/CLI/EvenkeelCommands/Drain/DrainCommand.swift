@@ -18,7 +18,7 @@ struct DrainCommand: AsyncParsableCommand {
               evenkeel drain worker-7 --dry-run
               evenkeel drain worker-7 --timeout 10m
               evenkeel drain worker-7 \\
-                --waive "bare-pod shop/debug until 2026-12-24: not needed"
+                --waive "bare-pod shop/debug until $(date -I -d tomorrow): unused"
 
             Pods cannot terminate on a dead machine. If you prove with --powered-off or --off-check that it is off, \
             Kubernetes 1.26 and later removes them: the drain sets the taint node.kubernetes.io/out-of-service until \

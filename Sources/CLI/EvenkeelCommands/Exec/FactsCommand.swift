@@ -30,7 +30,8 @@ struct FactsCommand: AsyncParsableCommand {
             switch output {
             case .json: Console.printResult(try PrintableJSON.text(of: lines))
             case .text where lines.contains { $0.facts != nil }:
-                Console.printResult(MachineFactsTable(lines, now: MonotonicWallClock().now).text)
+                let width = Console.screenHeight == nil ? Int.max : Console.screenWidth
+                Console.printResult(MachineFactsTable(lines, now: MonotonicWallClock().now, width: width).text)
             case .text: break
             }
             for line in lines {

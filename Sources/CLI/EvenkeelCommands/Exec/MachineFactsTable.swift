@@ -1,6 +1,7 @@
 import ClusterModel
 import Execution
 import NodeAccess
+import Reporting
 
 /// The facts collected from one node's machine, or the error that prevented collecting them.
 struct NodeFactsOrError: Encodable, Sendable {
@@ -26,16 +27,15 @@ struct MachineFactsTable {
 
     /// Creates the table from the facts of each machine.
     ///
-    /// - Parameter now: the current time, used to show how soon certificates expire.
-    init(_ lines: [NodeFactsOrError], now: Instant) {
-        let rows =
-            [Self.heads]
-            + lines.compactMap { line in line.facts.map { Self.row(line.node, $0, now) } }
-        let widths = Self.heads.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
-        text = rows.map { row in
-            let cells = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }
-            return String(cells.joined(separator: "  ").reversed().drop { $0 == " " }.reversed())
-        }.joined(separator: "\n")
+    /// - Parameters:
+    ///   - now: the current time, used to show how soon certificates expire.
+    ///   - width: the width of the terminal.
+    init(_ lines: [NodeFactsOrError], now: Instant, width: Int) {
+        var table = TextTable(Self.heads.map { .left($0) })
+        for line in lines {
+            if let facts = line.facts { table.add(Self.row(line.node, facts, now).map { .init($0) }) }
+        }
+        text = String(table.renderInParts(width: width, color: false).dropLast())
     }
 
     private static func row(_ node: String, _ facts: NodeFacts, _ now: Instant) -> [String] {

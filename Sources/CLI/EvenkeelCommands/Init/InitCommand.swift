@@ -98,6 +98,7 @@ struct InitCommand: AsyncParsableCommand {
 
         let version = cluster.serverVersion.map { " \($0)" } ?? ""
         var lines = ["\(system)\(version), \(cluster.nodes.count.counted("node")). Settings are in \(output)."]
+        if let note = PracticeEnvironment.settingsNote { lines.append(note) }
         lines += (match?.lines(nodeCount: cluster.nodes.count) ?? []) + machines.lines
         lines += login.lines(noun: machines.confirmed.isEmpty ? "nodes" : "machines")
         lines += try nextSteps(cluster, isKubernetes: system == "Kubernetes", hosts, login)

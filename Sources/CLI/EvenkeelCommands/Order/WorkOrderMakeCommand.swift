@@ -68,7 +68,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     @Option(help: "A number above that of the site's last order.")
     var serial: Int?
 
-    @Option(help: "The earliest time at which the site may start, for example 2026-12-24T22:00:00Z.")
+    @Option(help: "The earliest time at which the site may start, as YYYY-MM-DDT22:00:00Z.")
     var notBefore: String?
 
     @Option(
@@ -82,7 +82,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "With --action maintain: when the standing order ends, for example 2027-06-30 or 2027-06-30T18:00Z.",
+            "With --action maintain: when the standing order ends, as YYYY-MM-DD or YYYY-MM-DDT18:00Z.",
             valueName: "date"
         )
     )

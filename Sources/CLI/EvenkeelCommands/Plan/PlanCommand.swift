@@ -127,7 +127,7 @@ struct PlanMaintenance: PlanningSubcommand {
               evenkeel plan maintenance --playbook service-reboot --ssh \\
                 --selector pool=gpu --pool pool=gpu=1 --save plan.json
               evenkeel plan maintenance --skip worker-3 \\
-                --waive "bare-pod shop/debug until 2026-12-24: not needed"
+                --waive "bare-pod shop/debug until $(date -I -d tomorrow): unused"
               kubectl get nodes,pods,pdb,deploy,rs,sts,ds,rc,jobs,svc -A -o json |
                 evenkeel plan maintenance --snapshot -
             """

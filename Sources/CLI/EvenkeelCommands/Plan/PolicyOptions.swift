@@ -15,7 +15,7 @@ struct PolicyOptions<Scope: PolicyFlagsAcceptedByCommand>: ParsableArguments {
     @Option(
         name: .customLong("waive"),
         help: ArgumentHelp(
-            "An obstacle that you accept, for example \"bare-pod shop/debug until 2026-12-24: not needed\". May be given several times, in addition to those in the settings file.",
+            "An obstacle that you accept, for example \"bare-pod shop/debug until YYYY-MM-DD: not needed\". May be given several times, in addition to those in the settings file.",
             valueName: "rule subject until date: reason"
         ),
         transform: { try Waiver(text: $0) }

@@ -127,11 +127,17 @@ struct RehearseCommand: AsyncParsableCommand {
             let (simulatedRuns, report) = try await progress.during(rehearsal.progress.text) { [self] in
                 await rehearsal.simulateAndReport(runs: nights, within: length, isQuick: quick)
             }
+            let difference: [LocalizableMessage] =
+                measured.isComplete || plan.playbook == nil
+                ? []
+                : [
+                    "Until runs have measured this cluster, it uses wide default times, so it can take much longer than the plan says."
+                ]
             try show(
                 report,
                 simulatedRuns,
                 of: rehearsal,
-                assuming: [measured.assumptions, rates.summaryText].joined(separator: " ")
+                assuming: (difference + [measured.assumptions, rates.summaryText]).joined(separator: " ")
             )
             if let wanted, report.fits < wanted { throw ExitCode(ExitStatus.failed.rawValue) }
         }

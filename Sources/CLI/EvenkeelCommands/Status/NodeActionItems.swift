@@ -39,6 +39,9 @@ struct NodeActionItems {
             )
         )
         if !node.mayHang { item.summary = "\(node.node) is still at work" }
+        if node.runningStep?.isMachineAway == true {
+            (item.summary, item.text) = ("\(node.node) is away", "\(node.node) is away: \(node.explanation)")
+        }
         return item
     }
 

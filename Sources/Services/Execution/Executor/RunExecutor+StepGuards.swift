@@ -33,7 +33,10 @@ extension RunExecutor {
                 if !isInService { try await self.requireReadiness(of: node) }
                 await self.endStepWait(on: node)
             },
-            willReboot: { bootID in try await self.recordEvent(.rebooting(node: node, step: step, bootID: bootID)) },
+            willReboot: { [steps] bootID in
+                try await self.recordEvent(.rebooting(node: node, step: step, bootID: bootID))
+                steps.recordReboot(of: node)
+            },
             bootIDInCluster: { await self.stateMachine.cluster?.node(node)?.bootID },
             mayRetry: { await self.shouldRunSteps(on: node) },
             onActivity: { [steps, time, report] activity in

@@ -44,7 +44,7 @@ package struct PlanOperation: Sendable {
         let password = usesSSH || onlyNeeded ? try access.sudoPassword(settings) : nil
         let needed = try await findUpToDateNodes(of: request, playbook, in: cluster, access, password, context)
         if !needed.upToDate.isEmpty {
-            context.note("nothing is to be done on \(needed.upToDate.joined(separator: ", ")): skipped")
+            context.note("up to date: \(needed.upToDate.joined(separator: ", "))")
             request.skippedNodes = Set(request.skippedNodes + needed.upToDate).sorted()
         }
         request.leaveOutMachines(named: Set(request.skippedNodes))

@@ -17,7 +17,8 @@ extension RunLengthEstimate {
         let known = sources.compactMap(\.self)
         let hasDelay = possibleDelay >= Self.shortestNamedDelay
         if known.isEmpty, !hasDelay { return nil }
-        var text = "Time from \((known.isEmpty ? ["default timings"] : known).joined(separator: ", ")) and the steps."
+        var text =
+            "The estimate uses \((known.isEmpty ? ["default timings"] : known).joined(separator: ", ")) and the playbook's steps."
         if !assumptions.isEmpty { text += " Assumed: \(assumptions.joined(separator: "; "))." }
         if hasDelay { text += " Jobs or slow shutdowns can add \(Self.text(possibleDelay))." }
         return text

@@ -16,6 +16,13 @@ package enum PracticeEnvironment {
     /// which might belong to a real cluster.
     package static var defaultSettingsFile: String { (folder.map { $0 + "/" } ?? "") + "evenkeel.yaml" }
 
+    /// Nil unless this terminal is set up for a practice cluster.
+    package static var settingsNote: String? {
+        folder.map { _ in
+            "This practice terminal reads only the settings in $\(variable)/evenkeel.yaml: edit that file."
+        }
+    }
+
     /// The shell text that sets a terminal up.
     package static func script(for folder: String) -> String {
         [(variable, ""), ("KUBECONFIG", "/kubeconfig"), ("XDG_STATE_HOME", "/state")]
@@ -39,7 +46,7 @@ package enum PracticeEnvironment {
         if !isSwarm, files.allSatisfy({ URL(fileURLWithPath: $0).standardized.path.hasPrefix(own) }) { return }
         throw CommandError(
             "this terminal is set up for the practice cluster: remove --config, --kubeconfig and --swarm-via, "
-                + "or use a new terminal for a real cluster"
+                + "and edit $\(variable)/evenkeel.yaml, or use a new terminal for a real cluster"
         )
     }
 

@@ -63,6 +63,7 @@ package struct RunStatusReport: Encodable {
         package var output: [String]
         package var isSilent: Bool
         package var mayHang: Bool
+        package var isMachineAway: Bool
 
         private enum CodingKeys: String, CodingKey {
             case step, since, until, usualSeconds, isSlow, output
@@ -72,6 +73,7 @@ package struct RunStatusReport: Encodable {
             (step, since, until) = (work.name, "\(work.since)", work.until.map { "\($0)" })
             (usualSeconds, isSlow, output) = (work.medianDuration?.seconds, work.isSlow(at: now), work.output)
             (isSilent, mayHang) = (work.isSilent(at: now), work.mayHang(at: now))
+            isMachineAway = work.isMachineAway == true
         }
     }
 

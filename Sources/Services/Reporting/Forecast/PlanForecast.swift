@@ -114,7 +114,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         let names = budgets.contains { $0.workloads.count > 1 } ? [TextTable.Column.left("DOWN WHILE MOVED")] : []
         var table = TextTable(
             [
-                .left("OBJECTIVE", mayShrink: true), .right("TARGET"), .right("EXPECTED DOWN"), .right("BELOW DESIRED"),
+                .left("OBJECTIVE"), .right("TARGET"), .right("EXPECTED DOWN"), .right("BELOW DESIRED"),
                 .right("ERROR BUDGET"), .right("WOULD SPEND"),
             ] + names
         )

@@ -289,6 +289,7 @@ enum KoreanRunMessages {
         "waits: …": "대기 중: $1",
         "“…” has run for …": "“$1” 단계 실행 중: $2",
         "… (… on other nodes)": "$1 (다른 노드에서는 $2)",
+        "…; the machine is not back from its reboot yet": "$1. 머신이 아직 재부팅에서 돌아오지 않았습니다",
         "…: another script that Evenkeel started is still at work there": "$1. Evenkeel이 시작한 다른 스크립트가 아직 실행 중입니다",
         "…, and fails in …": "$1, $2 뒤에 실패로 처리합니다",
         "…; it says: …": "$1. 마지막 출력: $2",
@@ -598,6 +599,8 @@ enum KoreanRunMessages {
         "; measured on … nodes in earlier runs": ". 이전 실행의 노드 $1대에서 측정했습니다",
         "Time: … for each round of evictions, … for the playbook on a node, … until the workloads have recovered after a wave….":
             "시간: 축출 한 차례 $1, 노드의 플레이북 $2, 웨이브 뒤 워크로드 회복 $3$4.",
+        "Until runs have measured this cluster, it uses wide default times, so it can take much longer than the plan says.":
+            "이 클러스터에서 측정한 실행 기록이 쌓이기 전에는 넉넉한 기본 시간을 쓰므로, 계획의 예상보다 훨씬 길 수 있습니다.",
         "one more node like …": "$1 같은 노드 한 대 더",
         "Rehearsal of …": "$1 예행 연습",
         "1 simulated run": "모의 실행 1회",

@@ -73,6 +73,19 @@ package struct TextTable: Hashable, Sendable {
         return lines.map { line($0, widths, color: color) + "\n" }.joined()
     }
 
+    /// Renders every column. Those that do not fit continue in a further table, which repeats the first column.
+    package func renderInParts(width: Int, color: Bool) -> String {
+        var first = self
+        while first.columns.count > 2, first.naturalWidths.reduce(-Self.gap.count, { $0 + $1 + Self.gap.count }) > width
+        {
+            first = first.without(first.columns.count - 1)
+        }
+        let text = first.render(color: color)
+        if rows.isEmpty || first.columns.count == columns.count { return text }
+        let rest = first.columns.dropFirst().reduce(self) { table, _ in table.without(1) }
+        return text + "\n" + rest.renderInParts(width: width, color: color)
+    }
+
     private var lines: [[Cell]] { [columns.map { Cell($0.title, .dim) }] + rows }
 
     private func without(_ column: Int) -> TextTable {

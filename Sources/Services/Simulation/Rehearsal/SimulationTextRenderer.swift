@@ -61,7 +61,7 @@ package struct SimulationTextRenderer {
         }
         if report.nodesReliablyDone < report.nodes {
             let when = report.window == nil ? "in the end" : "when the time is over"
-            lines.append("At least \(report.nodesReliablyDone) of \(count) are done \(when), in 95 of 100 runs.")
+            lines.append("At least \(report.nodesReliablyDone) of \(count) are done \(when), in 95 % of the runs.")
         }
         return lines
     }

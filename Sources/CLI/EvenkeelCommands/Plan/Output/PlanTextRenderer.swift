@@ -150,8 +150,9 @@ struct PlanTextRenderer {
     /// Shows how much of each SLO's error budget the run is expected to use.
     private var errorBudgetLines: [String] {
         guard let objectives = notes.objectives, !plan.waves.isEmpty else { return [] }
-        let table = ErrorBudgetForecast.table(objectives).render(width: style.width, color: style.usesColor)
-        return ["Expected effect on your objectives"] + table.split(separator: "\n").map(String.init)
+        let table = ErrorBudgetForecast.table(objectives).renderInParts(width: style.width, color: style.usesColor)
+        return ["Expected effect on your objectives"]
+            + table.split(separator: "\n", omittingEmptySubsequences: false).dropLast().map(String.init)
     }
 
     /// Hints for a reversible upgrade. A `--trial` plan shows the commands to finish the upgrade or roll it back. A
