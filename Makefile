@@ -10,6 +10,8 @@ SLOW := scripts/debian-packages.sh python3:python3 git:git && Tests/Slow/slow.py
 BUILD := scripts/build.sh
 # Debug information would only cost time, because the installed program is stripped.
 BUILD_OPTIMISED := swift build -c release -debug-info-format none
+# These options let the linker drop each unused function, also a public one.
+DROP_UNUSED_CODE := -Xswiftc -Xfrontend -Xswiftc -function-sections -Xswiftc -Xfrontend -Xswiftc -internalize-at-link
 SOURCES := Package.swift Sources Tests Benchmarks
 # `make lint` finds the scripts by their extension or their shebang line.
 FOR_EACH_FILE := find . \( -name '.build*' -o -name .git -o -path ./dist -o -path ./Tests/Fixtures/Released \) -prune -o -type f -exec
@@ -62,13 +64,13 @@ slow-status: ## Show which slow tests are due, and on which commit each last pas
 
 # These targets are short names for parts of the list of slow tests.
 thorough:
-	@$(SLOW) run playbooks thorough demo
+	@$(SLOW) run playbooks thorough manual demo
 
 compatibility deflake mutations soak:
 	@$(SLOW) run $@
 
 conformance:
-	@$(SLOW) run control-plane playbooks thorough demo compatibility programs docker packages
+	@$(SLOW) run control-plane playbooks thorough manual demo compatibility programs docker packages
 
 smoke:
 	@$(SLOW) run demo docker/compose control-plane/full-runs/newest
@@ -106,7 +108,7 @@ program: setup ## Build the optimised program and its manual pages in dist/
 	  printf 'Name: %s\nDescription: as an archive\nVersion: 1\nLibs: -L%s %s -lcrypto -lz\n' "$${parts%% *}" \
 	    $(CURDIR)/.build/archives "$${parts#* }" >".build/archives/$${parts%% *}.pc"; done
 	@# Unreachable code refers to arc4random, which needs glibc 2.36, so define that symbol as 0.
-	PKG_CONFIG_PATH=$(CURDIR)/.build/archives $(BUILD_OPTIMISED) --static-swift-stdlib --product evenkeel \
+	PKG_CONFIG_PATH=$(CURDIR)/.build/archives $(BUILD_OPTIMISED) --static-swift-stdlib --product evenkeel $(DROP_UNUSED_CODE) \
 	  -Xlinker --defsym=arc4random=0 -Xlinker --no-export-dynamic \
 	  -Xlinker $(CURDIR)/.build/archives/icu-data.o -Xlinker --wrap=$$(cat .build/archives/icu-symbol)
 	@# This builds only ArgumentParser and its generator, and no module of Evenkeel.

@@ -80,7 +80,7 @@ policy:
   watchFirstNode:                 # how long the first node is watched after its last step; empty: 40s for most playbooks
   pullImages: true                # true: other nodes pull the images of a last healthy pod before it moves
   waivers:                        # default: none
-    - {rule: bare-pod, subject: shop/debug, until: 2026-12-24, reason: nobody needs it after the move}
+    - {rule: bare-pod, subject: shop/debug, until: 2099-12-24, reason: nobody needs it after the move}
   maxFailures: 1                  # no new node starts after this many nodes have failed
   onFailure: hold                 # hold | undo
   onDrift: replan                 # replan | halt
@@ -158,7 +158,7 @@ maintenance:                      # for `evenkeel maintain`
     maxOut: 2                     # default: policy.maxOut
     onObstacle: skip              # skip | halt
     paused: false
-    skip: [2027-01-02]            # days on which it does not start
+    skip: [2099-01-02]            # days on which it does not start
 
 deadMachines:                     # `evenkeel maintain` frees the pods of machines that are off; default: it does not
   offCheck: ipmitool -H "bmc-$NODE" power status | grep -q off

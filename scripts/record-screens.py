@@ -99,17 +99,24 @@ def record_upgrade() -> dict[str, str]:
         return {"status": status}
 
 
+def record_slow_node() -> None:
+    with practice_cluster("--break hang") as terminals:
+        terminals.output(f"evenkeel plan maintenance {PLAYBOOK} --save plan.json")
+        terminals.start("run", "evenkeel run plan.json")
+        terminals.wait("run", "11 of 12 nodes done")
+        photograph(terminals.board_link(), "slow-node.png", "1100,940")
+        terminals.output("evenkeel demo --repair hang; evenkeel status --wait")
+
+
 def record_faults() -> dict[str, str]:
     with practice_cluster("--break pdb --break hang --break fail") as terminals:
-        screens = {"blocked plan": terminals.output(f"evenkeel plan maintenance {PLAYBOOK}", columns=100)}
-        screens["doctor"] = terminals.output("evenkeel doctor --ssh", columns=100)
+        screens = {"doctor": terminals.output("evenkeel doctor --ssh", columns=100)}
         terminals.output(f"evenkeel demo --repair pdb; evenkeel plan maintenance {PLAYBOOK} --save plan.json")
         terminals.start("run", "evenkeel run plan.json")
         screen = terminals.wait("run", "STOPPING.*evenkeel skip worker-6")
         screens["run with a hang and a failure"] = screen[screen.index("STOPPING") :]
-        screens["status with a hang and a failure"] = terminals.output("evenkeel status")
         photograph(terminals.board_link(), "board.png", "1100,1080")
-        screens["halted status"] = terminals.output("evenkeel skip worker-6 >/dev/null; evenkeel status --wait")
+        terminals.output("evenkeel skip worker-6; evenkeel status --wait")
         return screens
 
 
@@ -120,6 +127,7 @@ def main() -> None:
         Path(programs, "evenkeel").symlink_to(Path(sys.argv[1]).resolve())
         os.environ["PATH"] = f"{programs}:{os.environ['PATH']}"
         screens = record_upgrade() | record_faults()
+        record_slow_node()
     block = re.compile(r"(<!-- recorded: ([^\n]+) -->\n```\n).*?^```", re.DOTALL | re.MULTILINE)
     for page in DOCS.glob("*.md"):
         old = page.read_text(encoding="utf-8")

@@ -59,6 +59,29 @@ struct PlainWordsTests {
         }
     }
 
+    @Test func `no example has a date that expires`() throws {
+        for page in try MarkdownPage.all() {
+            for line in page.lines where line.kind != .screen {
+                #expect(
+                    !line.text.contains(/(until:? |hold="?|not-before |skip: \[)\d{4}-/),
+                    "\(page.path):\(line.number)"
+                )
+            }
+        }
+    }
+
+    @Test func `the Korean page has the links and the figures of the README`() throws {
+        let facts = try ["README.md", "docs/quick-start.ko.md"].map { path in
+            let page = try MarkdownPage(path: path)
+            let links = page.lines.flatMap { $0.text.matches(of: /\]\(([^)]*)\)/) }.map {
+                Self.resolved($0.1, from: page)
+            }
+            let figures = page.lines.filter { $0.kind == .table }.flatMap { $0.text.matches(of: /\d[\d.,]*\d/) }
+            return Set(links + figures.map { String($0.0) } + [path])
+        }
+        #expect(facts[0].symmetricDifference(facts[1]) == [])
+    }
+
     /// Returns the target of a link, relative to the project's folder.
     private static func resolved(_ link: Substring, from page: MarkdownPage) -> String {
         var parts = Array(page.path.split(separator: "/").dropLast())

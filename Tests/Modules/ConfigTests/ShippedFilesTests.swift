@@ -81,7 +81,7 @@ extension Playbook {
         #expect(settings.nodes.count == 2 && settings.policy.pools.count == 1)
         #expect(settings.gates.count == 10 && settings.hooks.count == 3)
         #expect(
-            settings.policy.canary == PolicySettings.Canary() && settings.policy.waivers.map(\.until) == ["2026-12-24"]
+            settings.policy.canary == PolicySettings.Canary() && settings.policy.waivers.map(\.until) == ["2099-12-24"]
         )
         #expect(settings.maintenance.map(\.name) == ["patches"])
         #expect(settings.deadMachines?.maxNodesPerDay == 1 && settings.loadBalancer?.via == ["lb-1"])

@@ -16,7 +16,7 @@ import Testing
         "snapshot.json": "evenkeel snapshot --file snapshot.json",
         "old.json": "evenkeel snapshot --file old.json",
         "site.json.gz": "evenkeel snapshot --file site.json.gz",
-        "version.json": #"echo '{"serverVersion": {"gitVersion": "v1.36.2"}}' > version.json"#,
+        "version.json": #"echo '{"serverVersion": {"gitVersion": "v1.34.3"}}' > version.json"#,
         "names.tsv": "evenkeel snapshot --anonymous --names names.tsv --file anonymous.json.gz",
         "plan.json": "evenkeel plan maintenance --playbook playbooks/kernel-reboot.yaml --save plan.json",
         "secrets.txt": "echo LOCK_WAIT=300 > secrets.txt; chmod 600 secrets.txt",
@@ -26,6 +26,8 @@ import Testing
         "customer-a.jsonl": "evenkeel history export > customer-a.jsonl",
         "patches.yaml": "echo 'maintenance: [{playbook: playbooks/kernel-reboot.yaml}]' > patches.yaml",
         "reports": "\(signing)\nevenkeel agent --once",
+        "upgrade.yaml": "echo '{to: 1.34.3, playbook: kubeadm-upgrade, stages: [customer-a]}' > upgrade.yaml",
+        "note.yaml": "echo '{incident: 20250101-010000, cause: Power cut}' > note.yaml",
         "42.order": "evenkeel order make plan.json --reports reports/customer-a --file 42.order",
         "evenkeel-new": "echo new > evenkeel-new",
         "demo": "evenkeel run plan.json --state-dir demo",
@@ -35,7 +37,7 @@ import Testing
     private static let signing = """
         test -e signers || {
           printf 'kim namespaces="order@evenkeel" %s\n' "$(cut -d' ' -f1,2 .ssh/id_ed25519.pub)" > signers
-          echo 'orders: {site: customer-a, from: orders, reports: reports, signers: signers}' >> evenkeel.yaml
+          echo 'orders: {site: customer-a, from: orders, reports: reports, signers: signers, sendReports: true}' >> evenkeel.yaml
           mkdir -p orders
         }
         """
@@ -87,10 +89,10 @@ import Testing
         {"type":"observation","at":1735693260000,"healthy":1,"wanted":1}
         END
         """
-    private static let old = Version(major: 1, minor: 35, patch: 4)
-    private static let new = Version(major: 1, minor: 36, patch: 2)
+    private static let old = Version(major: 1, minor: 33, patch: 4)
+    private static let new = Version(major: 1, minor: 34, patch: 3)
     private static let trial = """
-        evenkeel plan upgrade --to 1.36.2 --trial --playbook playbooks/kubeadm-upgrade-two-step.yaml --save plan.json
+        evenkeel plan upgrade --to 1.34.3 --trial --playbook playbooks/kubeadm-upgrade.yaml --save plan.json
         evenkeel run plan.json
         """
 
@@ -126,6 +128,12 @@ import Testing
         "evenkeel board": done,
         "evenkeel watch": done,
         "evenkeel agent": signing,
+        // The site needs a run to report on.
+        "evenkeel sites reports --month": """
+        evenkeel plan maintenance --node worker-1 --playbook kernel-reboot --save plan.json
+        evenkeel run plan.json
+        evenkeel agent --once
+        """,
         "evenkeel maintain": """
         echo 'maintenance: [{playbook: playbooks/kernel-reboot.yaml, windows: ["Sat 01:00-05:00"]}]' >> evenkeel.yaml
         """,
@@ -136,21 +144,21 @@ import Testing
         "/etc/evenkeel/": "",
         // Other tests use these folders of this machine.
         " /run/evenkeel-locks /var/tmp/evenkeel /var/lib/evenkeel": "",
-        "until 2026-12-24": "until 2099-12-24",
         "--canary 1:10m": "--canary 1:1s",
         // The default number of simulated runs takes minutes in a debug build.
         "evenkeel rehearse plan.json": "evenkeel rehearse plan.json --quick --runs 20",
         "note 20261012-031405": "note 20250101-010000",
         "history show NODE": "history show worker-3",
+        "reports/busan": "reports/customer-a",
+        "reports --month 2026-11": "reports --month $(date +%Y-%m)",
         "logs NODE": "logs worker-3",
         // The agent writes this snapshot only after an order requests it.
         "reports/customer-a/00000002-snapshot.json.gz": "site.json.gz",
         // The page uses the host names of a Swarm.
         "replace m3 --with w2": "replace worker-7 --with worker-21",
-        // The test cluster runs upstream Kubernetes 1.35.
+        // The test cluster runs upstream Kubernetes.
         "+k3s1": "",
         "+k0s.0": "",
-        "--through 1.34.3 --to 1.35.2": "--to 1.36.2",
         // The test has no terminal for the prompt.
         " --ask-sudo-password": "",
     ]

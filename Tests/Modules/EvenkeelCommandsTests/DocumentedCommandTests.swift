@@ -16,7 +16,8 @@ struct DocumentedCommandTests {
         for line in lines.sorted(by: { $0.options.count > $1.options.count }) {
             guard taken.insert(TestThoroughness.isEnabled ? line.text : line.command).inserted else { continue }
             do {
-                _ = try Evenkeel.parseAsRoot(Array(line.words.dropFirst()))
+                let words = line.words.dropFirst().map { $0.replacing("$(date -I -d tomorrow)", with: "2099-12-24") }
+                _ = try Evenkeel.parseAsRoot(words)
             } catch  where Evenkeel.exitCode(for: error).isSuccess {
                 // The line requests help, which is not an error.
             } catch {

@@ -14,7 +14,7 @@ struct DocumentedOutputTests {
     @Test func `every sample output in the documentation is what the program prints`() async throws {
         // Kubernetes rounds timestamps down to seconds. A start at a whole second gives the same estimates each time.
         let start = Instant(milliseconds: SSHClusterFixture.now.milliseconds / 1000 * 1000)
-        try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: start)) { site in
+        try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: start).withVersionOfGuides()) { site in
             let tool = try Self.reader(at: site)
             // Cache the output by command, because several pages show the same screen.
             var printed: [String: [String]] = [:]

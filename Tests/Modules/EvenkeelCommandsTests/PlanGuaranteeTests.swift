@@ -15,7 +15,8 @@ extension EndToEndTests {
             let command = try #require(CommandLineText.all(in: code).first { $0.text.contains("--canary") })
             let line = command.words.dropFirst().joined(separator: " ")
             let playbooks = Project.file("playbooks").path
-            try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: SSHClusterFixture.now)) { site in
+            let cluster = FakeKubernetes.demo(seed: 1, startingAt: SSHClusterFixture.now).withVersionOfGuides()
+            try await APIOnlyFixture.with(cluster: cluster) { site in
                 try FileManager.default.createSymbolicLink(
                     atPath: site.scratch.path("playbooks"),
                     withDestinationPath: playbooks

@@ -45,6 +45,7 @@ import Testing
             try await terminal.type("KUBECONFIG=/nonexistent evenkeel lock show").ends(.exited(0))
             try await terminal.type("evenkeel lock show --config evenkeel.yaml").ends(.exited(1))
                 .says("set up for the practice cluster")
+            try await terminal.type("evenkeel init").prints("only the settings in $EVENKEEL_PRACTICE/evenkeel.yaml")
             let file = terminal.scratch.path("written")
             let script = "mkdir -p \(terminal.scratch.folder) && touch \(file) && test ! -w /usr/bin"
             let result = try await terminal.type("evenkeel exec --selector kubernetes.io/hostname=cp-1 -- '\(script)'")
@@ -66,6 +67,16 @@ import Testing
             )
             .says("refuses steps that would really run on this computer")
             #expect(!terminal.scratch.has("written"))
+        }
+    }
+
+    @Test func `a run notices the new version of an API server whose pod does not show it`() async throws {
+        try await withCluster(["demo", "--stay"]) { terminal in
+            let plan =
+                "plan upgrade --to 1.36.2 --node cp-1,cp-2,cp-3,worker-9 --playbook $EVENKEEL_PRACTICE/update.yaml"
+            try await terminal.type("evenkeel \(plan) --save plan.json && evenkeel run plan.json").prints(
+                "4 of 4 nodes done"
+            )
         }
     }
 
@@ -152,7 +163,9 @@ import Testing
     /// Returns the page's commands, each with the number of its line.
     private static func commands(in page: MarkdownPage) -> [(line: Int, text: CommandLineText)] {
         let code = page.lines.filter { $0.kind == .code }.map { (place: "\($0.number)", text: $0.text) }
-        return CommandLineText.all(in: code).map { (Int($0.place) ?? 0, $0) }
+        return code.filter { !$0.text.hasPrefix("```") }.map {
+            (Int($0.place) ?? 0, CommandLineText(place: $0.place, text: $0.text.trimmingCharacters(in: .whitespaces)))
+        }
     }
 
     private static func screen(in page: MarkdownPage, between first: Int, and last: Int) -> (String, Range<Int>)? {

@@ -67,6 +67,7 @@ struct ReleasePageTests {
         let rest = facts.filter { !listed.contains($0) }.map { fact in
             "- \(fact.name): \(fact.effect ?? "the program refuses it")."
         }
+        .reduce(into: [String]()) { lines, line in if !lines.contains(line) { lines.append(line) } }
         let lists = lines.filter { !$0.1.isEmpty }.map { "- \($0.0): \($0.1)." }
         return "## 1.\(minor)\n\n" + (lists + rest).joined(separator: "\n")
     }

@@ -9,7 +9,7 @@ import Testing
 /// The cluster that the handbook describes: three control-plane nodes, ten workers and a new machine.
 ///
 /// `evenkeel` is on the `PATH`. Harmless files replace the built-in playbooks: they only change the node's version in
-/// the fake cluster.
+/// the fake cluster. All clocks are five years ahead, so an example with a date that expires fails.
 struct HandbookFixture: Sendable {
     let scratch: ScratchFolder
     let server: FakeAPIServer
@@ -21,13 +21,20 @@ struct HandbookFixture: Sendable {
     private static let workers = (1...10).map { "worker-\($0)" } + ["worker-21"]
     private static let addresses = (1...14).map { "127.0.79.\($0)" }
 
+    private static let secondsAhead = 1826 * 86_400
+    /// The dynamic linker replaces `$LIB`. The library is from the Debian package `libfaketime`.
+    private static let clock: [Environment.Key: String] = [
+        "LD_PRELOAD": "/usr/$LIB/faketime/libfaketimeMT.so.1", "FAKETIME": "+\(secondsAhead)",
+        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+    ]
+
     var tool: EvenkeelProcess {
         EvenkeelProcess(
             folder: scratch.folder,
             variables: [
                 "HOME": scratch.folder, "KUBECONFIG": scratch.path("kubeconfig"),
                 "PATH": "\(scratch.path("bin")):/usr/bin:/bin", "USER": NSUserName(),
-            ]
+            ].merging(Self.clock) { $1 }
         )
     }
 
@@ -35,12 +42,15 @@ struct HandbookFixture: Sendable {
         try await ScratchFolder.with { scratch in
             try await TestSSHServer.with(scratch, addresses: addresses) { sshd in
                 let login = "--user \(NSUserName()) --port \(sshd.port) --identity client_key --known-hosts known_hosts"
-                let server = FakeAPIServer(cluster: cluster())
+                let server = FakeAPIServer(cluster: cluster().withVersionOfGuides())
                 let site = HandbookFixture(scratch: scratch, server: server, login: login)
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     defer { group.cancelAll() }
                     group.addTask { try await site.server.run() }
                     try await site.writeFiles()
+                    try await site.shell(
+                        "test $(date +%s) -gt \(SSHClusterFixture.now.milliseconds / 1000 + Int64(secondsAhead) - 60)"
+                    )
                     try await body(site)
                 }
             }
@@ -50,7 +60,7 @@ struct HandbookFixture: Sendable {
     private static func cluster() -> FakeKubernetes {
         var cluster = FakeKubernetes(
             seed: 7,
-            startingAt: SSHClusterFixture.now,
+            startingAt: SSHClusterFixture.now + .seconds(secondsAhead),
             options: SSHClusterFixture.cluster().options
         )
         for (index, name) in (controlPlane + workers).enumerated() {
@@ -99,7 +109,8 @@ struct HandbookFixture: Sendable {
         )
         // Debian's bash reads `.bashrc` for SSH commands. The test machine has no kubelet, so `systemctl` is faked
         // here.
-        try scratch.write("systemctl() { echo active; }\n", to: ".bashrc")
+        let exports = Self.clock.map { "export \($0.key)='\($0.value)'\n" }.joined()
+        try scratch.write("systemctl() { echo active; }\n" + exports, to: ".bashrc")
         let api = try await server.address
         try scratch.write(
             """
