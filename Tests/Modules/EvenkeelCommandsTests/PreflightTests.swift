@@ -78,6 +78,17 @@ extension EndToEndTests {
             }
         }
 
+        @Test func `a run begins after the checks, so that its report has no gap for them`() async throws {
+            try await SSHClusterFixture.with { site in
+                try site.addToPlaybook(#"preflight: [{name: clock, run: 'date +%s%3N >>"$SERVICED.checked"'}]"#)
+                try await site.plan()
+                try await site.finish("run plan.json")
+                let checked = try #require(site.scratch.lines("serviced.checked").compactMap { Int64($0) }.max())
+                let start = try await site.run("report --output json").json.at("run.startedAt").string
+                #expect(try #require(start.flatMap { Instant(text: $0) }).milliseconds >= checked)
+            }
+        }
+
         @Test func `an upgrade is checked for every minor, lists what is missing, and does not begin half-way`()
             async throws
         {

@@ -41,7 +41,7 @@ struct RunLauncher: Sendable {
         let run = try await request.prepare(choice, at: &context, abortCommand: commands.abort)
         let (executor, conclusion) = try await execute(run, at: context)
         _ = consume lock
-        try await RunResultPrinter(choice, context, self).printResult(conclusion, of: executor)
+        try await RunResultPrinter(run.choice, context, self).printResult(conclusion, of: executor)
     }
 
     /// A user's abort first stops a run that is still active. An unattended abort never interrupts a run.
@@ -77,7 +77,7 @@ struct RunLauncher: Sendable {
             action.abortsRuns
             ? ([:], [:], [:])
             : try await prepared.prepareMachines(through: shell, in: context.cluster, isQuiet: verbosity == .quiet)
-        let run = prepared.with(lastBoots: lastBoots)
+        let run = prepared.afterPreparation(lastBoots: lastBoots)
         for note in run.uploads.changes(in: files, abort: commands.abort) { Console.printNote("evenkeel: \(note)") }
         let gates = try await gates(at: context)
         let progress = RunProgressDisplay.forTerminal(verbosity, of: run.choice.plan, commands: commands)

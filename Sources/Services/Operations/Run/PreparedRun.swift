@@ -11,7 +11,7 @@ import Support
 
 /// A run that is ready to execute. All its inputs are loaded, but nothing in the cluster is changed yet.
 package struct PreparedRun {
-    package let choice: NewOrResumedRun
+    package private(set) var choice: NewOrResumedRun
     package let playbook: Playbook
     package let machines: SSHAccessForPlan
     package private(set) var spec: RunStateMachineConfiguration
@@ -149,9 +149,15 @@ package struct PreparedRun {
         return (files, unreached, found.lastBoots)
     }
 
-    /// Returns a run that knows which machines boot slowly, so that it can start them early.
-    package func with(lastBoots: [String: Duration]) -> PreparedRun {
+    /// Returns the run for the time after ``prepareMachines(through:in:isQuiet:)``.
+    ///
+    /// A new run begins only now. Nothing observes the workloads during the checks and uploads, so its report would have
+    /// no data for that time.
+    ///
+    /// - Parameter lastBoots: lets the run start those machines early that boot slowly.
+    package func afterPreparation(lastBoots: [String: Duration]) -> PreparedRun {
         var run = self
+        if choice.isNew { run.choice.record.startedAt = context.time.now }
         run.spec.expected.lastBootByNode = lastBoots
         return run
     }
