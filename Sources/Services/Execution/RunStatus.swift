@@ -171,9 +171,11 @@ package struct RunningStepStatus: Hashable, Sendable, Codable {
         isSlow(at: now) && isSilent(for: min(slowDuration, Self.defaultSlowDuration), at: now)
     }
 
-    /// The output of an earlier process's script cannot be seen, so a blocked step never counts as silent.
+    /// The output of an earlier process's script cannot be seen, so a blocked step never counts as silent. Nor does a
+    /// reboot of the usual length.
     package func isSilent(for time: Duration = .seconds(10), at now: Instant) -> Bool {
-        !isBlocked && lastOutputAt.map { now.since($0) >= time } ?? true
+        if isMachineAway == true, !isSlow(at: now) { return false }
+        return !isBlocked && now.since(lastOutputAt ?? since) >= time
     }
 
     /// True if the step takes far longer than it did on other nodes.
@@ -186,7 +188,7 @@ package struct RunningStepStatus: Hashable, Sendable, Codable {
     private enum CodingKeys: String, CodingKey {
         case name, since, until
         case medianDuration = "usual"
-        case output, isBlocked, lastOutputAt, heading
+        case output, isBlocked, lastOutputAt, heading, isMachineAway
     }
 }
 

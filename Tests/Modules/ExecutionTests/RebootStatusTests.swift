@@ -1,4 +1,5 @@
 import ClusterModel
+import Foundation
 import Testing
 
 @testable import Execution
@@ -12,5 +13,17 @@ struct RebootStatusTests {
         #expect(try text().hasSuffix("the machine is not back from its reboot yet"))
         steps.record(.script(limit: .seconds(60), output: { "" }), on: "a", at: now)
         #expect(try !text().contains("not back"))
+    }
+
+    @Test func `a step that has printed nothing is not silent in its first seconds`() {
+        let step = RunningStepStatus(name: "install", since: Instant(milliseconds: 0))
+        #expect([9, 10].map { step.isSilent(at: step.since + .seconds($0)) } == [false, true])
+    }
+
+    @Test func `another process calls a reboot silent only when it is slow`() throws {
+        var step = RunningStepStatus(name: "boot", since: Instant(milliseconds: 0), medianDuration: .seconds(60))
+        step.isMachineAway = true
+        let read = try JSONDecoder().decode(RunningStepStatus.self, from: JSONEncoder().encode(step))
+        #expect([239, 240].map { read.isSilent(at: step.since + .seconds($0)) } == [false, true])
     }
 }
