@@ -245,6 +245,13 @@ import Testing
                 return try await site.type(text.replacing("prometheus:9090", with: "127.0.0.1:\(web.port)"))
             }
         }
+        if text.hasPrefix("evenkeel doctor") {
+            // The doctor checks for the next release, which must be the target of the guides.
+            await site.serve(old)
+            let result = try await site.type(text)
+            await site.serve(new)
+            return result
+        }
         guard endless.contains(where: { text.hasPrefix($0) }) else { return try await site.type(text) }
         let words = CommandLineText(place: "", text: text).words.dropFirst()
         return try await site.tool.run(Array(words), with: .interrupt) { _ in true }

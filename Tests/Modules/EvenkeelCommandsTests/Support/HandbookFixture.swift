@@ -22,10 +22,10 @@ struct HandbookFixture: Sendable {
     private static let addresses = (1...14).map { "127.0.79.\($0)" }
 
     private static let secondsAhead = 1826 * 86_400
-    /// The dynamic linker replaces `$LIB`. The library is from the Debian package `libfaketime`.
+    /// The dynamic linker replaces `$LIB`. The library is from the Debian package `datefudge`, and subtracts its
+    /// value. libfaketime does not work here, because it stops the timers of Swift.
     private static let clock: [Environment.Key: String] = [
-        "LD_PRELOAD": "/usr/$LIB/faketime/libfaketimeMT.so.1", "FAKETIME": "+\(secondsAhead)",
-        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+        "LD_PRELOAD": "/usr/$LIB/datefudge/datefudge.so", "DATEFUDGE": "-\(secondsAhead)",
     ]
 
     var tool: EvenkeelProcess {
