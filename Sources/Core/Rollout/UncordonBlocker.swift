@@ -29,11 +29,11 @@ enum UncordonBlocker {
         switch self {
         case .gone: return "the node is no longer in the cluster"
         case .notReady(let message):
-            let text: LocalizableMessage = time.map { "not Ready \($0) after its service" } ?? "not Ready yet"
+            let text: LocalizableMessage = time.map { "not Ready \($0) after its steps" } ?? "not Ready yet"
             return text.with(detail: message)
         case .probePodNotStarted(let reason):
             let text: LocalizableMessage =
-                time.map { "no pod has started there \($0) after its service" } ?? "no pod has started there yet"
+                time.map { "no pod has started there \($0) after its steps" } ?? "no pod has started there yet"
             return text.with(detail: reason)
         case .lostConnection(let reason): return "a connection that worked before its maintenance fails: \(reason)"
         case .staleReady: return "it has to stay Ready for a while after its last step"
@@ -41,7 +41,7 @@ enum UncordonBlocker {
             return time.map { "its kubelet has not reported since the reboot, \($0) ago" }
                 ?? "its kubelet has not reported since the reboot"
         case .missingComponent(let missing):
-            return time.map { "Ready, but not fit for work \($0) after its service: \(missing)" }
+            return time.map { "Ready, but not fit for work \($0) after its steps: \(missing)" }
                 ?? "Ready, but not fit for work yet: \(missing)"
         case .outdatedAPIServer(let wanted):
             return "its kubelet is at \(wanted), but its API server still runs an older version"

@@ -27,9 +27,9 @@ package struct NodeStatusText {
         case .admitted, .draining: return draining(progress)
         case .inMaintenance: return inMaintenance(node, progress)
         case .verifying:
-            return withProcessNote("its steps are done; it must be Ready, at its version, and start a pod")
+            return withProcessNote("must be Ready, at its version, and start a pod")
         case .returning: return withProcessNote("verified; it is about to go back to service")
-        case .returned: return "back in service; its wave ends once the workloads are as healthy as before"
+        case .returned: return "waits until the workloads are as healthy as before"
         case .recovered:
             if let wave = laterWaves[node], let version = wave.version {
                 return "waits for wave \(wave.number), to get \(version)"

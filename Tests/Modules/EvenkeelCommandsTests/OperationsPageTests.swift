@@ -9,8 +9,8 @@ struct OperationsPageTests {
     private static let virtual = [
         "FAILED while being prepared: …": "a node that cannot be prepared does not hold the others up",
         "…, which the other nodes follow, …": "the run halts if the node that must go first fails or is skipped",
-        "Ready, but not fit for work … after its service: …": "a node is back once its agents, devices and drivers are",
-        "no pod has started there … after its service": "the probe pod keeps the node cordoned",
+        "Ready, but not fit for work … after its steps: …": "a node is back once its agents, devices and drivers are",
+        "no pod has started there … after its steps": "the probe pod keeps the node cordoned",
         "a connection that worked before its maintenance fails: …": "a node whose probe pod has lost a connection",
         "… would get pods, but cannot start one: …": "a node that could start no pod before the run",
         "its machine has lost: …": "a loss keeps the first node cordoned",

@@ -109,7 +109,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `not Ready … after its service`() async throws {
+        @Test func `not Ready … after its steps`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 var dead = ""
                 let halted = try await site.whileStepWaits(in: site.withShortTimeouts(), exits: 4) { node in
@@ -190,7 +190,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `The machine is gone for good`() async throws {
+        @Test func `Your computer is gone for good`() async throws {
             try await SSHClusterFixture.killed { site in
                 await site.releaseLease()
                 try await site.kill("resume --from-cluster --state-dir taken-over", at: "uncordoned")

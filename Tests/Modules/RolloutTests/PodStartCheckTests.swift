@@ -69,7 +69,7 @@ struct PodStartCheckTests {
         var machine = maintained()
         machine.observe()
         machine.handle(.probePodPending(node: "a", reason: "no bridge plugin"))
-        let reason = "no pod has started there 10 min after its service: no bridge plugin"
+        let reason = "no pod has started there 10 min after its steps: no bridge plugin"
         #expect(machine.observe(after: .seconds(601)) == [.record(.failed(.verifying, reason))])
         #expect(machine.record(.failed(.verifying, reason)).isEmpty)
         #expect(!machine.stateMachine.wantsProbe(on: "a"))

@@ -27,7 +27,7 @@ struct WatchGapTests {
         var machine = maintained(isInWatchGap: true)
         #expect(machine.observe(after: .seconds(660)).isEmpty)
         #expect(machine.observe(after: .seconds(600)).isEmpty)
-        let reason = "not Ready 10 min after its service"
+        let reason = "not Ready 10 min after its steps"
         #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
     }
 

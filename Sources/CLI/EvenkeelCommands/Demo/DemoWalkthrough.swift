@@ -23,7 +23,7 @@ struct DemoWalkthrough: Sendable {
 
     private func upgrade() async throws {
         Console.printNote("A simulated cluster of 12 nodes in 3 zones is up.")
-        Console.printNote("The playbook practice-upgrade is the file upgrade.yaml in a temporary folder.")
+        Console.printNote("Its playbook upgrade.yaml is in a temporary folder.")
         Console.printNote("This is what you would type there:\n")
         let target = ["--to", "1.36.2", "--playbook", "upgrade.yaml", "--max-out", "3"]
         let state = stateFolder.map { ["--state-dir", $0] } ?? []

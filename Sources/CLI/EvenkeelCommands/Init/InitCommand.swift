@@ -136,12 +136,12 @@ struct InitCommand: AsyncParsableCommand {
         var lines = [""] + (try advice.lines()) + manualLocation
         // The playbook needs SSH, which Talos does not have.
         if login.nodes > 0 {
-            let reboot = [
-                "plan", "maintenance", "--node", "NODE", "--playbook", "kernel-reboot", "--ssh", "--save", "plan.json",
+            let patch = [
+                "plan", "maintenance", "--node", "NODE", "--playbook", "os-patch", "--ssh", "--save", "plan.json",
             ]
             lines += [
-                "", "To plan the reboot of one node (add --input FORCE=yes if no update needs a reboot):",
-                "    " + ShellCommandFormatter.command(reboot + config),
+                "", "To plan the patches of one node, with a reboot if they need one:",
+                "    " + ShellCommandFormatter.command(patch + config),
             ]
         }
         return lines + ["", "Next:  " + ShellCommandFormatter.command(doctor)]

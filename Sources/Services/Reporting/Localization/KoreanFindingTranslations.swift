@@ -1056,7 +1056,7 @@ enum KoreanFindingTranslations {
         "wait until … is done with …, then plan again": "$2 노드에서 $1 작업이 끝날 때까지 기다린 뒤 다시 계획하세요",
         "give the node back with `evenkeel uncordon … --owner …`":
             "`evenkeel uncordon $1 --owner $2` 명령으로 노드를 서비스에 돌려놓으세요",
-        "… if that run was aborted, else resume it": "취소된 실행이라면 $1. 그렇지 않으면 실행을 재개하세요",
+        "… if that run has ended, else resume it": "끝난 실행이라면 $1. 그렇지 않으면 실행을 재개하세요",
         "ask …, or …": "코든한 쪽($1)에 확인하세요. 또는 $2",
         "in that case carry this plan out by `evenkeel run PLAN --powered-off …`":
             "그런 경우에는 `evenkeel run PLAN --powered-off $1` 명령으로 이 계획을 실행하세요",

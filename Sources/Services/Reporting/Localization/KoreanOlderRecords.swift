@@ -47,6 +47,7 @@ enum KoreanOlderRecords {
         Phrase("killed by signal …", "시그널로 종료되었습니다: $1"),
         Phrase("ran out of time after …", "$1 안에 끝나지 않았습니다"),
         Phrase("did not come back within …", "$1 안에 돌아오지 않았습니다"),
+        Phrase("… if that run was aborted, else resume it", "취소된 실행이라면 $1. 그렇지 않으면 실행을 재개하세요"),
         Phrase("not Ready … after its service: …", "점검 후 $1 동안 Ready가 되지 않았습니다: $2"),
         Phrase("not Ready … after its service", "점검 후 $1 동안 Ready가 되지 않았습니다"),
         Phrase("no pod has started there … after its service: …", "점검 후 $1 동안 시작된 파드가 없습니다: $2"),

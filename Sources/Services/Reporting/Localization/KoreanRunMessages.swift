@@ -162,15 +162,15 @@ enum KoreanRunMessages {
         "wave … waits for the canary until …": "웨이브 $1: $2까지 카나리를 기다립니다",
         "the maintenance window has closed: what is left of … waits until …": "점검 시간대가 끝났습니다. $1의 나머지는 $2까지 기다립니다",
         "the node is no longer in the cluster": "노드가 더 이상 클러스터에 없습니다",
-        "not Ready … after its service": "점검 후 $1 동안 Ready가 되지 않았습니다",
+        "not Ready … after its steps": "점검 후 $1 동안 Ready가 되지 않았습니다",
         "not Ready yet": "아직 Ready가 아닙니다",
-        "no pod has started there … after its service": "점검 후 $1 동안 시작된 파드가 없습니다",
+        "no pod has started there … after its steps": "점검 후 $1 동안 시작된 파드가 없습니다",
         "no pod has started there yet": "아직 시작된 파드가 없습니다",
         "a connection that worked before its maintenance fails: …": "점검 전에 동작하던 연결이 실패합니다: $1",
         "it has to stay Ready for a while after its last step": "마지막 단계 후 한동안 Ready 상태를 유지해야 합니다",
         "its kubelet has not reported since the reboot, … ago": "재부팅 후 $1 동안 kubelet이 상태를 보고하지 않았습니다",
         "its kubelet has not reported since the reboot": "재부팅 후 kubelet이 아직 상태를 보고하지 않았습니다",
-        "Ready, but not fit for work … after its service: …": "Ready이지만 점검 후 $1 동안 파드를 받을 수 없습니다: $2",
+        "Ready, but not fit for work … after its steps: …": "Ready이지만 점검 후 $1 동안 파드를 받을 수 없습니다: $2",
         "Ready, but not fit for work yet: …": "Ready이지만 아직 파드를 받을 수 없습니다: $1",
         "its kubelet is at …, but its API server still runs an older version": "kubelet은 $1 버전이지만 API 서버는 아직 이전 버전입니다",
         "still reports kubelet …, not …": "kubelet이 아직 $1 버전입니다 (목표: $2)",
@@ -344,6 +344,7 @@ enum KoreanRunMessages {
         "whether nodes start a probe pod": "노드의 확인용 파드 시작",
         "about … left": "약 $1 남음",
         "… to … left": "$1~$2 남음",
+        "wave …: checked on the live cluster, starts now, to …": "웨이브 $1: 현재 클러스터에서 확인했고, 지금 $2 업그레이드를 시작합니다",
         "wave …: checked on the live cluster, starts now": "웨이브 $1: 현재 클러스터에서 확인했고, 지금 시작합니다",
         "new plan for the last … (this is normal): …": "남은 노드의 계획을 새로 세웠습니다 (정상 동작, $1): $2",
         "…: checked on the live cluster, starts beside the others": "$1: 현재 클러스터에서 확인했고, 다른 노드와 함께 시작합니다",
@@ -359,7 +360,7 @@ enum KoreanRunMessages {
         "…: starts pods: the probe pod has started": "$1: 파드를 시작할 수 있습니다: 확인용 파드가 시작되었습니다",
         "…: no probe pod, so the first pod that starts there is the proof: …":
             "$1: 확인용 파드를 만들 수 없어, 처음 시작되는 파드로 확인합니다: $2",
-        "workloads that must be reached after the maintenance too: …": "점검 후에도 연결되어야 하는 워크로드: $1",
+        "workloads that answer now, and must answer after each node: …": "점검 후에도 연결되어야 하는 워크로드: $1",
         "not checked: …: …": "확인하지 않음: $1: $2",
         "…: has passed its test: … serves there": "$1: 검사를 통과했습니다: $2 파드가 서비스 중입니다",
         "…: runs the new kernel …": "$1: 새 커널 $2 버전으로 실행 중입니다",
@@ -418,10 +419,10 @@ enum KoreanRunMessages {
         "…: … is gone": "$1: $2 파드가 종료되었습니다",
         "… has failed": "$1 노드가 실패했습니다",
         "is not in the plan": "계획에 없는 노드입니다",
-        "its steps are done; it must be Ready, at its version, and start a pod":
+        "must be Ready, at its version, and start a pod":
             "점검 완료. 노드가 Ready이고 맞는 버전이며 파드를 시작하는지 확인합니다",
         "verified; it is about to go back to service": "확인 완료. 곧 서비스에 복귀합니다",
-        "back in service; its wave ends once the workloads are as healthy as before":
+        "waits until the workloads are as healthy as before":
             "서비스에 복귀했습니다. 워크로드가 이전만큼 정상이 되면 웨이브가 끝납니다",
         "waits for wave …, to get …": "$2 버전을 위해 웨이브 $1 차례를 기다립니다",
         "done; no pod has started there yet": "완료. 아직 시작된 파드가 없습니다",

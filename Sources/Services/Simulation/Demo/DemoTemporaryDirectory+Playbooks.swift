@@ -31,7 +31,7 @@ extension DemoTemporaryDirectory {
     private var upgradePlaybook: String {
         let machines = path("machines")
         return """
-            name: practice-upgrade
+            name: upgrade
             description: What an upgrade would do, on machines that only pretend.
             steps:
               - name: install kubelet
@@ -56,7 +56,7 @@ extension DemoTemporaryDirectory {
 
     private var badPatchPlaybook: String {
         """
-        name: bad-patch
+        name: patch
         steps:
           - name: install patch
             run: |

@@ -182,6 +182,13 @@ struct NodesThatNeedTheUserTests {
         #expect(lines.last { $0.node == "d" }?.text == "d: uncordoned without its maintenance")
     }
 
+    @Test func `the log of an upgrade through two minors names the version of each wave`() {
+        var waves = (1...2).map { Wave(number: $0, rounds: 1, nodes: ["a"], moves: []) }
+        for index in waves.indices { waves[index].version = Version(major: 1, minor: 33 + index, patch: 1) }
+        let lines = RunEventLog(Self.history(waves, [.waveAdmitted(wave: 1, healthy: [])]), of: nil).entries
+        #expect(lines.map(\.text) == ["wave 1: checked on the live cluster, starts now, to v1.33.1"])
+    }
+
     @Test func `the time without an API grows, and the first estimate shrinks`() {
         let line = RunLogFormatter().line(for: .watchLost(reason: "refused", since: Self.start), at: Self.now)
         #expect(line.contains("refused (for 10 min)"))

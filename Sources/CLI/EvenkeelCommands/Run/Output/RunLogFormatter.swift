@@ -83,9 +83,17 @@ struct RunLogFormatter {
         "\(clock.time(instant))  \(TerminalText.sanitized(text))"
     }
 
+    /// An upgrade through several versions maintains a node several times, so there the line names the version.
+    private func startText(ofWave number: Int) -> LocalizableMessage {
+        let waves = followed?.run.spec.waves ?? []
+        guard Set(waves.map(\.version)).count > 1, let version = waves.first(where: { $0.number == number })?.version
+        else { return "wave \(number): checked on the live cluster, starts now" }
+        return "wave \(number): checked on the live cluster, starts now, to \(version)"
+    }
+
     private func line(for event: RunEvent) -> LocalizableMessage? {
         switch event {
-        case .waveAdmitted(let wave, _): "wave \(wave): checked on the live cluster, starts now"
+        case .waveAdmitted(let wave, _): startText(ofWave: wave)
         case .replanned(let reason, let waves):
             "new plan for the last \(Set(waves.flatMap(\.nodes)).count, "node") (this is normal): \(reason)"
         case .startedEarly(let node, _): "\(node): checked on the live cluster, starts beside the others"
@@ -109,7 +117,7 @@ struct RunLogFormatter {
             reason.map { "\(node): no probe pod, so the first pod that starts there is the proof: \($0)" }
         case .baselineRecorded(let baseline):
             baseline.workloads.isEmpty
-                ? nil : "workloads that must be reached after the maintenance too: \(baseline.workloads.count)"
+                ? nil : "workloads that answer now, and must answer after each node: \(baseline.workloads.count)"
         case .checkSkipped(let check, let reason): "not checked: \(check.text): \(reason)"
         case .firstNodeTested(let node, let pod): pod.map { "\(node): has passed its test: \($0) serves there" }
         case .machineCompared(let node, let changes, _):

@@ -66,5 +66,5 @@ df)
     echo "/dev/vda1 104857600 20971520 83886080 20% /"
     ;;
 kubelet) echo "Kubernetes $(cat "$HOME/.kubelet-version" 2>/dev/null || echo v1.35.4)" ;;
-*) echo "${0##*/} $*: a practice machine only pretends this" >&2 ;;
+*) echo "${0##*/} $*: a practice machine only pretends this." >&2 ;;
 esac

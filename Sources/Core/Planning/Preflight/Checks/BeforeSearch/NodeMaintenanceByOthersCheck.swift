@@ -86,11 +86,11 @@ struct NodeMaintenanceByOthersCheck: PreflightCheck {
     }
 
     /// The advice for a node that another Evenkeel run has cordoned. The cluster does not show whether that run is
-    /// still active or was aborted, so the advice covers both cases.
+    /// still active or has ended, so the advice covers both cases.
     private static func fix(forCordonOf owner: String, on node: String) -> LocalizableMessage {
         let command: LocalizableMessage =
             "give the node back with `evenkeel uncordon \(node) --owner \(ShellQuoting.quoted(owner))`"
         return Node.isRun(owner)
-            ? "\(command) if that run was aborted, else resume it" : "ask \(owner), or \(command)"
+            ? "\(command) if that run has ended, else resume it" : "ask \(owner), or \(command)"
     }
 }
