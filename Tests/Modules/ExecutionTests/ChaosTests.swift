@@ -74,6 +74,16 @@ struct ChaosTests {
         }
     }
 
+    @Test(arguments: UInt64(1)...6)
+    func `a run that is resumed at once waits for the pods that it has evicted`(seed: UInt64) throws {
+        var simulation = RunSimulation(seed: seed, workers: 12, apps: 6, waveSize: 6)
+        simulation.outline.undoesFailures = true
+        simulation.allowUndo()
+        simulation.change { $0.faults.stepFails = 30 }
+        try #require(try (1...50).contains { _ in try simulation.runProcess() == .finished })
+        #expect(simulation.state.budgetViolations == [])
+    }
+
     /// Replays the journal as `status` does. Expects a status text for each node, and the correct set of cordoned
     /// nodes.
     private func expectConsistentStatus(_ simulation: RunSimulation, _ conclusion: RunFinalStatus?, _ comment: Comment)
@@ -86,8 +96,11 @@ struct ChaosTests {
         for name in simulation.waves.joined() { #expect(!words.text(of: name).isEmpty, comment) }
         let cordoned = Set(simulation.state.nodes.values.filter { $0.cordonOwner == "run-1" }.map(\.name))
         let known = Set(rollout.recorded.cordonedNodes)
+        // A deleted Node can register again, so the run keeps it until its turn. Then it skips it.
+        let skipped = simulation.events.compactMap { if case .skipped(let node, _, _) = $0 { node } else { nil } }
+        let deleted = simulation.state.deletedWhileCordoned.subtracting(skipped)
         // A crashed process may have cordoned or uncordoned a node without recording that.
-        if conclusion != nil { #expect(cordoned == known, comment) }
+        if conclusion != nil { #expect(cordoned.union(deleted) == known, comment) }
     }
 }
 

@@ -204,7 +204,7 @@ extension RecordedRun {
         }
         waveIndex += 1
         resetNodesForNextVersion()
-        lastNodeEventAt = nil
+        (lastNodeEventAt, lastEvictionOfWaveAt) = (nil, nil)
         isAdmitted = false
     }
 
@@ -261,6 +261,7 @@ extension RecordedRun {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
             evictedPods[node, default: []].append(EvictedPod(pod: pod, at: instant))
+            if isAdmitted { lastEvictionOfWaveAt = instant }
         case .uncordoned(let node):
             for index in evictedPods[node, default: []].indices where evictedPods[node]?[index].uncordonedAt == nil {
                 evictedPods[node]?[index].uncordonedAt = instant

@@ -30,7 +30,7 @@ extension RecordedRun {
     package func isSkipPermanent(_ node: String) -> Bool { permanentSkips[node] != nil }
 
     /// True if a node is cordoned that the run still works on, or will try again.
-    package var hasUnfinishedCordons: Bool { nodes.values.contains { $0.needsUncordon && $0.phase != .skipped } }
+    var hasUnfinishedCordons: Bool { nodes.values.contains { $0.needsUncordon && $0.phase != .skipped } }
 
     /// True if a skipped node of the current wave stays cordoned. Pods that can run only there cannot recover.
     var hasCordonedSkipInWave: Bool {

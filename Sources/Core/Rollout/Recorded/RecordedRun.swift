@@ -41,6 +41,7 @@ package struct RecordedRun: Sendable {
     package internal(set) var failedGate: LocalizableMessage?
     /// The time of the last event about a node of the current wave, such as a cordon or an eviction.
     var lastNodeEventAt: Instant?
+    var lastEvictionOfWaveAt: Instant?
     /// The last reported reason why the current wave has to wait.
     package internal(set) var pauseReason: LocalizableMessage?
     package internal(set) var conclusion: RunFinalStatus?
@@ -99,6 +100,12 @@ package struct RecordedRun: Sendable {
 
     /// The nodes that the run has cordoned, or might have cordoned, and has not uncordoned.
     package var cordonedNodes: [String] { nodes.filter(\.value.needsUncordon).map(\.key).sorted() }
+
+    /// True if pods that the current wave has evicted may still lack their replacements. That also holds for a while
+    /// after a pause has uncordoned their nodes.
+    package func mayAwaitReplacements(at now: Instant) -> Bool {
+        hasUnfinishedCordons || lastEvictionOfWaveAt.map { now.since($0) < spec.timeouts.recover } == true
+    }
 
     /// True if a node of the current wave is cordoned, or about to be.
     package var hasBegunWave: Bool { currentWave.map(hasBegun) ?? false }

@@ -122,9 +122,10 @@ extension RunExecutor {
     private func admission(of number: Int, in cluster: WatchedClusterCache, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
         let waiting = podsWaitingForNode(on: stateMachine.currentWave?.nodes ?? [], in: cluster, waiting)
-        // If nodes are already cordoned, this is a resumed run that might have evicted pods. Counting the healthy pods
-        // now would give too few, so keep the earlier counts.
-        let before = stateMachine.recorded.hasUnfinishedCordons ? stateMachine.recorded.healthyPodsAtWaveStart : [:]
+        // A wave that starts again keeps its earlier counts. Otherwise its own evicted pods would count as unhealthy
+        // before the wave, and further replicas could leave.
+        let recorded = stateMachine.recorded
+        let before = recorded.mayAwaitReplacements(at: time.now) ? recorded.healthyPodsAtWaveStart : [:]
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
         }

@@ -85,6 +85,7 @@ struct SimulatedWorld {
 
     /// The nodes that other users deleted, cordoned or uncordoned during a run.
     private(set) var lost: Set<String> = []
+    private(set) var deletedWhileCordoned: Set<String> = []
     /// The UIDs of the evicted pods.
     private(set) var evictions: [String] = []
     /// The workloads that had too few healthy pods, as counted by `watcher`.
@@ -212,6 +213,7 @@ extension SimulatedWorld {
         case .guarded(let app, false): guarded.remove(app)
         case .deleted(let node):
             let name = cluster.input.cluster.nodes[node].name
+            if nodes[name]?.cordonOwner != nil { deletedWhileCordoned.insert(name) }
             cluster.delete(node)
             marks.remove(name)
             lost.insert(name)
