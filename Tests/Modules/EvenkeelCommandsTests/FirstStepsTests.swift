@@ -13,7 +13,7 @@ struct FirstStepsTests {
             let written = try await site.run("init --kubeconfig kubeconfig \(login)")
             // One node of the fake cluster has no machine.
             written.prints("Login works on 4 of 5 nodes.", "  worker-5: ")
-            #expect(written.output.contains("evenkeel plan maintenance --node NODE --playbook kernel-reboot --ssh"))
+            #expect(written.output.contains("evenkeel plan maintenance --node NODE --playbook os-patch --ssh"))
             #expect(written.output.hasSuffix("Next:  evenkeel doctor --ssh\n"))
             try await site.run("plan maintenance --selector role!=bystander")
             try await site.run("exec --selector role!=bystander -- true")
