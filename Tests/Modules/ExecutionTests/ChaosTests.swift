@@ -11,14 +11,16 @@ import Testing
 /// lost, and PDBs get stricter. Other users delete and cordon nodes, webhooks deny requests, and the process crashes.
 /// The API server refuses the Lease for minutes.
 ///
-/// `EVENKEEL_SOAK` selects 200 runs of 200 nodes each. `EVENKEEL_CAMPAIGNS` sets the number of runs.
+/// `EVENKEEL_SOAK` selects 200 runs of 200 nodes each. `EVENKEEL_CAMPAIGNS` sets the number of runs, and
+/// `EVENKEEL_SEED` the first seed.
 struct ChaosTests {
     private static let environment = ProcessInfo.processInfo.environment
     private static let requestedCount = environment["EVENKEEL_CAMPAIGNS"].flatMap { UInt64($0) }
     private static let isLong = requestedCount != nil || environment["EVENKEEL_SOAK"] != nil
     private static let nodes = isLong ? 200 : 60
     private static let count = requestedCount ?? (isLong ? 200 : UInt64(TestThoroughness.cases(2, of: 5)))
-    static let seeds: [UInt64] = Array(1...count)
+    private static let firstSeed = environment["EVENKEEL_SEED"].flatMap { UInt64($0) } ?? 1
+    static let seeds: [UInt64] = Array(firstSeed..<firstSeed + count)
 
     @Test(arguments: seeds) func `after any random fault, the run is in a documented state`(seed: UInt64) throws {
         var random = SplitMix(seed: seed ^ 0xC0FFEE)
