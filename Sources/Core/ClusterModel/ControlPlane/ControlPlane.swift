@@ -40,11 +40,10 @@ extension ControlPlane {
         var voteProblems: [String: EtcdMemberProblem] = [:]
         let datastoreHosts = cluster.datastoreHosts.withShortNames
         for node in cluster.nodes {
-            let roles = node.declaredRoles
-            if roles.contains(.apiServer) || node.isHost(in: cluster.apiHosts) { servers.insert(node.name) }
-            let isMember = roles.contains(.etcdMember) || node.isHost(in: datastoreHosts)
-            if isMember { declaredMembers.insert(node.name) }
-            if roles == .apiServer || node.labelsEtcdMembers { withoutEtcd.insert(node.name) }
+            let roles = node.roles(apiHosts: cluster.apiHosts, datastoreHosts: datastoreHosts)
+            if roles.contains(.apiServer) { servers.insert(node.name) }
+            if roles.contains(.etcdMember) { declaredMembers.insert(node.name) }
+            if node.declaredRoles == .apiServer || node.labelsEtcdMembers { withoutEtcd.insert(node.name) }
             if let problem = node.etcdMemberProblem { voteProblems[node.name] = problem }
         }
         var members = declaredMembers.union(pods.members.keys)
@@ -75,8 +74,7 @@ extension Cluster {
 
     /// The same as `controlPlane.contains(name)`, but fast for a worker of a large cluster.
     package func isInControlPlane(_ name: String) -> Bool {
-        if let node = node(name), node.declaredRoles.isEmpty, !node.isHost(in: apiHosts),
-            !node.isDatastoreHost(in: datastoreHosts),
+        if let node = node(name), node.roles(apiHosts: apiHosts, datastoreHosts: datastoreHosts.withShortNames).isEmpty,
             !podIndices(whereTemplate: \.mayRunControlPlane).contains(where: { pods[$0].node == name })
         {
             return false
@@ -100,9 +98,17 @@ extension Node {
         return suffix.hasPrefix("+k3s") || suffix.hasPrefix("+rke2")
     }
 
+    /// The roles that the node has by its labels, taints and addresses. Its pods can give it more.
+    fileprivate func roles(apiHosts: Set<String>, datastoreHosts: Set<String>) -> ControlPlaneNodeRoles {
+        var roles = declaredRoles
+        if isHost(in: apiHosts) { roles.insert(.apiServer) }
+        if isHost(in: datastoreHosts) { roles.insert(.etcdMember) }
+        return roles
+    }
+
     func isDatastoreHost(in hosts: Set<String>) -> Bool { isHost(in: hosts.withShortNames) }
 
-    fileprivate func isHost(in hosts: Set<String>) -> Bool {
+    private func isHost(in hosts: Set<String>) -> Bool {
         !hosts.isEmpty && !hosts.isDisjoint(with: namesAndAddresses)
     }
 }
