@@ -91,7 +91,7 @@ package struct ClusterHealthTracker: Sendable {
             selections[id] = nil
             touched.insert(.budget(id))
         case .volume, .volumeGone, .volumeLimits, .devices, .namespace, .namespaceGone, .leaders,
-            .effectiveServerVersion,
+            .effectiveServerVersion, .serverVersion,
             .quotas:
             break
         }

@@ -20,6 +20,8 @@ package enum ClusterChange: Hashable, Sendable {
     /// The API server on this node now behaves as this Kubernetes version, for example after an upgrade or a change of
     /// `--emulated-version`.
     case effectiveServerVersion(node: String, Version)
+    /// The cluster now reports this version at `/version`.
+    case serverVersion(Version)
     /// The complete new list of quotas, sorted by namespace and name.
     case quotas([PodResourceQuota])
 }
@@ -44,6 +46,7 @@ extension Cluster {
         case .namespaceGone(let name): removeNamespace(name)
         case .leaders(let names): leaders = names.filter { node($0) != nil }
         case .effectiveServerVersion(let node, let version): setEffectiveServerVersion(version, on: node)
+        case .serverVersion(let version): serverVersion = version
         case .quotas(let quotas): self.quotas = quotas
         }
     }

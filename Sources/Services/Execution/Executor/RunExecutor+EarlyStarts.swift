@@ -8,6 +8,7 @@ extension RunExecutor {
     /// the event starts the node's maintenance.
     func validateEarlyStarts(_ nodes: [String]) async throws -> [RunEvent] {
         let candidates = await nodesWithImagesInPlace(among: nodes)
+        await refreshServerVersion()
         guard let cluster = stateMachine.cluster else { return [] }
         return try await safeEarlyStarts(among: candidates, in: cluster).map {
             .startedEarly(node: $0.node, healthy: health(around: $0, in: cluster))
@@ -49,7 +50,7 @@ extension RunExecutor {
             },
             finishedNodes: Set(nodes([.returned, .recovered]))
         )
-        let known = await withCurrentServerVersion(nextPods.added(to: cluster.snapshot))
+        let known = nextPods.added(to: cluster.snapshot)
         let earlyStarts = await inBackground { [validator] in validator.earlyStarts(for: request, in: known) }
         guard !earlyStarts.isEmpty, try await askAboutNextPods(on: earlyStarts.map(\.node), in: known) else {
             return []

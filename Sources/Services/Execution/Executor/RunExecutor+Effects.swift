@@ -42,6 +42,7 @@ extension RunExecutor {
     private func validateWave(_ number: Int) async throws -> [RunEvent] {
         validationFailureReason = nil
         if let events = try await awaitImages(ofWave: number) { return events }
+        await refreshServerVersion()
         guard let cluster = stateMachine.cluster, let wave = stateMachine.recorded.waveToValidate, wave.number == number
         else {
             return []
@@ -51,7 +52,7 @@ extension RunExecutor {
         let later = stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
         let remaining = wave.nodes + later.filter { !stateMachine.recorded.isSkipPermanent($0) }
         try await askAboutNextPods(on: wave.nodes, in: cluster.snapshot)
-        let known = await withCurrentServerVersion(nextPods.added(to: cluster.snapshot))
+        let known = nextPods.added(to: cluster.snapshot)
         let question = LastFailedWaveSafetyCheck.CheckedWaveAndCluster(
             wave: wave,
             remaining: remaining,

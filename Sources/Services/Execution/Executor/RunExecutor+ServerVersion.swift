@@ -8,13 +8,11 @@ extension RunExecutor {
     /// Reads the API server's version again if it seems too old for the present wave.
     ///
     /// The watch shows an upgrade only in the image of a server's pod. Some servers have no pod, as in k3s.
-    func withCurrentServerVersion(_ cluster: Cluster) async -> Cluster {
+    func refreshServerVersion() async {
         guard let target = stateMachine.currentWave?.version ?? stateMachine.spec.targetVersion,
-            let known = cluster.serverVersion, known < target,
+            let known = stateMachine.cluster?.snapshot.serverVersion, known < target,
             let current = await tryOrLog({ try await control.readServerVersion() }), known < current
-        else { return cluster }
-        var cluster = cluster
-        cluster.serverVersion = current
-        return cluster
+        else { return }
+        stateMachine.receive(.clusterChanged(.serverVersion(current)), at: time.now)
     }
 }
