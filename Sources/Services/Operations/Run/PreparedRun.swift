@@ -154,7 +154,7 @@ package struct PreparedRun {
     /// A new run begins only now. Nothing observes the workloads during the checks and uploads, so its report would have
     /// no data for that time.
     ///
-    /// - Parameter lastBoots: lets the run start those machines early that boot slowly.
+    /// - Parameter lastBoots: how long the last boot of each machine took. Slow machines start early.
     package func afterPreparation(lastBoots: [String: Duration]) -> PreparedRun {
         var run = self
         if choice.isNew { run.choice.record.startedAt = context.time.now }
