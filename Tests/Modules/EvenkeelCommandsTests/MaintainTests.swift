@@ -149,7 +149,7 @@ extension EndToEndTests {
                 try site.maintainAlways("selector: role!=bystander, paused: true")
                 let gate = try StepGate(site.scratch)
                 _ = try await site.tool.run(["run", "plan.json", "--maintenance", "count"]) { line in
-                    if line.contains("stopping safely") { try gate.open() }
+                    if line.contains("pausing safely") { try gate.open() }
                     if line.contains(": drained") {
                         try await site.run("maintain --once").says("as its entry is paused")
                     }

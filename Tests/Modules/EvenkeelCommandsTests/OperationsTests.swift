@@ -51,7 +51,7 @@ extension EndToEndTests {
                 let stopped = try await site.tool.run("run plan.json --verbose".unwrapped, with: signal) {
                     $0.contains(" leaves")
                 }
-                stopped.ends(.exited(130)).says("stopping safely")
+                stopped.ends(.exited(130)).says("pausing safely").says("paused safely")
                 #expect(await site.cordoned().isEmpty)
                 try await site.finish()
             }

@@ -50,7 +50,7 @@ extension EndToEndTests {
                     guard !cues.isEmpty else { return try gate.open() }
                     kill(pid_t(try #require(try await site.status().at("process").integer)), SIGINT)
                 }
-                first.says("interrupted again: each node stops")
+                first.says("pausing sooner: each node stops")
                 #expect(cues.isEmpty && site.maintainedNodes.count == 1)
                 try await site.finish()
             }

@@ -85,8 +85,9 @@ struct RunResultPrinter {
         let skipHint = tasks.first { $0.state == .failed && $0.role == nil }.map {
             "; to continue without the step, first run `\(launch.commands.skip($0.name))`"
         }
+        let outcome = await run.isPaused ? "paused safely" : "halted safely: \(cause)"
         throw CommandError(
-            "\(subject)halted safely: \(cause); \(nextSteps)\(skipHint ?? "")",
+            "\(subject)\(outcome); \(nextSteps)\(skipHint ?? "")",
             code: isGate ? .gate : conclusion.isInterrupted ? .interrupted : .halted
         )
     }

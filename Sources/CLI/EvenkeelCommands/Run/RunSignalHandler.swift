@@ -83,9 +83,8 @@ enum RunSignalHandler {
                 executor.recordStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)
             }
             if stage == 0 {
-                note(
-                    "evenkeel: stopping safely: nodes in maintenance are finished first; press Ctrl-C again to stop sooner"
-                )
+                let hint = signal == .sigint && who == nil ? "; press Ctrl-C again to stop sooner" : ""
+                note("evenkeel: pausing safely: nodes in maintenance are finished first\(hint)")
                 executor.interrupt()
                 marking()
             } else if signal == .sigint, stage == 1 {

@@ -131,6 +131,11 @@ package struct RecordedRun: Sendable {
         if case .halted = conclusion { haltCode == .lastWave || haltCode == .awaitsWindow } else { false }
     }
 
+    /// True if nothing has failed, and the run has halted only because it was asked to stop.
+    package var isPaused: Bool {
+        if case .halted = conclusion { haltCode == .interrupted } else { false }
+    }
+
     /// Changes the facts about a node, and notes the time if that begins a new phase.
     mutating func update(_ node: String, at instant: Instant, _ change: (inout NodeProgress) -> Void) {
         guard let index = nodes.index(forKey: node) else { return }

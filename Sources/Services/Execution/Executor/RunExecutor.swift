@@ -246,6 +246,8 @@ package actor RunExecutor {
     /// the next maintenance window.
     package var isDoneForNow: Bool { stateMachine.recorded.isDoneForNow }
 
+    package var isPaused: Bool { stateMachine.recorded.isPaused }
+
     /// True if the run has halted, and is to be resumed in the next maintenance window.
     package var awaitsWindow: Bool { stateMachine.recorded.awaitsWindow }
 

@@ -32,4 +32,9 @@ struct StepLineTests {
             ]
         )
     }
+
+    @Test func `the log calls a run paused if it has stopped only on request`() {
+        let events = [RunEvent.interrupted, .halted(reason: "interrupted", code: .interrupted)]
+        #expect(events.flatMap(RunLogFormatter().texts) == ["pausing: nothing new starts", "paused"])
+    }
 }

@@ -150,7 +150,9 @@ struct RunLogFormatter {
         case .skipRequested(let node, let user, _): "\(node): \(user) wants the run to continue without it"
         case .stopRequested(.service, _): "its service asks the run to stop"
         case .stopRequested(_, let user?): "\(user) pauses the run"
-        case .interrupted: "interrupted: nothing new starts"
+        case .interrupted: "pausing: nothing new starts"
+        case .halted(let reason, let code) where HaltReasonCode(stored: code, reason: reason) == .interrupted:
+            named("paused")
         case .halted(let reason, _): named("halted: \(reason)")
         case .resumed: "resumed"
         case .finished: named("finished")
@@ -160,7 +162,7 @@ struct RunLogFormatter {
             }
         case .sessionStarted(let session):
             "started by \(session.user) (local user and computer, process \(session.process))"
-        case .quickStopRequested: "interrupted again: each node stops after its present step"
+        case .quickStopRequested: "pausing sooner: each node stops after its present step"
         case .aborting(let user): "aborted by \(user): nodes return to service if that is safe"
         case .undone(let node, _, let report): "\(node): \(report.name): \(report.failure ?? "taken back")"
         case .leftCordoned(let node, let reason): "\(node): stays cordoned: \(reason)"
