@@ -10,7 +10,8 @@ extension ClusterDiagnosis {
         let head = "\(server), \(Self.count(nodes, "node")), \(Self.count(pods, terms.pod))\(checks)"
         let lines = findings.map { entry in
             let subject = entry.subject.isEmpty ? "" : "\(entry.subject): "
-            return "  \(entry.severity.rawValue.uppercased())  \(subject)\(entry.message) [\(entry.check)]\n"
+            let scope = entry.severity == .broken && entry.concernsOnlyUpgrade ? "(only for an upgrade) " : ""
+            return "  \(entry.severity.rawValue.uppercased())  \(scope)\(subject)\(entry.message) [\(entry.check)]\n"
                 + "          fix: \(entry.fix)"
         }
         let verdict =

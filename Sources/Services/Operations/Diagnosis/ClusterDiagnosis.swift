@@ -12,6 +12,8 @@ package struct ClusterDiagnosis: Encodable {
         package var subject: String
         package var message: String
         package var fix: String
+
+        package var concernsOnlyUpgrade: Bool { ["next-release", "deprecated-api"].contains(check) }
     }
 
     var apiVersion = "evenkeel/v1"
@@ -292,7 +294,7 @@ package struct ClusterDiagnosis: Encodable {
 
     /// True if something is broken that concerns more than a later upgrade.
     package var blocksMaintenance: Bool {
-        findings.contains { $0.severity == .broken && !["next-release", "deprecated-api"].contains($0.check) }
+        findings.contains { $0.severity == .broken && !$0.concernsOnlyUpgrade }
     }
 
 }

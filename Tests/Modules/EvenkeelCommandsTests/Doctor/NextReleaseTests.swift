@@ -47,6 +47,9 @@ struct NextReleaseTests {
         #expect(diagnosis.text.hasSuffix("it blocks no patches or reboots."), "\(diagnosis.text)")
         diagnosis.add("node-not-ready", .broken, "cp-1", "Ready is False", "look at the machine")
         #expect(!diagnosis.text.contains("patches or reboots"))
+        #expect(
+            diagnosis.text.contains("BROKEN  (only for an upgrade) 1.34") && diagnosis.text.contains("BROKEN  cp-1")
+        )
     }
 
     @Test func `a problem that blocks only a later minor version is a warning`() {
