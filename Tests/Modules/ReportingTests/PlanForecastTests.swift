@@ -55,6 +55,15 @@ struct PlanForecastTests {
         #expect(effects[solo]?.down == EstimatedDurationRange(low: 310, high: 420))
     }
 
+    @Test func `the table calls an objective by its name in the settings`() throws {
+        let objective = AvailabilitySLO(availability: 0.99, window: .seconds(10_000), countsPlanned: true)
+        var named = WorkloadSLO(name: "shop/web", objective: objective) { $0 == .web }
+        named.displayName = "Online shop"
+        let budget = try #require(ErrorBudgetForecast(named, forecast(wave(["n-2"])), in: cluster))
+        #expect(budget.objective == "shop/web")
+        #expect(ErrorBudgetForecast.table([budget]).render(width: 120, color: false).contains("Online shop"))
+    }
+
     @Test func `an error budget covers all workloads of the objective, and excluded maintenance spends none`() throws {
         func expected(_ planned: Bool, _ matches: @escaping @Sendable (WorkloadID) -> Bool) -> ErrorBudgetForecast? {
             let objective = AvailabilitySLO(availability: 0.99, window: .seconds(10_000), countsPlanned: planned)

@@ -67,6 +67,8 @@ extension PlanForecast.WorkloadImpact {
 /// Predicts how much of the error budget of an availability objective (SLO) a plan will spend.
 package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package var objective: String
+    /// The objective's `name` in the settings, if it has one.
+    package var displayName: String?
     /// The workloads that the objective selects in this cluster, as `NAMESPACE/NAME`.
     package var workloads: [String]
     package var target: Double
@@ -94,6 +96,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         let exact = named.objective.window.seconds * (1 - named.objective.availability) * Double(matching.count)
         let allowed = (exact * 1000).rounded() / 1000
         objective = named.name
+        displayName = named.displayName
         workloads = matching.map { "\($0.namespace)/\($0.name)" }
         target = named.objective.availability
         windowSeconds = named.objective.window.seconds
@@ -121,7 +124,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         for budget in budgets {
             let share = budget.spentShare
             table.add([
-                .init(budget.objective), .init(ReportNumberFormatter.percent(budget.target)),
+                .init(budget.displayName ?? budget.objective), .init(ReportNumberFormatter.percent(budget.target)),
                 .init(range(budget.secondsDown)),
                 .init(range(budget.secondsBelowDesired)), .init(ReportNumberFormatter.duration(budget.secondsAllowed)),
                 .init(
