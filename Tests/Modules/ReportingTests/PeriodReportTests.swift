@@ -176,6 +176,12 @@ struct PeriodReportTests {
 }
 
 struct ObjectiveReportTests {
+    @Test func `an objective without observations shows no allowed downtime`() {
+        let watch = RecordedClusterHealth([:])
+        let text = AvailabilityReport(watch: watch, probes: [], objectives: [PeriodFixture.objective]).table
+        #expect(text.contains("ALLOWED") && !text.contains("  0 s"), "\(text)")
+    }
+
     @Test func `an objective without observations is not reported as kept`() throws {
         let report = AvailabilityReport(
             probes: [],

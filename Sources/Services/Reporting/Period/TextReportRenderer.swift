@@ -80,7 +80,8 @@ package struct TextReportRenderer {
                 .init(ReportText.verdictWord(outcome.met), ReportText.verdictStyle(outcome.met)),
                 .init(ReportNumberFormatter.percent(objective.target)), .init(availability.text ?? "—"),
                 .init(outcome.workloads.count > 1 ? method : ""),
-                .init(hasResult ? length(outcome.secondsSpent) : "—"), .init(length(outcome.secondsAllowed)),
+                .init(hasResult ? length(outcome.secondsSpent) : "—"),
+                .init(hasResult || outcome.secondsAllowed > 0 ? length(outcome.secondsAllowed) : "—"),
                 .init(ReportNumberFormatter.coverage(objective.felt.coverage)),
                 .init(objective.plannedCounts ? "counted" : "not counted"),
             ])
