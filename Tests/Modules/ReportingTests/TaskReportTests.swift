@@ -99,7 +99,7 @@ struct TaskReportTests {
     @Test func `a resumed task counts its attempts, and not the time of the halt`() throws {
         var run = Self.failedMachine
         #expect(run.report().tasks?.map(\.state) == [.failed, .waiting])
-        #expect(run.text().contains("not done: etcd-1 (v1.36.2)"))
+        #expect(run.text().contains("not done: etcd-1 (v1.36.2); 1 node not begun"))
         run.add([500: .resumed, 510: Self.step(of: Self.etcd), 512: .taskFinished(task: Self.etcd)])
         let task = try #require(run.report().tasks?.first)
         #expect(task.state == .done && task.reason == nil && task.seconds == 32.5)

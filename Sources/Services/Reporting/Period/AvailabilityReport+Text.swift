@@ -108,6 +108,11 @@ extension AvailabilityReport.Run {
         return open.isEmpty ? nil : "not done: \(ReportText.names(open, limit: 3))"
     }
 
+    var unstartedText: String? {
+        let waiting = maintenances.count { $0.outOfService == 0 && $0.state == .pending }
+        return waiting > 0 ? "\(waiting.counted("node")) not begun" : nil
+    }
+
     var unprovenText: ReportText? {
         nodesUnproven.map { "not proven to run pods, as none has started there: \(ReportText.names($0))" }
     }

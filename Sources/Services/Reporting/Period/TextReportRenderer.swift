@@ -165,7 +165,6 @@ package struct TextReportRenderer {
         let affected = report.workloads.count(where: \.figures.wasAffected)
         let unseen = report.workloadsWithoutData
         let healthy = report.workloads.count - affected - unseen
-        let waiting = report.run?.maintenances.count { $0.outOfService == 0 && $0.state == .pending } ?? 0
         var parts = affected > 0 && !listsWorkloads ? ["\(affected.counted("workload")) affected"] : []
         let observed = report.observation.secondsObserved / max(report.period.seconds, 1)
         if healthy > 0, report.run == nil, !MinimumMonitoredTimeCheck.isEnough(observed) {
@@ -178,7 +177,8 @@ package struct TextReportRenderer {
             parts.append("\(healthy.counted(affected > 0 ? "other workload" : "workload")) stayed healthy\(proviso)")
         }
         if unseen > 0 { parts.append("no data of \(unseen.counted("workload"))") }
-        if waiting > 0 { parts.append("\(waiting.counted("node")) not begun") }
+        // If some work is unfinished, the summary has this count beside it.
+        if let run = report.run, run.unfinishedText == nil, let text = run.unstartedText { parts.append(text) }
         let text = writer.wording.inOwnWords(parts.joined(separator: "; "))
         return parts.isEmpty ? "" : TextWrapper.text([(text, .plain)], width: width, color: false)
     }

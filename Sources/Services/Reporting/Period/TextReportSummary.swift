@@ -126,8 +126,9 @@ struct TextReportSummary {
             )
             lines.append(("\(subject) down before the work began: \(writer.write(.names(before)))", .warning))
         }
+        let unstarted = run.unstartedText.map { "; \(writer.wording.inOwnWords($0))" } ?? ""
         let warnings: [String?] = [
-            run.reason.map { "it stopped: \($0)" }, run.unfinishedText.map(writer.write),
+            run.reason.map { "it stopped: \($0)" }, run.unfinishedText.map { writer.write($0) + unstarted },
             run.skippedEntries.summaryText, run.unprovenText.map(writer.write), notReady(run, inMaintenance: false),
         ]
         for case let text? in warnings { lines.append((text, .warning)) }
