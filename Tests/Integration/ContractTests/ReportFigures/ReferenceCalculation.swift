@@ -249,7 +249,8 @@ struct ReferenceCalculation {
     }
 
     /// Returns the planned maintenance periods of an app. Each lasts from an eviction until as many pods as before were
-    /// seen healthy. It ends at most 15 minutes after the run's work on the node. Both ends have 5 seconds of slack.
+    /// seen healthy. It ends at most 15 minutes after the run's work on the node. The loss of the pod may be seen
+    /// 5 seconds before the eviction, or 5 seconds after the pod is gone.
     private func moves(of app: String, from node: String? = nil) -> [(from: Int64, to: Int64)] {
         let slack: Int64 = 5000
         let first = firstSeen(of: app)
@@ -270,12 +271,16 @@ struct ReferenceCalculation {
                 if case .podGone(_, _, uid) = $0.event { true } else { false }
             }
             let gone = (end?.at.milliseconds ?? asked) + slack
-            let healed = seen.first { slice in
+            func isHealthy(_ slice: TimeSlice) -> Bool {
                 let (healthy, wanted) = slice.state.apps[app].map { ($0.healthy, $0.wanted) } ?? (0, 0)
-                return slice.to > gone && (healthy >= wanted || before.map { healthy >= $0 } ?? false)
+                return healthy >= wanted || before.map { healthy >= $0 } ?? false
             }
+            let lastHealthy = seen.last { $0.from <= asked && isHealthy($0) }?.to ?? .min
+            let loss = seen.first { $0.to > max(lastHealthy, asked - slack) && $0.from <= gone && !isHealthy($0) }
+            let earliestEnd = loss?.from ?? gone
+            let healed = seen.first { $0.to > earliestEnd && isHealthy($0) }
             let limit = lastWork(after: place) + 900_000
-            return (asked - slack, min(limit, healed.map { max($0.from, gone) } ?? limit))
+            return (asked - slack, min(limit, healed.map { max($0.from, earliestEnd) } ?? limit))
         }
     }
 
