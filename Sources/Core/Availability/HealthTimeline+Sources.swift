@@ -24,20 +24,21 @@ extension HealthTimeline {
 
     /// Merges the timelines that several processes recorded for one workload.
     ///
-    /// A slow process might still report deleted pods as healthy. Such false recoveries are removed.
+    /// A slow process might still report deleted pods as healthy. So a brief recovery is removed if another process
+    /// has not seen it.
     package static func mergedWithoutFalseRecoveries(_ sources: [HealthTimeline]) -> HealthTimeline {
         let merged = merged(sources)
         guard sources.count > 1, let first = merged.dataPoints.first, let last = merged.dataPoints.last else {
             return merged
         }
         let known = TimeRange(from: first.at, to: last.at + .milliseconds(1))
-        return merged.withoutFalseRecoveries(in: sources.flatMap { $0.observedPeriods(in: known) }.overlaps)
+        return merged.withoutFalseRecoveries(in: sources.flatMap { $0.downPeriods(in: known) })
     }
 
     /// A slow recorder can still count deleted pods as healthy. That looks like a brief recovery, which this method
     /// removes.
     ///
-    /// - Parameter times: the periods when several processes were recording.
+    /// - Parameter times: the periods in which a recovery may be false.
     package func withoutFalseRecoveries(in times: [TimeRange]) -> HealthTimeline {
         if times.isEmpty { return self }
         var kept: [DataPoint] = []

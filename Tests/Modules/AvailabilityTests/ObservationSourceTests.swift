@@ -41,11 +41,13 @@ struct ObservationSourceTests {
         )
     }
 
-    @Test func `a short recovery counts only with a single observer, and a longer one always counts`() {
+    @Test func `a short recovery counts if all observers have seen it, and a longer one always counts`() {
         let short = HealthTimeline([step(0, 2, 2), step(100, 0, 2), step(101, 1, 2), step(102, 0, 2), step(110, 2, 2)])
         let later = HealthTimeline([step(200, 2, 2)])
         let once = HealthTimeline.mergedWithoutFalseRecoveries([short, later])
         #expect(once.downPeriods(in: span(0, 500)) == [span(100, 101), span(102, 110)])
+        let both = HealthTimeline.mergedWithoutFalseRecoveries([short, short])
+        #expect(both.downPeriods(in: span(0, 500)) == [span(100, 101), span(102, 110)])
         let long = HealthTimeline([step(0, 2, 2), step(100, 0, 2), step(103, 1, 2), step(106, 0, 2), step(110, 2, 2)])
         let twice = HealthTimeline.mergedWithoutFalseRecoveries([long, long])
         #expect(twice.downPeriods(in: span(0, 500)) == [span(100, 103), span(106, 110)])
