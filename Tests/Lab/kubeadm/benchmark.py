@@ -15,8 +15,8 @@ from benchmark_cluster import BAD_PATCH, prepare
 from benchmark_contenders import CONTENDERS, REBOOT, Contender, Task
 from benchmark_results import Results, Setting
 from benchmark_trial import run_trial
-from cases import OLD
 from cluster import PROJECT, Cluster, Shape, lab_folder
+from constants import OLD
 from e2e import reserved_lab
 from evenkeel import RIGHTS, Evenkeel
 

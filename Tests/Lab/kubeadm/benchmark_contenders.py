@@ -13,8 +13,8 @@ from functools import partial
 from pathlib import Path
 
 from benchmark_cluster import repair
-from cases import WORKERS
 from cluster import HERE, LAB, Cluster
+from constants import WORKERS
 from evenkeel import Evenkeel
 
 REBOOT = "reboot"

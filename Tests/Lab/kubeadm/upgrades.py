@@ -1,0 +1,70 @@
+"""The cases about upgrades with the playbook kubeadm-upgrade."""
+
+from checks import (
+    expect,
+    expect_always_ready,
+    expect_equal,
+    expect_in_service,
+    expect_no_failed_request,
+    expect_outages_match,
+    expect_versions,
+    request_count,
+)
+from cluster import Cluster, wait_until
+from constants import ETCD_WAIVER, NEW, OLD, OLDEST, WORKERS
+from evenkeel import Evenkeel
+
+
+def upgrade_and_reboot(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    evenkeel.plan("upgrade", "--to", NEW, *ETCD_WAIVER, playbook="kubeadm-upgrade")
+    evenkeel.run()
+    expect_versions(cluster, control_plane=NEW, kubelets=NEW)
+
+    before = {node: cluster.boot_id(node) for node in cluster.nodes}
+    evenkeel.plan("maintenance", *WORKERS, "--input", "FORCE=yes", playbook="kernel-reboot")
+    evenkeel.run()
+    expect_equal("rebooted", [node for node in cluster.nodes if cluster.boot_id(node) != before[node]], ["worker-1"])
+    expect_in_service(cluster)
+    return f"both nodes have {NEW}, and the worker has rebooted"
+
+
+def upgrade(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    evenkeel.plan("upgrade", "--to", NEW, "--max-out", "3", *ETCD_WAIVER, playbook="kubeadm-upgrade")
+    with cluster.client() as seen:
+        evenkeel.run()
+    expect_versions(cluster, control_plane=NEW, kubelets=NEW)
+    expect_no_failed_request(seen)
+    expect_always_ready(seen, cluster.workers)
+    expect_equal("nodes without proof that they run pods", evenkeel.report()["nodesUnproven"], [])
+    return f"{request_count(seen)}; {expect_outages_match(evenkeel.outages(), seen)}"
+
+
+def two_minors(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    def is_applying() -> bool:
+        return "kubeadm upgrade apply" in cluster.ssh("cp-1", "ps -C kubeadm -o args= || :")
+
+    evenkeel.plan("upgrade", "--to", NEW, "--through", OLD, *ETCD_WAIVER, playbook="kubeadm-upgrade")
+    with cluster.client() as seen:
+        with evenkeel.started("run", "plan.json") as run:
+            wait_until(
+                "kubeadm has taken the API down",
+                lambda: run.poll() is not None or (is_applying() and not cluster.is_api_ready()),
+                400,
+            )
+            expect(run.poll() is None, "the run ended before `kubeadm upgrade apply`")
+            run.kill()
+        expect(is_applying(), "`kubeadm upgrade apply` ended with the run")
+        evenkeel.succeed("resume", "--require-all")
+    expect_versions(cluster, control_plane=NEW, kubelets=NEW)
+    expect_no_failed_request(seen)
+
+    # kubeadm makes one such folder each time that it runs.
+    runs = cluster.ssh("cp-1", "ls -d /etc/kubernetes/tmp/kubeadm-backup-manifests-*").split()
+    expect_equal("runs of `kubeadm upgrade apply`", len(runs), 2)
+    snapshots = cluster.ssh("cp-1", "ls /var/backups/evenkeel/*").split()
+    pattern = "kubernetesVersion: v[0-9]*\\.[0-9]*\\.[0-9]"
+    newest = [cluster.ssh("cp-1", f"grep -a -o '{pattern}' {file} | sort | tail -n 1").split()[1] for file in snapshots]
+    expect_equal("versions of the cluster in the etcd snapshots", newest, [f"v{OLDEST}", f"v{OLD}"])
+    for file in snapshots:
+        expect(file in evenkeel.log.read_text(), f"the run's log does not name {file}")
+    return request_count(seen)
