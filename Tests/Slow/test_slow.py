@@ -1,6 +1,7 @@
 """Tests the runner of the slow tests. `make test` runs this file."""
 
 import os
+import re
 import subprocess
 import tempfile
 import unittest
@@ -140,15 +141,39 @@ class SlowTestRunnerTests(unittest.TestCase):
 
 class ProjectListTests(unittest.TestCase):
     project = Path(__file__).resolve().parents[2]
+    kubeadm_lab = project / "Tests/Lab/kubeadm"
     tests = SlowTests(project, {}).tests
 
     def test_every_path_of_the_list_exists(self) -> None:
         self.assertEqual({path for test in self.tests for path in test.paths if not (self.project / path).exists()}, set())
 
+    def kubeadm_cases(self) -> dict[str, str]:
+        """Returns the module of each case, by the name of its slow test."""
+        program = "from cases import CASES\nfor case in CASES: print(case.name, getattr(case.test, 'func', case.test).__module__)"
+        lines = subprocess.check_output(["python3", "-B", "-c", program], cwd=self.kubeadm_lab, text=True).splitlines()
+        return {f"e2e/{name}": module for name, module in map(str.split, lines)}
+
+    def files_imported_by(self, module: str) -> set[Path]:
+        """Returns the file of a module of the kubeadm lab, and the files of the lab that it imports, also indirectly."""
+        file = self.kubeadm_lab / f"{module}.py"
+        if not file.exists():
+            return set()
+        imports = re.findall(r"(?m)^ *(?:from|import) (\w+)", file.read_text())
+        return {file}.union(*map(self.files_imported_by, imports))
+
     def test_the_list_has_every_case_of_the_kubeadm_lab(self) -> None:
-        program = ["python3", "-B", "-c", "from cases import CASES; print(*(case.name for case in CASES))"]
-        cases = subprocess.check_output(program, cwd=self.project / "Tests/Lab/kubeadm", text=True).split()
-        self.assertCountEqual([test.name for test in self.tests if test.is_named("e2e")], [f"e2e/{case}" for case in cases])
+        self.assertCountEqual([test.name for test in self.tests if test.is_named("e2e")], self.kubeadm_cases().keys())
+
+    def test_a_case_of_the_kubeadm_lab_is_due_after_a_change_of_any_module_that_it_uses(self) -> None:
+        paths = {test.name: {self.project / path for path in test.paths} for test in self.tests}
+        for name, module in self.kubeadm_cases().items():
+            with self.subTest(name):
+                self.assertEqual(self.files_imported_by(module) - paths[name], set())
+
+    def test_every_file_of_the_kubeadm_lab_belongs_to_a_case_or_to_the_benchmark(self) -> None:
+        listed = {self.project / path for test in self.tests for path in test.paths}
+        files = {file for file in self.kubeadm_lab.iterdir() if file.suffix in (".py", ".sh", ".yaml", ".yml")}
+        self.assertEqual({file.name for file in files - listed if not file.name.startswith(("benchmark", "peer-"))}, set())
 
     def test_the_list_has_every_earlier_release(self) -> None:
         releases = [f"compatibility/{folder.name}" for folder in (self.project / "Tests/Fixtures/Released").iterdir()]
