@@ -160,36 +160,9 @@ extension RecordedRun {
         spec.waves[waveIndex].nodes.append(node)
     }
 
-    /// Replaces the current wave and all later waves with `waves`.
-    ///
-    /// Some nodes of the current wave might have started already, before the run was interrupted. These nodes are added
-    /// to the first new wave.
-    mutating func replan(_ waves: [PlannedWave]) {
-        var waves = waves
-        let done = spec.waves.prefix(waveIndex)
-        let number = currentWave?.number ?? waveIndex + 1
-        let coming = Set(waves.flatMap(\.nodes))
-        let begun = (currentWave?.nodes ?? []).filter { nodes[$0]?.phase != .pending && !coming.contains($0) }
-        if !waves.isEmpty { waves[0].nodes = begun + waves[0].nodes }
-        spec.waves =
-            done
-            + waves.enumerated().map { index, wave in
-                Wave(
-                    number: number + index,
-                    rounds: wave.rounds,
-                    nodes: wave.nodes,
-                    moves: [],
-                    version: wave.version.flatMap { Version($0) },
-                    isCanary: wave.isCanary ?? false
-                )
-            }
-        resetNodesForNextVersion(except: begun)
-        replanCount += 1
-    }
-
     /// Resets the progress of the current wave's finished nodes, so that their next upgrade can start. The nodes in
     /// `settled` are not reset, because their next upgrade has already begun.
-    private mutating func resetNodesForNextVersion(except settled: [String] = []) {
+    mutating func resetNodesForNextVersion(except settled: [String] = []) {
         for node in currentWave?.nodes ?? [] where nodes[node]?.phase == .recovered && !settled.contains(node) {
             nodes[node]?.reset()
         }

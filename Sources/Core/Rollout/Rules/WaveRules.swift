@@ -105,7 +105,7 @@ extension RunStateMachine {
         let rest = Array(later.dropFirst(others.count))
         let position: LocalizableMessage =
             rest.isEmpty ? "comes last now" : "comes after the others that go to the same version now"
-        return .replanned(
+        return recorded.replanEvent(
             reason: "\(reason), and \(position.with(detail: why))",
             waves: (Array(others) + [wave] + rest).map(PlannedWave.init)
         )

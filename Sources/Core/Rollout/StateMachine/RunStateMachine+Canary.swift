@@ -13,8 +13,9 @@ extension RunStateMachine {
         var waves = Array(spec.waves.dropFirst(waveIndex))
         let coming = waves.prefix { $0.version == wave.version }
         guard missing > 0, !coming.contains(where: \.isCanary), !upgradesControlPlane(wave) else { return nil }
+        let started = recorded.startedNodes
         func candidates(_ wave: Wave) -> [String] {
-            wave.nodes.filter { ![.skipped, .failed].contains(nodes[$0]?.phase) }
+            wave.nodes.filter { !started.contains($0) && ![.skipped, .failed].contains(nodes[$0]?.phase) }
         }
         let controlPlane = cluster.snapshot.controlPlane
         // Build the new canary wave (a small test wave) from the nodes of a single planned wave. The planner has
@@ -30,7 +31,7 @@ extension RunStateMachine {
         let next: LocalizableMessage = canary.count == 1 ? "\(names) goes first" : "\(names) go first"
         let reason: LocalizableMessage = "the canary lacks \(missing, "maintained node"), so \(next)"
         let rest = waves.filter { !$0.nodes.isEmpty }.map(PlannedWave.init)
-        return [.record(.replanned(reason: reason, waves: [first] + rest))]
+        return [.record(recorded.replanEvent(reason: reason, waves: [first] + rest))]
     }
 
     /// The maintained nodes of the canary, while it is watched.

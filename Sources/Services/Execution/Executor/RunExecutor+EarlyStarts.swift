@@ -24,7 +24,7 @@ extension RunExecutor {
         let nodes = try await safeEarlyStarts(among: candidates, in: cluster).map(\.node)
         if nodes.isEmpty || Set(nodes) == Set(wave.nodes) { return nil }
         return [
-            .replanned(
+            stateMachine.recorded.replanEvent(
                 reason: "wave \(wave.number) cannot start yet, so \(Self.list(nodes)) can go first: \(reason)",
                 waves: stateMachine.waves(beginningWith: nodes)
             )

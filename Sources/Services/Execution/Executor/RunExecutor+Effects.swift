@@ -83,7 +83,7 @@ extension RunExecutor {
             if stateMachine.spec.haltsOnDrift {
                 return [.drifted(reason: "\(reason), and the policy is to halt on drift: \(difference)")]
             }
-            return [.replanned(reason: "\(reason): \(difference)", waves: waves)]
+            return [stateMachine.recorded.replanEvent(reason: "\(reason): \(difference)", waves: waves)]
         case .blocked(let reason, let fix):
             lastFailedValidation = LastFailedWaveSafetyCheck(input: question, reason: reason, fix: fix, at: time.now)
             return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason, fix: fix)
