@@ -11,6 +11,8 @@ struct RunPaceTests {
     /// Allows `maxOut` nodes to be out of service at once, regardless of their pods.
     private struct MaxOutValidator: WaveValidator {
         var maxOut: Int
+        /// These nodes cannot be drained while any other node remains.
+        var blocked: Set<String> = []
 
         func validate(
             _ wave: Wave,
@@ -18,14 +20,15 @@ struct RunPaceTests {
             settled: Set<String>,
             in cluster: Cluster
         ) -> WaveValidationResult {
-            .safe()
+            blocked.isDisjoint(with: wave.nodes) || blocked.isSuperset(of: remaining)
+                ? .safe() : .blocked(reason: "its budget is spent")
         }
 
         func earlyStarts(
             for request: DrainAheadOfScheduleCandidates,
             in cluster: Cluster
         ) -> [NodeDrainableAheadOfSchedule] {
-            request.candidates.prefix(max(0, maxOut - request.cordoned.count)).map {
+            request.candidates.filter { !blocked.contains($0) }.prefix(max(0, maxOut - request.cordoned.count)).map {
                 NodeDrainableAheadOfSchedule(node: $0)
             }
         }
@@ -77,6 +80,47 @@ struct RunPaceTests {
         while try simulation.runProcess(dyingAt: simulation.crashPoints + 1 + random.below(120)) == nil {
             deaths += 1
             try #require(deaths < 1000)
+        }
+        simulation.expectDoneOnce("seed \(seed)")
+        #expect(simulation.state.maxOut <= limit)
+    }
+
+    @Test(arguments: [false, true])
+    func `no node is maintained twice if other nodes overtake an interrupted wave`(takesOver: Bool) throws {
+        var overtaken = 0
+        for crashPoint in TestThoroughness.cases(10, among: Array(40...130)) {
+            var simulation = RunSimulation(seed: 4, workers: 8, apps: 3, waveSize: 2)
+            (simulation.outline.pace, simulation.storesStateInCluster) = (.eager, true)
+            simulation.validator = MaxOutValidator(maxOut: 2)
+            try simulation.crash(at: crashPoint)
+            let drained = simulation.events.compactMap { if case .drained(let node) = $0 { node } else { nil } }
+            let next = simulation.waves.joined().filter { !drained.contains($0) }.prefix(2)
+            simulation.validator = MaxOutValidator(maxOut: 2, blocked: Set(next))
+            if takesOver { try #require(try simulation.fetchJournal()) }
+            try simulation.finish("after a crash at \(crashPoint)", holder: takesOver ? "b" : "a", takesOver: takesOver)
+            overtaken += simulation.events.count { if case .replanned = $0 { true } else { false } }
+        }
+        #expect(overtaken > 0)
+    }
+
+    @Test(arguments: 1...UInt64(TestThoroughness.cases(4, of: 60)))
+    func `a run does everything once, whichever nodes are blocked after each crash`(seed: UInt64) throws {
+        var random = SplitMix(seed: seed)
+        let limit = 2 + random.below(2)
+        var simulation = RunSimulation(seed: seed, workers: 9, apps: 4, waveSize: limit)
+        (simulation.outline.pace, simulation.storesStateInCluster) = (seed % 3 == 0 ? .wave : .eager, true)
+        simulation.outline.startsWithOneNode = seed % 4 < 2
+        var holder = "a"
+        for attempt in 1... {
+            let blocked = simulation.waves.joined().filter { _ in random.chance(25) }
+            simulation.validator = MaxOutValidator(maxOut: limit, blocked: Set(blocked))
+            let takesOver = try random.chance(30) && simulation.fetchJournal()
+            if takesOver { holder = "holder \(attempt)" }
+            let crashPoint = simulation.crashPoints + 40 + random.below(150)
+            if try simulation.runProcess(dyingAt: crashPoint, holder: holder, takesOver: takesOver) == .finished {
+                break
+            }
+            try #require(attempt < 300)
         }
         simulation.expectDoneOnce("seed \(seed)")
         #expect(simulation.state.maxOut <= limit)

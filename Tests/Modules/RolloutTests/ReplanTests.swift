@@ -68,6 +68,12 @@ struct ReplanTests {
         #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["b"])
     }
 
+    @Test func `a drain whose evictions were not recorded is still expected to have replacements under way`() {
+        let machine = resumed([["a", "b"]], after: [.cordoned(node: "a"), .uncordoned(node: "a")])
+        #expect(machine.stateMachine.recorded.mayAwaitReplacements(at: machine.now + .seconds(899)))
+        #expect(!machine.stateMachine.recorded.mayAwaitReplacements(at: machine.now + .seconds(900)))
+    }
+
     /// Earlier releases moved a maintained node with its wave, and maintained it again.
     @Test func `a journal in which a node came twice is read as it was written`() {
         var machine = resumed([["a", "b"], ["c"]], after: .maintained() + [.recovered(node: "a")])

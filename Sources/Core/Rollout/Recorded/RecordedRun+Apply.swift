@@ -236,6 +236,10 @@ extension RecordedRun {
             evictedPods[node, default: []].append(EvictedPod(pod: pod, at: instant))
             if isAdmitted { lastEvictionOfWaveAt = instant }
         case .uncordoned(let node):
+            // A crash can lose the record of an eviction, and the copy in the cluster has none.
+            if nodes[node]?.isCordoned == true, currentWave?.nodes.contains(node) == true {
+                lastEvictionOfWaveAt = instant
+            }
             for index in evictedPods[node, default: []].indices where evictedPods[node]?[index].uncordonedAt == nil {
                 evictedPods[node]?[index].uncordonedAt = instant
             }

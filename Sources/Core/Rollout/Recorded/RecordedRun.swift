@@ -41,6 +41,7 @@ package struct RecordedRun: Sendable {
     package internal(set) var failedGate: LocalizableMessage?
     /// The time of the last event about a node of the current wave, such as a cordon or an eviction.
     var lastNodeEventAt: Instant?
+    /// The last time at which the current wave has evicted a pod, or might have done so.
     var lastEvictionOfWaveAt: Instant?
     /// The last reported reason why the current wave has to wait.
     package internal(set) var pauseReason: LocalizableMessage?
