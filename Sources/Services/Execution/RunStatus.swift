@@ -45,6 +45,7 @@ package struct RunStatus: Hashable, Sendable, Codable {
         /// When `maintained` last changed.
         package var at: Instant
         package var maintained: Int
+        /// Includes the nodes that an earlier process has drained and not returned.
         package var maintainedAtStart: Int
 
         package init(at: Instant, maintained: Int, maintainedAtStart: Int) {

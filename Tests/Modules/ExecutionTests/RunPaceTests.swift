@@ -3,6 +3,7 @@ import ClusterModel
 import Execution
 import Planning
 import Rollout
+import Synchronization
 import TestSupport
 import Testing
 
@@ -124,6 +125,19 @@ struct RunPaceTests {
         }
         simulation.expectDoneOnce("seed \(seed)")
         #expect(simulation.state.maxOut <= limit)
+    }
+
+    @Test func `the nodes that an earlier process has drained do not count for the speed of a resumed run`() throws {
+        let simulation = makeSimulation { $0.outline.pace = .wave }
+        let events: [RunEvent] = [.firstWave, .cordoned(node: "n001"), .drained(node: "n001")]
+        simulation.change { $0.journal = events.map { JournalLine(at: RunSimulation.start, event: $0) } }
+        let counts = Mutex<Set<Int?>>([])
+        _ = try simulation.runProcess(report: { update in
+            if case .status(let status) = update {
+                counts.withLock { _ = $0.insert(status.start?.latest?.maintainedAtStart) }
+            }
+        })
+        #expect(counts.withLock { $0 } == [1])
     }
 
     @Test func `failed nodes halt an eager run even while a slow node is in maintenance`() throws {

@@ -42,7 +42,11 @@ extension RunExecutor {
 
     private func noteProgress(maintained: Int) {
         guard start?.latest?.maintained != maintained else { return }
-        let atStart = start?.latest?.maintainedAtStart ?? maintained
+        // An earlier process has done a part of the work on the drained nodes, so they do not show this one's speed.
+        let atStart =
+            start?.latest?.maintainedAtStart
+            ?? maintained
+            + stateMachine.nodes.values.count { [.inMaintenance, .verifying, .returning].contains($0.phase) }
         let latest = RunStatus.LatestProgress(at: time.now, maintained: maintained, maintainedAtStart: atStart)
         start?.latest = latest
     }
