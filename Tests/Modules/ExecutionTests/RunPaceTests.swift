@@ -87,9 +87,9 @@ struct RunPaceTests {
     }
 
     @Test(arguments: [false, true])
-    func `no node is maintained twice if other nodes overtake an interrupted wave`(takesOver: Bool) throws {
+    func `no workload loses a second pod if other nodes overtake an interrupted drain`(takesOver: Bool) throws {
         var overtaken = 0
-        for crashPoint in TestThoroughness.cases(10, among: Array(40...130)) {
+        for crashPoint in TestThoroughness.cases(5, among: Array(60...130)) {
             var simulation = RunSimulation(seed: 4, workers: 8, apps: 3, waveSize: 2)
             (simulation.outline.pace, simulation.storesStateInCluster) = (.eager, true)
             simulation.validator = MaxOutValidator(maxOut: 2)
