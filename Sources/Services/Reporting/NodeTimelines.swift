@@ -58,8 +58,10 @@ struct NodeTimelines {
             isOver = true
             updateAll { $0.endWork(at: instant) }
         case .waveAdmitted(let wave, _):
-            currentWave = wave
-            updateNodes(of: wave) { $0.admit(to: wave) }
+            // A takeover numbers the waves without gaps, but the events from before it keep their higher number.
+            let number = min(wave, openWaves.min() ?? wave)
+            currentWave = number
+            updateNodes(of: number) { $0.admit(to: number) }
         case .startedEarly(let node, _): startEarly(node)
         case .replanned(_, let waves): numberReplannedWaves(waves)
         case .waveFinished(let wave):
@@ -105,7 +107,7 @@ struct NodeTimelines {
     /// Replaces the unfinished waves with the replanned waves. Numbering continues from the first non-empty unfinished
     /// wave.
     private mutating func numberReplannedWaves(_ waves: [PlannedWave]) {
-        let open = self.waves.filter { $0.key > wavesDone && !$0.value.isEmpty }.keys
+        let open = openWaves
         let first = open.min() ?? wavesDone + 1
         for number in open { self.waves[number] = nil }
         for (offset, wave) in waves.enumerated() {
@@ -114,6 +116,9 @@ struct NodeTimelines {
             updateNodes(of: number) { if $0.state == .pending { $0.wave = number } }
         }
     }
+
+    /// The numbers of the unfinished waves that still have nodes.
+    private var openWaves: [Int] { Array(waves.filter { $0.key > wavesDone && !$0.value.isEmpty }.keys) }
 
     private mutating func updateNodes(of wave: Int, _ change: (inout NodeTimeline) -> Void) {
         for node in waves[wave, default: []] { updateNode(node, change) }

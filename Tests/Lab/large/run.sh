@@ -71,6 +71,7 @@ awk -v nodes="$nodes" -v name="$case" -v requests="$(wc -l <requests)" -v evicti
 [ "$(sort -u steps | wc -l)" = "$nodes" ] || fail "a node has not had its step"
 [ "$(wc -l <steps)" = "$nodes" ] || fail "a step was repeated"
 awk '/back in service/ { done[$2] = 1 } /: drained$/ && done[$2] { exit 1 }' run.log || fail "a finished node was drained again"
+[ "$case" = kubectl ] || grep -q "^Maintenance finished: $nodes of $nodes nodes done" run.log || fail "the summary misses nodes"
 kubectl get nodes --output json >nodes.json
 jq -e 'all(.items[].spec; .unschedulable != true and all(.taints[]?; .effect != "PreferNoSchedule"))' nodes.json >/dev/null ||
   fail "a node has stayed cordoned or tainted"

@@ -140,6 +140,19 @@ struct NodeReportTests {
         #expect(journal.report().node()?.state == .recovered && journal.report().node()?.recovery == 8)
     }
 
+    @Test func `a finished node stays finished if a takeover gives its wave a lower number`() {
+        let waves = [["w-1", "w-2"], ["w-3"]].map { PlannedWave(rounds: 1, nodes: $0) }
+        var journal = TestJournal(
+            waves: [["w-2"], ["w-1"], ["w-3"]],
+            [0: .replanned(reason: "takeover", waves: waves)]
+        )
+        journal.add([1: .waveAdmitted(wave: 2, healthy: []), 2: .startedEarly(node: "w-1", healthy: [])])
+        journal.addMaintenance(from: 10)
+        journal.add([60: .recovered(node: "w-1"), 61: .resumed, 62: .admission, 63: .waveEnd])
+        journal.add([64: .waveAdmitted(wave: 2, healthy: [])])
+        #expect(journal.report(now: 65).node()?.state == .recovered)
+    }
+
     @Test func `a step that was begun again shows its last outcome and all its attempts`() throws {
         let report = PlaybookStepResult(name: "kernel", outcome: .failed, attempts: 3, failure: "exit 1")
         let failed = RunEvent.stepFinished(node: "w-1", step: 0, report: report)
