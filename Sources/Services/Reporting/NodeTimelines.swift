@@ -58,7 +58,8 @@ struct NodeTimelines {
             isOver = true
             updateAll { $0.endWork(at: instant) }
         case .waveAdmitted(let wave, _):
-            // A takeover numbers the waves without gaps, but the events from before it keep their higher number.
+            // When another computer takes the run over, it renumbers the waves from 1 without gaps. An event from
+            // before the takeover can still have the old, higher number.
             let number = min(wave, openWaves.min() ?? wave)
             currentWave = number
             updateNodes(of: number) { $0.admit(to: number) }

@@ -29,8 +29,9 @@ extension RecordedRun {
         let done = spec.waves.prefix(waveIndex)
         let number = currentWave?.number ?? waveIndex + 1
         let coming = Set(waves.flatMap(\.nodes))
-        // An upgrade over several versions lists a started node again for its next version. Earlier releases could
-        // record that version as the first wave, and the node does not belong into that wave twice.
+        // A started node stays in the current wave even if a later wave lists it for the next Kubernetes version.
+        // In a journal of an older Evenkeel release, the first new wave can have that next version.
+        // Then the node does not stay.
         let staying =
             waves.first.map(hasCurrentVersion) == true
             ? startedNodes.subtracting(waves.filter(hasCurrentVersion).flatMap(\.nodes)) : []
@@ -65,7 +66,7 @@ extension RecordedRun {
         )
     }
 
-    /// A wave without a version has the plan's only version.
+    /// True if the wave installs the same Kubernetes version as the current wave, or if one of them names no version.
     private func hasCurrentVersion(_ wave: PlannedWave) -> Bool {
         guard let current = currentWave?.version, let version = wave.version.flatMap({ Version($0) }) else {
             return true

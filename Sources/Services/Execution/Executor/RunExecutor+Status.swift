@@ -42,7 +42,7 @@ extension RunExecutor {
 
     private func noteProgress(maintained: Int) {
         guard start?.latest?.maintained != maintained else { return }
-        // An earlier process has done a part of the work on the drained nodes, so they do not show this one's speed.
+        // Nodes that were drained before a resume finish unusually fast, so the time estimate leaves them out.
         let atStart =
             start?.latest?.maintainedAtStart
             ?? maintained
