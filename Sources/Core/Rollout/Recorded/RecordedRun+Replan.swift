@@ -29,9 +29,10 @@ extension RecordedRun {
         let done = spec.waves.prefix(waveIndex)
         let number = currentWave?.number ?? waveIndex + 1
         let coming = Set(waves.flatMap(\.nodes))
-        // A started node stays in the current wave even if a later wave lists it for the next Kubernetes version.
-        // In a journal of an older Evenkeel release, the first new wave can have that next version.
-        // Then the node does not stay.
+        // An upgrade over several Kubernetes versions lists each node once for each version. A started node must finish
+        // its current version, so it joins the first new wave even if a later wave lists it for the next version.
+        // An older Evenkeel release could record a first new wave that already installs the next version. `staying` is
+        // empty for such a journal, so that no node is in that wave twice.
         let staying =
             waves.first.map(hasCurrentVersion) == true
             ? startedNodes.subtracting(waves.filter(hasCurrentVersion).flatMap(\.nodes)) : []
