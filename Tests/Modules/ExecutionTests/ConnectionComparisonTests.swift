@@ -11,8 +11,11 @@ import Testing
 struct ConnectionComparisonTests {
     enum Fault: CaseIterable { case incoming, dns, api }
 
-    /// A pod's address is the name of its node.
+    /// A probe pod's address is the name of its node. The address of any other pod is its UID.
     private struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
+        let services: ServiceTargets
+        let pods: @Sendable (_ node: String) -> [Pod]
+        let connectToApp: @Sendable () async throws -> ConnectionResult
         let fault: @Sendable (_ node: String) -> Fault?
 
         func createProbePod(on node: String) -> ProbePodCreationResult {
@@ -21,16 +24,24 @@ struct ConnectionComparisonTests {
         func status(ofProbePod pod: PodID, explain: Bool) -> ProbePodStatus { .started }
         func deleteProbePod(_ pod: PodID) {}
         func kubeletWarning(about pod: PodID, uid: String) -> String? { nil }
-        func serviceTargets() -> ServiceTargets { ServiceTargets() }
+        func serviceTargets() -> ServiceTargets { services }
         func canTest(from node: NodeSSHTarget, podUIDs: [String]) -> Bool { true }
         func disconnect(_ node: NodeSSHTarget) {}
 
         func podAddresses(on node: String) -> [PodAddress] {
             [PodAddress(id: PodID(namespace: "probe", name: node), uid: node, host: node)]
+                + pods(node).map { PodAddress(id: $0.id, uid: $0.uid, host: $0.uid) }
         }
 
-        func connect(to endpoints: [TCPEndpoint], from node: NodeSSHTarget) -> [TCPEndpoint: ConnectionResult] {
-            endpoints.reduce(into: [:]) {
+        func connect(
+            to endpoints: [TCPEndpoint],
+            from node: NodeSSHTarget
+        ) async throws -> [TCPEndpoint: ConnectionResult] {
+            if endpoints.allSatisfy({ $0.host.hasPrefix("app-") }) {
+                let result = try await connectToApp()
+                return endpoints.reduce(into: [:]) { $0[$1] = result }
+            }
+            return endpoints.reduce(into: [:]) {
                 $0[$1] = $1.host == "dns" ? .open : fault($1.host) == .incoming ? .lost : .refused
             }
         }
@@ -40,8 +51,11 @@ struct ConnectionComparisonTests {
         }
     }
 
+    /// - Parameter appAnswer: the result of a connection to an app. Nil if it takes longer than the run.
     private func simulation(
         seed: UInt64 = 1,
+        services: ServiceTargets = ServiceTargets(),
+        appAnswer: @escaping @Sendable (SimulatedWorld) -> ConnectionResult? = { _ in .open },
         fault: @escaping @Sendable (String, SimulatedWorld) -> Fault?
     ) -> RunSimulation {
         var simulation = RunSimulation(seed: seed, workers: 4, apps: 5, waveSize: 1 + Int(seed % 2))
@@ -49,7 +63,17 @@ struct ConnectionComparisonTests {
         (options.recordsBaseline, options.defaultFirstNodeWatch) = (true, .seconds(40))
         (simulation.outline.podCheck, simulation.outline.startsWithOneNode) = (options, true)
         simulation.outline.timeouts.nodeReady = .seconds(120)
-        let network = FakeNetwork { [shared = simulation.shared] node in shared.state.withLock { fault(node, $0) } }
+        let (shared, time) = (simulation.shared, simulation.stage)
+        let network = FakeNetwork(
+            services: services,
+            pods: { node in shared.state.withLock { $0.cluster.snapshot.pods.filter { $0.node == node } } },
+            connectToApp: {
+                if let answer = shared.state.withLock({ appAnswer($0) }) { return answer }
+                try await time.sleep(until: time.now + .seconds(3600))
+                return .lost
+            },
+            fault: { node in shared.state.withLock { fault(node, $0) } }
+        )
         let checker = ConnectionChecker(api: network, tester: network, mayBecomeRoot: true) {
             NodeSSHTarget(node: $0.name, ssh: NodeSSHAddress(host: $0.name, port: 22, user: "root"))
         }
@@ -77,6 +101,31 @@ struct ConnectionComparisonTests {
         let events = try simulation { _, _ in fault }.finish().events
         let wanted: SkippedCheck = fault == .incoming ? .connectionsToPods : .connectionsFromPods
         #expect(events.count { if case .checkSkipped(wanted, _) = $0 { true } else { false } } == 1)
+    }
+
+    @Test(arguments: [0, 1])
+    func `a connection that the end of the run cancels is no gap and no outage`(failedSources: Int) throws {
+        var services = ServiceTargets()
+        for app in 0..<5 { services.add(selector: ["app": "app-\(app)"], ports: ["8080"], in: "shop") }
+        let lateAttempts = Mutex(0)
+        var simulation = simulation(seed: 2, services: services) { world in
+            let lastDrain = world.journal.last { $0.event == .drained(node: "n004") }
+            guard let lastDrain, world.now > lastDrain.at + .seconds(20) else { return .open }
+            return lateAttempts.withLock {
+                $0 += 1
+                return $0 <= failedSources ? .lost : nil
+            }
+        } fault: { _, _ in
+            nil
+        }
+        simulation.stepDuration = .seconds(300)
+
+        try simulation.finish()
+
+        try #require(lateAttempts.withLock { $0 } > failedSources)
+        #expect(simulation.events.last == .finished)
+        let lastSamples = Dictionary(simulation.state.samples.map { ($0.subject, $0) }) { $1 }.values
+        #expect(lastSamples.filter { $0.healthy < $0.wanted }.isEmpty)
     }
 
     @Test(arguments: 1...12 as ClosedRange<UInt64>)

@@ -68,6 +68,8 @@ extension RunExecutor {
 
     /// Says once in a run that a check is not made.
     func skip(_ check: SkippedCheck, because reason: LocalizableMessage) async throws {
+        // The end of a run cancels the checks in progress. Their missing answers say nothing about the cluster.
+        try Task.checkCancellation()
         if stateMachine.recorded.skippedChecks.contains(check) { return }
         try await recordEvent(.checkSkipped(check: check, reason: reason))
     }

@@ -114,6 +114,8 @@ extension RunExecutor {
         for pod in pods where stateMachine.cluster?.pod(pod.id).map({ $0.isHealthy && $0.uid == pod.uid }) == true {
             results.append(PodReachability(of: pod, try await judge(answers[pod.id], of: pod, on: node)))
         }
+        // After a cancellation, a failure might lack the second attempt that confirms it.
+        try Task.checkCancellation()
         for result in results {
             // A new pod that is not reached has never served, so its time as a Ready pod does not end an outage.
             let readyAt = stateMachine.podsToReach.first { $0.isNew && $0.pod.uid == result.uid }?.since

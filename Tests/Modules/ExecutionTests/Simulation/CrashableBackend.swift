@@ -346,7 +346,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         }
     }
 
-    func recordSamples(_ samples: [RunHealthSample], run: String) async throws {}
+    func recordSamples(_ samples: [RunHealthSample], run: String) async throws {
+        shared.state.withLock { $0.samples += samples }
+    }
+
     func runs() async throws -> [RunMetadata] { [] }
     func samples(of run: String) async throws -> [RunHealthSample] { [] }
     func ownershipID(of run: String) async throws -> String? { shared.state.withLock(\.term) }

@@ -93,6 +93,7 @@ struct SimulatedWorld {
     /// The cordoned nodes on which a playbook step has started. The next property is their highest count.
     private var inMaintenance: Set<String> = []
     private(set) var maxInMaintenance = 0
+    var samples: [RunHealthSample] = []
 
     init(seed: UInt64, workers: Int, apps: Int, asking requests: ResourceAmounts) {
         var random = SplitMix(seed: seed)
