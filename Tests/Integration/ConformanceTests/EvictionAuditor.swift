@@ -13,8 +13,8 @@ struct EvictionAuditor {
     private var pods: [String: ObservedPod]
     private var budgets: [String: ObservedPDB]
     private var replicas: [String: Int]
-    /// The `disruptionsAllowed` just before each granted eviction, by PDB and pod.
-    private var grants: [String: [String: Int]] = [:]
+    /// The `disruptionsAllowed` and `desiredHealthy` just before each granted eviction, by PDB and pod.
+    private var grants: [String: [String: (allowed: Int, desired: Int)]] = [:]
     /// Workloads that lost pods for other reasons, which the disruption controller has not counted yet. Until it has,
     /// the API server grants evictions by outdated numbers.
     private var uncounted: Set<String> = []
@@ -68,7 +68,7 @@ struct EvictionAuditor {
         let granted = budget.ledger.disrupted.filter { before?.ledger.disrupted[$0.key] != $0.value }.keys
         guard granted.isEmpty else {
             let allowed = before.map { $0.ledger.isCurrent ? $0.ledger.allowed : 0 } ?? 0
-            for pod in granted { grants[budget.name, default: [:]][pod] = allowed }
+            for pod in granted { grants[budget.name, default: [:]][pod] = (allowed, (before ?? budget).ledger.desired) }
             return
         }
         if budget.ledger.healthy <= healthy(budget.workload) { uncounted.remove(budget.workload) }
@@ -83,14 +83,15 @@ struct EvictionAuditor {
         if gaps.contains(where: { $0.contains(revision) }) { return true }
         checkedCount += 1
         for budget in budgets.values.sorted(by: { $0.name < $1.name }) where budget.workload == pod.workload {
-            guard let allowed = grants[budget.name]?.removeValue(forKey: pod.name), allowed > 0 else {
+            guard let grant = grants[budget.name]?.removeValue(forKey: pod.name), grant.allowed > 0 else {
                 ungranted.append((pod.id, budget.name, revision))
                 return false
             }
             if uncounted.contains(pod.workload) { continue }
-            // A PDB change that the controller has not seen yet does not apply.
+            // A PDB change that the controller has not seen yet does not apply. The API server deletes the pod in a
+            // second write, so a scale-up between the grant and that write does not apply either.
             let rule = replicas[pod.workload].map { budget.desiredHealthy(replicas: $0) } ?? 0
-            let desired = min(rule, budget.ledger.desired)
+            let desired = min(rule, budget.ledger.desired, grant.desired)
             let left = healthy(pod.workload)
             if left < desired {
                 violations.append(

@@ -96,6 +96,19 @@ struct EvictionAuditorTests {
         #expect(judge(changes).violations.isEmpty)
     }
 
+    @Test func `a scale-up counts only for the evictions that are granted after it`() {
+        func scaleUp(allowed: Int, disrupted: [String: String] = [:]) -> [ClusterRecording.Event] {
+            let status = PDBStatus(allowed: allowed, healthy: 3, desired: 3, disrupted: disrupted)
+            return [.replicas("shop/web", 4), .budget(Self.budget(status))]
+        }
+        let (end, late) = (Self.pod("a", terminating: true), scaleUp(allowed: 0, disrupted: Self.granted.disrupted))
+        #expect(judge([.budget(Self.budget(Self.granted))] + late + [end]).violations.isEmpty)
+        #expect(
+            judge(scaleUp(allowed: 1) + late + [end]).violations
+                == ["shop/a left shop/web with 2 healthy pods of 3 (revision 5)"]
+        )
+    }
+
     @Test func `a pod that another user deleted just before its eviction is no violation`() {
         #expect(judge([Self.pod("a", terminating: true)], deleted: ["shop/a"]).violations.isEmpty)
     }
