@@ -177,12 +177,14 @@ as_one_line() {
 }
 
 # Prints the last error from the output of a Kubernetes program. Removes the node's name and the time, so that equal
-# errors can be grouped. Also removes the text of a patch, which may contain a secret.
+# errors can be grouped. Also removes the text of a patch, which may contain a secret. A Go program that crashes
+# prints the cause first, and then the stacks of its goroutines.
 last_error() {
-  awk '/^(To see the stack trace|[IW][0-9]+ |$)/ { next }
-    /^(error|E[0-9]+ |panic)/ { text = $0; found = 1; next }
+  awk '/^goroutine [0-9]+ / { exit }
+    /^(To see the stack trace|[IW][0-9]+ |PC=0x|$)/ { next }
+    /^(error|[EF][0-9]+ |panic|fatal error|SIG[A-Z]+:)/ { text = $0; found = 1; next }
     { text = found ? text " " $0 : $0 } END { print text }' |
-    sed -e 's/^E[0-9]* .*\] //; s/^"command failed" err="\(.*\)".*/\1/; s/^error: //; s/ goroutine .*//' \
+    sed -e 's/^[EF][0-9][0-9]* [^]]*\] //; s/^"command failed" err="\(.*\)".*/\1/; s/^error: //' \
       -e 's/, path: &TypeMeta.*//; s/\\"/"/g; s/current time [^ ]* //; s/\(to target "[^"]*"\):.*/\1/' \
       -e "s/\([ \"]\)$NODE\([ \"]\)/\1NODE\2/g" | as_one_line
 }
