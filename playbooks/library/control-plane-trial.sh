@@ -80,6 +80,10 @@ judge_component() {
   if grep -Eq "$component_started" output; then return 0; fi
   error=$({ grep -m 1 -E '^(Error:|flag provided|invalid value)' output || cat output; } |
     sed 's/^Error: //; s/^{.*"err\(or\)\{0,1\}":"\(\([^"\\]\|\\.\)*\)".*/\2/' | last_error)
+  if start_isolated_component >output 2>&1 && grep -Eq "$component_started" output; then
+    report_second_start "$1" "$error"
+    return 0
+  fi
   case $error in
   *'network is unreachable'* | *'dial '*) report_untried_component "$1" "$error" ;;
   *)

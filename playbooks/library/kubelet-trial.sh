@@ -11,10 +11,11 @@ try_new_kubelet() {
   fi
   # The values of this flag add up, so a later one cannot turn it off.
   sed -i -e '/^--enforce-node-allocatable$/{N;d;}' -e '/^--enforce-node-allocatable=/d' "$work/arguments"
-  code=0
-  with_kubelet_arguments start_isolated_kubelet >"$work/error" 2>&1 || code=$?
-  if grep -q 'Starting Kubelet Plugin Manager' "$work/error"; then return 0; fi
-  error=$(kubelet_exit_reason <"$work/error")
+  if does_new_kubelet_start; then return 0; fi
+  if [ "$code" = 0 ] && does_new_kubelet_start; then
+    report_second_start kubelet "$error"
+    return 0
+  fi
   case $code:$error in
   # The real kubelet may correct kernel settings, which is its last check.
   0:*/proc/sys/*'read-only file system'*) ;;
@@ -27,6 +28,15 @@ try_new_kubelet() {
       "correct this on the node, in the ConfigMap kubelet-config, or in the kubelet's flags"
     ;;
   esac
+}
+
+# Sets $code to the exit code of the sandbox. After a failure, it also sets $error.
+does_new_kubelet_start() {
+  code=0
+  with_kubelet_arguments start_isolated_kubelet >"$work/error" 2>&1 || code=$?
+  if grep -q 'Starting Kubelet Plugin Manager' "$work/error"; then return 0; fi
+  error=$(kubelet_exit_reason <"$work/error")
+  return 1
 }
 
 report_untried_kubelet() {

@@ -17,6 +17,13 @@ report_unknown() { report_line unknown "$@"; }
 # report_warning CODE TEXT FIX: the maintenance can run, but the user should know this first.
 report_warning() { report_line warning "$@"; }
 
+# report_second_start PROGRAM ERROR: a program can crash by chance, and a node then starts it again. So a trial blocks
+# the maintenance only if its second start fails too.
+report_second_start() {
+  report_warning "$1/second-start" "the new $1 started only at the second attempt; the first one ended with: $2" \
+    "plan again; if this repeats, search the issues of Kubernetes for these words"
+}
+
 # report_file NAME present|missing: the work needs this file.
 report_file() { report_line file "$@"; }
 

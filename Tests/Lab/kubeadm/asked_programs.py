@@ -2,6 +2,7 @@
 
 import shlex
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from checks import expect_equal
@@ -165,6 +166,39 @@ def check_accepted_settings(cluster: Cluster, evenkeel: Evenkeel) -> None:
         expect_equal("what the trials have changed", sorted(files_and_images(cluster) ^ before), [])
 
 
+def crash_trial(command_line: str, times: int) -> str:
+    """A script that makes the next starts of a trial crash. Go prints its stacks only when its runtime has started."""
+    return f"""
+        newest() {{ pgrep --newest --full '{command_line}'; }}
+        old=$(newest || :)
+        for _ in $(seq {times}); do
+          until pid=$(newest) && [ "$pid" != "$old" ] && [ "$(ls "/proc/$pid/task" | wc -l)" -gt 1 ]; do :; done
+          kill -ABRT "$pid"
+          old=$pid
+        done"""
+
+
+def check_crashes(cluster: Cluster, evenkeel: Evenkeel) -> None:
+    kubelet = "^/[^ ]*/kubelet .*--root-dir /run/kubelet "
+    api_server = "^[^ ]*kube-apiserver "
+    crashes = {"cp-1": crash_trial(api_server, 1), "worker-1": crash_trial(kubelet, 1), "worker-2": crash_trial(kubelet, 2)}
+    with ThreadPoolExecutor() as pool:
+        scripts = [pool.submit(cluster.ssh, node, script) for node, script in crashes.items()]
+        answer = check_machines(evenkeel, upgrade_to(NEXT))
+        for script in scripts:
+            script.result()
+    expect_equal("exit code of a plan in which crashes block only one worker", answer.exit_code, 0)
+    expect_equal(
+        "findings after crashes",
+        sorted((each.node, each.code, each.is_obstacle, each.message.split(": ", 1)[-1]) for each in answer.findings),
+        [
+            ("cp-1", "kube-apiserver/second-start", False, "SIGABRT: abort"),
+            ("worker-1", "kubelet/second-start", False, "SIGABRT: abort"),
+            ("worker-2", "kubelet/start", True, "SIGABRT: abort"),
+        ],
+    )
+
+
 def reboot_with_tcsh(cluster: Cluster, evenkeel: Evenkeel) -> None:
     (cluster.folder / "site/tcsh").symlink_to(debian_program("tcsh", "tcsh"))
     cluster.ssh("worker-2", "curl -sfo /opt/tcsh 10.78.0.1/tcsh; chmod 755 /opt/tcsh; usermod --shell /opt/tcsh ops")
@@ -184,6 +218,7 @@ def missed_last_defects(cluster: Cluster, evenkeel: Evenkeel) -> list[str]:
 
 
 def asked_programs(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    check_crashes(cluster, evenkeel)
     missed = []
     for each_round in ROUNDS:
         with planted(cluster, each_round.defects):
