@@ -12,22 +12,23 @@ try_new_kubelet() {
   # The values of this flag add up, so a later one cannot turn it off.
   sed -i -e '/^--enforce-node-allocatable$/{N;d;}' -e '/^--enforce-node-allocatable=/d' "$work/arguments"
   if does_new_kubelet_start; then return 0; fi
-  if [ "$code" = 0 ] && does_new_kubelet_start; then
-    report_second_start kubelet "$error"
-    return 0
-  fi
   case $code:$error in
-  # The real kubelet may correct kernel settings, which is its last check.
-  0:*/proc/sys/*'read-only file system'*) ;;
   # The real flags are valid, so those of the sandbox are the cause.
   0:*'failed to validate kubelet'*) report_untried_kubelet "$error" ;;
   124:*) report_untried_kubelet "it did not finish its start in a minute" ;;
   0:*'read-only file system'* | 0:*'network is unreachable'* | 0:*/run/* | [!0]*) report_untried_kubelet "$error" ;;
-  *)
-    report_problem kubelet/start "the kubelet ${TARGET_VERSION#v} would not stay up: $error" \
-      "correct this on the node, in the ConfigMap kubelet-config, or in the kubelet's flags"
-    ;;
+  *) retry_new_kubelet "$error" ;;
   esac
+}
+
+# retry_new_kubelet ERROR: only a complete start clears the first error. A timeout or a missing sandbox does not.
+retry_new_kubelet() {
+  if does_new_kubelet_start; then
+    report_second_start kubelet "$1"
+  else
+    report_problem kubelet/start "the kubelet ${TARGET_VERSION#v} would not stay up: $1" \
+      "correct this on the node, in the ConfigMap kubelet-config, or in the kubelet's flags"
+  fi
 }
 
 # Sets $code to the exit code of the sandbox. After a failure, it also sets $error.
@@ -36,7 +37,11 @@ does_new_kubelet_start() {
   with_kubelet_arguments start_isolated_kubelet >"$work/error" 2>&1 || code=$?
   if grep -q 'Starting Kubelet Plugin Manager' "$work/error"; then return 0; fi
   error=$(kubelet_exit_reason <"$work/error")
-  return 1
+  case $code:$error in
+  # The real kubelet may correct kernel settings, which is its last check.
+  0:*/proc/sys/*'read-only file system'*) return 0 ;;
+  *) return 1 ;;
+  esac
 }
 
 report_untried_kubelet() {

@@ -166,14 +166,14 @@ def check_accepted_settings(cluster: Cluster, evenkeel: Evenkeel) -> None:
         expect_equal("what the trials have changed", sorted(files_and_images(cluster) ^ before), [])
 
 
-def crash_trial(command_line: str, times: int) -> str:
-    """A script that makes the next starts of a trial crash. Go prints its stacks only when its runtime has started."""
+def signal_trial(command_line: str, *signals: str) -> str:
+    """A script that sends one signal to each next start of a trial. It waits for Go's runtime, which prints the stacks."""
     return f"""
         newest() {{ pgrep --newest --full '{command_line}'; }}
         old=$(newest || :)
-        for _ in $(seq {times}); do
+        for signal in {" ".join(signals)}; do
           until pid=$(newest) && [ "$pid" != "$old" ] && [ "$(ls "/proc/$pid/task" | wc -l)" -gt 1 ]; do :; done
-          kill -ABRT "$pid"
+          kill -s "$signal" "$pid"
           old=$pid
         done"""
 
@@ -181,7 +181,12 @@ def crash_trial(command_line: str, times: int) -> str:
 def check_crashes(cluster: Cluster, evenkeel: Evenkeel) -> None:
     kubelet = "^/[^ ]*/kubelet .*--root-dir /run/kubelet "
     api_server = "^[^ ]*kube-apiserver "
-    crashes = {"cp-1": crash_trial(api_server, 1), "worker-1": crash_trial(kubelet, 1), "worker-2": crash_trial(kubelet, 2)}
+    crashes = {
+        "cp-1": signal_trial(api_server, "ABRT"),
+        "worker-1": signal_trial(kubelet, "ABRT"),
+        # The second start hangs until its timeout, which must not hide the error of the first.
+        "worker-2": signal_trial(kubelet, "ABRT", "STOP"),
+    }
     with ThreadPoolExecutor() as pool:
         scripts = [pool.submit(cluster.ssh, node, script) for node, script in crashes.items()]
         answer = check_machines(evenkeel, upgrade_to(NEXT))
