@@ -22,7 +22,8 @@ def upgrade_and_reboot(cluster: Cluster, evenkeel: Evenkeel) -> str:
 
     before = {node: cluster.boot_id(node) for node in cluster.nodes}
     evenkeel.plan("maintenance", *WORKERS, "--input", "FORCE=yes", playbook="kernel-reboot")
-    evenkeel.run()
+    output, report = evenkeel.run(), evenkeel.succeed("report")
+    expect(report in output, f"the run has ended with another report than `evenkeel report` shows:\n{report}")
     expect_equal("rebooted", [node for node in cluster.nodes if cluster.boot_id(node) != before[node]], ["worker-1"])
     expect_in_service(cluster)
     return f"both nodes have {NEW}, and the worker has rebooted"

@@ -4,7 +4,7 @@ import Foundation
 package import Planning
 package import Reporting
 package import Rollout
-import Storage
+package import Storage
 import Support
 
 /// Builds the report of a run from its journal.
@@ -39,13 +39,15 @@ package enum RunReportLoader {
     ///
     /// - Parameter file: the journal's path, used to find the data of probes and `evenkeel watch`. Nil omits that data.
     package static func report(
-        on record: RunMetadata,
+        on run: RunMetadata,
         _ plan: Plan,
-        from journal: some RunJournal,
+        from journal: SQLiteJournal,
         observationsBeside file: String? = nil,
         at now: Instant,
         isAtWork: Bool = true
     ) async throws -> RunReportBuilder {
+        // The caller's copy can be outdated, because a new run gets its start time only after the preflight checks.
+        let record = try await journal.run(run.id)
         let events = try await journal.events(of: record.id)
         let samples = try await journal.samples(of: record.id)
         var (watch, probes): (RecordedClusterHealth, [ProbeMeasurements]) = (RecordedClusterHealth(), [])
