@@ -2,12 +2,24 @@ import ClusterModel
 import ECS
 import Foundation
 import NIOHTTP1
+import Subprocess
 import Synchronization
 import TestServers
 import TestSupport
 import Testing
 
 @testable import FakeECS
+
+private struct WorkspaceWithAWSKeys: CommandWorkspace {
+    let scratch: ScratchFolder
+
+    var tool: EvenkeelProcess {
+        EvenkeelProcess(
+            folder: scratch.folder,
+            variables: ["AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret"]
+        )
+    }
+}
 
 extension EndToEndTests {
     /// Runs the built program against a fake ECS over HTTP, with a real sshd for the machines.
@@ -55,15 +67,14 @@ extension EndToEndTests {
         }
 
         @Test func `instances are maintained over SSH by a run that is killed and resumed`() async throws {
-            let script = """
-                export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret
-                "$0" plan maintenance --playbook count.yaml --save plan.json || exit
-                timeout --signal KILL 4 "$0" run plan.json
-                for pause in 3 5 7; do timeout --signal KILL $pause "$0" resume; done
-                "$0" resume || true
-                """
             try await site { scratch, ecs in
-                let run = try await scratch.shell(script)
+                let workspace = WorkspaceWithAWSKeys(scratch: scratch)
+                try await workspace.run("plan maintenance --playbook count.yaml --save plan.json")
+                try await workspace.kill("run plan.json --verbose", at: " leaves")
+                for text in ["drained", "count: done", "back in service"] {
+                    try await workspace.kill("resume --verbose", at: text)
+                }
+                let run = try await workspace.run("resume")
                 #expect(scratch.lines("serviced").sorted() == ["i-1", "i-2", "i-3"], run.transcript)
                 ecs.state.withLock { world in
                     #expect(world.hosts.allSatisfy { $0.status == "ACTIVE" && $0.attributes.count == 1 })
