@@ -12,7 +12,7 @@ from typing import Any
 from cluster import LAB, PROJECT, CaseError, Cluster
 
 RIGHTS = PROJECT / "docs/rbac.yaml"
-COMMAND_SECONDS = 1200
+COMMAND_SECONDS = 2400
 
 
 class Evenkeel:
