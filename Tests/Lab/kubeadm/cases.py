@@ -63,7 +63,8 @@ CASES = [
     Case("incidents", SMALL, incidents),
     Case("os-patch", SMALL, os_patch),
     Case("replace-worker", SMALL, replace_worker),
-    *(Case(f"broken-{name}", SMALL, partial(broken_node, damage, "30s")) for name, damage in DAMAGES.items()),
+    # The probe pod finds a broken runtime in the same ways as these two, so the runtime has a case only without it.
+    *(Case(f"broken-{name}", SMALL, partial(broken_node, DAMAGES[name], "30s")) for name in ("kubelet", "network")),
     *(
         Case(f"broken-{name}-without-probe", SMALL, partial(broken_node, damage, "75s"), WITHOUT_PROBE)
         for name, damage in DAMAGES.items()
