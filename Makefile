@@ -6,7 +6,7 @@ PACKAGES := libssh2-1-dev libcurl4-openssl-dev libsqlite3-dev zlib1g-dev pkg-con
 # The additional programs that `make test` runs. Tests/Slow/tests.toml has those of the slow tests.
 TEST_PACKAGES := socat:socat iproute2:ip curl:curl openssl:openssl procps:ps python3:python3 etcd-server \
   ansible-core:ansible-inventory tcsh:tcsh
-SLOW := scripts/debian-packages.sh python3:python3 git:git && Tests/Slow/slow.py
+SLOW := scripts/debian-packages.sh python3:python3 && Tests/Slow/slow.py
 BUILD := scripts/build.sh
 # Debug information would only cost time, because the installed program is stripped.
 BUILD_OPTIMISED := swift build -c release -debug-info-format none
@@ -55,11 +55,10 @@ else
 	@scripts/test-one-target.sh '$(ONLY)'
 endif
 
-MINUTES ?= 60
-slow: ## Run the slow tests that are due, for MINUTES=60; ONLY="playbooks e2e/rollback" runs these, due or not
-	@$(SLOW) run $(or $(ONLY),--due --minutes $(MINUTES))
+slow: ## Run the slow tests for a change, or ONLY=night, ONLY=release, ONLY="playbooks e2e/rollback"; MINUTES=40 limits the time
+	@$(SLOW) run $(ONLY) $(if $(MINUTES),--minutes $(MINUTES))
 
-slow-status: ## Show which slow tests are due, and on which commit each last passed
+slow-status: ## List the slow tests, with their occasions, minutes, needs and subjects
 	@$(SLOW) status
 
 # These targets are short names for parts of the list of slow tests.

@@ -73,7 +73,7 @@ if [ -n "${SLOWEST:-}" ]; then
 fi
 skipped=$(lines_about 'skipped(\.|: ".*")$')
 if [ -n "$skipped" ]; then
-    printf '\nSkipped tests ("make slow-status" shows which slow tests are due):\n'
+    printf '\nSkipped tests ("make slow-status" lists the slow tests):\n'
     sed -E 's/.* skipped: "(.*)"$/\1/; s/.* skipped\.$/without a reason/' <<<"$skipped" | sort | uniq -c | sort -rn
 fi
 [ "${EVENKEEL_THOROUGH:-}" = 1 ] || echo 'Tests with random cases ran a sample of them. The slow test thorough runs all.'

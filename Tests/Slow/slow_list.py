@@ -12,7 +12,11 @@ NEEDS: Mapping[str, Callable[[], bool]] = {
     "root": lambda: os.geteuid() == 0,
     "micromamba": lambda: shutil.which("micromamba") is not None,
 }
-KEYS = {"minutes", "needs", "packages", "build", "paths", "command", "variants", "variants_from"}
+# Each group includes the ones before it.
+GROUPS = ("change", "night", "release")
+OCCASIONS = (*GROUPS, "by-name")
+REQUIRED_KEYS = {"occasion", "minutes", "needs", "subject", "command"}
+KEYS = REQUIRED_KEYS | {"packages", "build", "variants", "variants_from"}
 
 
 class ListError(Exception):
@@ -22,12 +26,16 @@ class ListError(Exception):
 @dataclass(frozen=True)
 class SlowTest:
     name: str
+    occasion: str
     minutes: int
     needs: tuple[str, ...]
+    subject: str
     packages: tuple[str, ...]
     build: str
-    paths: tuple[str, ...]
     command: str
+
+    def is_in(self, group: str) -> bool:
+        return OCCASIONS.index(self.occasion) <= OCCASIONS.index(group)
 
     def is_named(self, name: str) -> bool:
         """A name also stands for all tests below it, as `e2e` does for `e2e/upgrade`."""
@@ -35,6 +43,7 @@ class SlowTest:
 
 
 def read_list(file: Path, environment: Mapping[str, str]) -> list[SlowTest]:
+    """Returns the tests in the order of their occasions, so that a long run begins with the short tests of broad reach."""
     try:
         document = tomllib.loads(file.read_text())
     except tomllib.TOMLDecodeError as error:
@@ -42,57 +51,48 @@ def read_list(file: Path, environment: Mapping[str, str]) -> list[SlowTest]:
     tests: list[SlowTest] = []
     for name, own in document["tests"].items():
         shared = document.get("defaults", {}).get(name.split("/")[0], {})
-        entry = shared | own | {"paths": shared.get("paths", []) + own.get("paths", [])}
         try:
-            tests += variants_of(name, entry, document.get("paths", {}), environment)
+            tests += variants_of(name, shared | own, environment)
         except ListError as error:
             raise ListError(f"{file}: {name}: {error}") from error
-    return tests
+    return sorted(tests, key=lambda test: OCCASIONS.index(test.occasion))
 
 
-def variants_of(
-    name: str, entry: Mapping[str, Any], path_groups: Mapping[str, list[str]], environment: Mapping[str, str]
-) -> list[SlowTest]:
+def variants_of(name: str, entry: Mapping[str, Any], environment: Mapping[str, str]) -> list[SlowTest]:
     for key in entry.keys() - KEYS:
         raise ListError(f"unknown key {key}; the keys are {', '.join(sorted(KEYS))}")
-    for key in ("minutes", "paths", "command"):
-        if not entry.get(key):
-            raise ListError(f"add the key {key}")
-    for need in set(entry.get("needs", [])) - NEEDS.keys():
+    for key in REQUIRED_KEYS - entry.keys():
+        raise ListError(f"add the key {key}")
+    if entry["occasion"] not in OCCASIONS:
+        raise ListError(f"unknown occasion {entry['occasion']}; the occasions are {', '.join(OCCASIONS)}")
+    for need in set(entry["needs"]) - NEEDS.keys():
         raise ListError(f"unknown need {need}; the needs are {', '.join(NEEDS)}")
     variants = environment.get(entry.get("variants_from", ""), "").split() or entry.get("variants", [])
     names = [f"{name}/{variant}" for variant in variants] or [name]
     return [
         SlowTest(
             name=full_name,
+            occasion=entry["occasion"],
             minutes=entry["minutes"],
-            needs=tuple(entry.get("needs", [])),
+            needs=tuple(entry["needs"]),
+            subject=with_name(entry["subject"], full_name),
             packages=tuple(entry.get("packages", [])),
-            build=entry.get("build", ""),
-            paths=tuple(expanded(entry["paths"], path_groups)),
-            command=entry["command"].strip().replace("{name}", full_name.split("/")[-1]),
+            build=with_name(entry.get("build", ""), full_name),
+            command=with_name(entry["command"], full_name),
         )
         for full_name in names
     ]
 
 
-def expanded(paths: Sequence[str], groups: Mapping[str, list[str]]) -> list[str]:
-    result: list[str] = []
-    for path in paths:
-        if not path.startswith("@"):
-            result.append(path)
-        elif path[1:] in groups:
-            result += expanded(groups[path[1:]], groups)
-        else:
-            raise ListError(f"[paths] has no group {path[1:]}")
-    return result
+def with_name(text: str, full_name: str) -> str:
+    return text.strip().replace("{name}", full_name.split("/")[-1])
 
 
 def named(names: Sequence[str], tests: Sequence[SlowTest]) -> list[SlowTest]:
-    """Returns the tests with these names, in the order of the names."""
+    """Returns the tests with these names or in these groups, in the order of the names."""
     chosen: list[SlowTest] = []
     for name in names:
-        found = [test for test in tests if test.is_named(name)]
+        found = [test for test in tests if (test.is_in(name) if name in GROUPS else test.is_named(name))]
         if not found:
             raise ListError(f"there is no slow test {name}: `make slow-status` lists them")
         chosen += [test for test in found if test not in chosen]
