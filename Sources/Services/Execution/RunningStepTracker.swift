@@ -9,6 +9,7 @@ final class RunningStepTracker: Sendable {
         var since: Instant
         var until: Instant?
         var isBlocked = false
+        var isScriptRunning = false
         var isMachineAway = false
         var lastOutputAt: Instant?
         var output: (@Sendable () -> String)?
@@ -45,6 +46,9 @@ final class RunningStepTracker: Sendable {
         }
     }
 
+    /// A step that has waited for the run's permission was not silent by its own fault, so it must not seem to hang.
+    func recordEndOfWait(on node: String, at now: Instant) { state.withLock { $0.steps[node]?.lastOutputAt = now } }
+
     /// The machine counts as away until the step's next script starts there.
     func recordReboot(of node: String) { state.withLock { $0.steps[node]?.isMachineAway = true } }
 
@@ -54,11 +58,12 @@ final class RunningStepTracker: Sendable {
             switch activity {
             case .script(let limit, let output):
                 (step.until, step.output, step.isBlocked) = (now + limit, output, false)
-                step.isMachineAway = false
+                (step.isScriptRunning, step.isMachineAway) = (true, false)
+            case .scriptEnded: (step.until, step.isScriptRunning) = (nil, false)
             case .printed: step.lastOutputAt = now
             // Each new attempt to start the script ends the block for a moment, and must not look like a silent step.
             case .busyMachine: (step.until, step.isBlocked, step.lastOutputAt) = (nil, true, now)
-            case .reboot(let limit): (step.until, step.isBlocked) = (now + limit, false)
+            case .reboot(let limit): (step.until, step.isBlocked, step.isScriptRunning) = (now + limit, false, false)
             case .notice, .retry, .output: break
             }
             state.steps[node] = step
@@ -81,7 +86,8 @@ final class RunningStepTracker: Sendable {
         let (step, times) = state.withLock { ($0.steps[node], $0.times) }
         guard let step else { return nil }
         let usual = times[step.name].map { $0.sorted()[$0.count / 2] }
-        let lines = step.output?().split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) } ?? []
+        let output = step.isScriptRunning ? step.output?() ?? "" : ""
+        let lines = output.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
         var status = RunningStepStatus(
             name: step.name,
             since: step.since,

@@ -26,14 +26,13 @@ extension SSHNodeShell {
                 if !boot.isKnownFailure { return boot.failure }
             }
         }
-        try await stepGuard.waitForPermission(clock: time)
+        try await stepGuard.waitForPermission()
         let next = try await run(.prepare, work, stepGuard)
         if let failure = next.failure { return "not rebooted: \(failure)" }
-        if stepGuard.bootCheck != nil {
-            // The checks have taken time.
-            try await stepGuard.waitForPermission(clock: time)
-            deadline = time.now + work.rebootTimeout
-        }
+        // The checks have taken time.
+        if stepGuard.bootCheck != nil { try await stepGuard.waitForPermission() }
+        // The wait for the permission does not count toward the reboot's timeout.
+        deadline = time.now + work.rebootTimeout
         guard let current = try await bootID(of: work.node) else {
             return "reboot: no boot id in \(options.bootIDFile)"
         }
@@ -48,8 +47,8 @@ extension SSHNodeShell {
             // The way back needs the time of the trial, and a second boot.
             let trialTime = MachineScript.trialTime(input: work.variables["TRIAL_BOOT"], work.rebootTimeout)
             deadline = deadline + trialTime
-            work.reportActivity(.reboot(limit: deadline.since(time.now)))
         }
+        work.reportActivity(.reboot(limit: deadline.since(time.now)))
         let bootID = try await waitForBootID(from: work.node, stepGuard, until: deadline) { $0 != current }
         guard bootID == nil else { return try await run(.confirm, work, stepGuard).failure }
         let text = Self.notBackMessage(work)
@@ -94,7 +93,7 @@ extension SSHNodeShell {
                 ["node": work.node.node]
             )
             try await time.sleep(until: min(time.now + Self.inhibitedRetryPause, deadline))
-            try await stepGuard.waitForPermission(clock: time)
+            try await stepGuard.waitForPermission()
         }
     }
 

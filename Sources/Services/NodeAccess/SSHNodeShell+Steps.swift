@@ -121,7 +121,7 @@ extension SSHNodeShell {
         _ stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> LocalizableMessage? {
         if work.bootID == nil, !work.step.uploads.isEmpty {
-            try await stepGuard.waitForPermission(clock: time)
+            try await stepGuard.waitForPermission()
             if let failure = try await upload(work) { return LocalizableMessage(failure) }
         }
         if work.bootID == nil, let script = work.step.run {
@@ -243,7 +243,7 @@ extension SSHNodeShell {
         var ticket = stepGuard?.fencingToken ?? work.fencingToken?.forReadOnlyScript
         if work.hasRun { ticket?.skipsIfSucceeded = false }
         while true {
-            try await stepGuard?.waitForPermission(clock: time)
+            try await stepGuard?.waitForPermission()
             let run: @Sendable () async throws -> RemoteScriptResult = { [ticket] in
                 try await self.executeUnlessBusy(script, work, tail, ticket)
             }
@@ -281,7 +281,10 @@ extension SSHNodeShell {
         let connection = isLocal ? nil : try await connection(to: work.node)
         let (elapsed, timeout) = (Self.stopwatch(options.clock), limit + Self.timeoutMargin)
         work.reportActivity(.script(limit: limit) { tail.text })
-        defer { tail.endScript() }
+        defer {
+            tail.endScript()
+            work.reportActivity(.scriptEnded)
+        }
         let onOutput: @Sendable ([UInt8]) -> Void = { bytes in
             tail.append(.standardOutput(bytes))
             work.reportActivity(.printed)

@@ -16,6 +16,7 @@ struct RunExecutorFixture {
     var steps = [PlaybookStep(name: "patch", run: "true")]
     var judge: any WaveValidator = AlwaysAcceptValidator()
     var switchOver: PrimarySwitchover?
+    var quorum: (any QuorumChecker)?
     var time = ManualClock(at: RunSimulation.start)
 
     init(
@@ -36,6 +37,7 @@ struct RunExecutorFixture {
             journal: journal,
             time: time,
             validator: judge,
+            quorum: quorum,
             switchOver: switchOver,
             report: report
         )
@@ -47,6 +49,7 @@ actor FakeControl: ClusterMaintenanceAPI {
     private var cluster: Cluster
     private var watchers: [AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation] = []
     var leaseHolder: String?
+    private var onLeaseRequest: @Sendable () -> Void = {}
     private(set) var writes: [String] = []
     /// The nodes that were closed for maintenance after their drain.
     private(set) var vacated: [String] = []
@@ -132,8 +135,11 @@ actor FakeControl: ClusterMaintenanceAPI {
     }
 
     func acquireLease(holder: String, duration: Duration) -> LeaseAcquisitionResult {
-        leaseHolder.map { .heldBy($0, renewed: nil) } ?? .held
+        onLeaseRequest()
+        return leaseHolder.map { .heldBy($0, renewed: nil) } ?? .held
     }
+
+    func onEachLeaseRequest(_ action: @escaping @Sendable () -> Void) { onLeaseRequest = action }
 
     func loseLease(to holder: String) { leaseHolder = holder }
 

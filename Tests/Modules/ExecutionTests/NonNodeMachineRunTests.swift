@@ -41,7 +41,7 @@ struct NonNodeMachineRunTests {
         {
             let bootID = "\(state.withLock { $0.reboots[machine, default: 0] })"
             guard rebootedFrom == nil || rebootedFrom == bootID else { return }
-            try await stepGuard.waitForPermission(clock: time)
+            try await stepGuard.waitForPermission()
             try await stepGuard.willReboot(bootID)
             let isOtherDown = down.contains { $0 != machine }
             state.withLock { state in

@@ -114,7 +114,7 @@ extension RunExecutor {
         for pod in pods where stateMachine.cluster?.pod(pod.id).map({ $0.isHealthy && $0.uid == pod.uid }) == true {
             results.append(PodReachability(of: pod, try await judge(answers[pod.id], of: pod, on: node)))
         }
-        // After a cancellation, a failure might lack the second attempt that confirms it.
+        // A cancelled check proves nothing, because no second node might have tried the failed connection yet.
         try Task.checkCancellation()
         for result in results {
             // A new pod that is not reached has never served, so its time as a Ready pod does not end an outage.

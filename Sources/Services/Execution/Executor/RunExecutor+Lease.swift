@@ -12,6 +12,8 @@ struct RunLease {
     fileprivate(set) var state = State.held
     /// When the API last confirmed that this run holds the Lease.
     var confirmedAt = Instant(milliseconds: 0)
+    /// How often the Lease was renewed only after its duration had passed, for example because this computer slept.
+    fileprivate(set) var lateRenewals = 0
     /// A number that grows with each new Lease holder, so that nodes can reject an earlier holder's scripts. Nil if the
     /// orchestrator provides none.
     var fencingToken: Int64?
@@ -120,6 +122,7 @@ extension RunExecutor {
         do {
             let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
             if case .heldBy(let holder, _) = outcome { throw FatalRunError.leaseLost(to: holder) }
+            if time.now.since(lease.confirmedAt) > setup.leaseDuration { lease.lateRenewals += 1 }
             lease.confirmedAt = requestedAt
             for waiter in lease.waiters.take() ?? [] { waiter.yield() }
         } catch {

@@ -4,14 +4,18 @@ import Config
 import Planning
 import Rollout
 import Support
+import Synchronization
 
 /// The safety checks before a script runs on a node, for example that the node is still cordoned.
 ///
 /// They are repeated for each script, because the previous script might have taken a long time.
 extension RunExecutor {
-    /// A script may start only if the Lease was confirmed within this time. The limit is short, so that the Lease
-    /// cannot expire before the script has started.
+    /// An older confirmation of the Lease is renewed before a script starts.
     private static let maxLeaseConfirmationAge: Duration = .seconds(5)
+    /// A step acts at once on its permission. It can be this late only if the process was suspended.
+    private static let permissionLifetime: Duration = .seconds(5)
+    /// The quorum check asks the members in several rounds, and each round can include a slow login.
+    private static let quorumCheckTimeout: Duration = .seconds(180)
     private static let pause: Duration = .seconds(5)
 
     /// Creates the safety checks that run before each script of a playbook step.
@@ -24,14 +28,14 @@ extension RunExecutor {
         on node: String,
         isInService: Bool = false
     ) -> PlaybookStepPermissionCallbacks {
-        PlaybookStepPermissionCallbacks(
+        let grantedAt = Mutex(time.now)
+        var stepGuard = PlaybookStepPermissionCallbacks(
             fencingToken: lease.fencingToken.map {
                 ScriptFencingToken(token: $0, stepID: "\(setup.run.id)/\(work)", skipsIfSucceeded: true)
             },
             requestPermission: {
-                try await self.requireLease(on: node)
-                if !isInService { try await self.requireReadiness(of: node) }
-                await self.endStepWait(on: node)
+                let instant = try await self.grantPermission(on: node, isInService: isInService)
+                grantedAt.withLock { $0 = instant }
             },
             willReboot: { [steps] bootID in
                 try await self.recordEvent(.rebooting(node: node, step: step, bootID: bootID))
@@ -45,6 +49,10 @@ extension RunExecutor {
                 if let event = Self.event(for: activity, on: node) { self.enqueue(.outcome([event], of: nil)) }
             }
         )
+        stepGuard.isPermissionCurrent = { [time] in
+            time.now.since(grantedAt.withLock { $0 }) <= Self.permissionLifetime
+        }
+        return stepGuard
     }
 
     /// Converts an activity of a playbook step, such as a retry, to a journal event. Nil if it is not recorded.
@@ -53,8 +61,48 @@ extension RunExecutor {
         case .notice(let step, let text): .stepNotice(node: node, step: step, text: text)
         case .retry(let step, let attempt, let attempts, let reason):
             .stepRetried(node: node, step: step, failedAttempt: attempt, attempts: attempts, reason: reason)
-        case .script, .busyMachine, .reboot, .output, .printed: nil
+        case .script, .scriptEnded, .busyMachine, .reboot, .output, .printed: nil
         }
+    }
+
+    /// Waits until a script may start on the node, and returns that time.
+    ///
+    /// The other checks can be slow, so the Lease is confirmed again after them.
+    ///
+    /// - Throws: `PlaybookStepRefusedError` if the step must not start.
+    private func grantPermission(on node: String, isInService: Bool) async throws -> Instant {
+        let start = time.now
+        var deadline: Instant?
+        while let reason = try await reasonToDelayStep(on: node, isInService: isInService) {
+            let end = deadline ?? time.now + stateMachine.spec.timeouts.recover
+            deadline = end
+            try requireStepIsWanted(on: node)
+            if time.now > end {
+                throw PlaybookStepRefusedError(events: [failure(on: node, "its next step would do harm: \(reason)")])
+            }
+            try await wait(on: node, because: reason, until: end)
+        }
+        stepWaits[node] = nil
+        if time.now.since(start) >= Self.pause { steps.recordEndOfWait(on: node, at: time.now) }
+        return time.now
+    }
+
+    /// Returns why a playbook step must not start yet, such as a risk to the quorum. Nil if it may start.
+    private func reasonToDelayStep(on node: String, isInService: Bool) async throws -> LocalizableMessage? {
+        var lateRenewals = lease.lateRenewals
+        try await requireLease(on: node)
+        // If this process was suspended, for example on a sleeping laptop, its view of the cluster is outdated. The
+        // pause lets the missed watch events arrive.
+        if lease.lateRenewals != lateRenewals { try await time.sleep(until: time.now + Self.pause) }
+        if isInService { return nil }
+        lateRenewals = lease.lateRenewals
+        if let reason = try await reasonInCluster(on: node) { return reason }
+        let askedAt = time.now
+        if let reason = try await reasonOfQuorumCheck(on: node) { return reason }
+        if time.now.since(askedAt) >= Self.pause, let reason = try await reasonInCluster(on: node) { return reason }
+        try await requireLease(on: node)
+        return lease.lateRenewals == lateRenewals
+            ? nil : "the Lease had expired during its checks, so they are repeated"
     }
 
     /// Confirms that the run still holds the Lease. Waits while the API is unreachable, because another process could
@@ -62,39 +110,54 @@ extension RunExecutor {
     ///
     /// - Throws: `FatalRunError.leaseLost`, or `PlaybookStepRefusedError` if the run stops or skips the node.
     private func requireLease(on node: String) async throws {
-        let wasSuspended = time.now.since(lease.confirmedAt) > setup.leaseDuration
-        while time.now.since(lease.confirmedAt) > Self.maxLeaseConfirmationAge {
+        guard time.now.since(lease.confirmedAt) > Self.maxLeaseConfirmationAge else { return }
+        let deadline = time.now + APIServerWaiter.timeout
+        while true {
+            var reason: LocalizableMessage = "the cluster's API needs too long to renew the Lease"
             do {
-                try await renewLease()
-            } catch ClusterAPIError.unreachable(let reason) {
-                try await wait(on: node, because: "the cluster's API does not answer: \(reason)", until: nil)
+                try await showing("the renewal of the Lease", on: node, until: deadline) { try await renewLease() }
+                // A slow renewal counts, if it leaves a third of the Lease's duration for the start of the script.
+                if time.now.since(lease.confirmedAt) <= setup.leaseDuration * 2 / 3 { return }
+            } catch ClusterAPIError.unreachable(let error) {
+                reason = "the cluster's API does not answer: \(error)"
             }
-        }
-        // If this process was suspended, for example on a sleeping laptop, its view of the cluster is outdated. Wait
-        // briefly, so that the missed watch events can arrive.
-        if wasSuspended { try await time.sleep(until: time.now + Self.pause) }
-    }
-
-    /// Waits until it is safe to run a playbook step on the node.
-    ///
-    /// - Throws: `PlaybookStepRefusedError` if the step must not start. The error carries the events to write to the
-    ///   journal.
-    private func requireReadiness(of node: String) async throws {
-        var deadline: Instant?
-        while let reason = try await reasonToDelayStep(on: node) {
-            deadline = deadline ?? time.now + stateMachine.spec.timeouts.recover
+            if time.now > deadline { enqueue(.failed(ClusterAPIError.unreachable("\(reason)"))) }
             try await wait(on: node, because: reason, until: deadline)
         }
     }
 
-    /// Returns why a playbook step must not start yet, such as a risk to the quorum. Nil if it may start.
-    private func reasonToDelayStep(on node: String) async throws -> LocalizableMessage? {
+    private func reasonOfQuorumCheck(on node: String) async throws -> LocalizableMessage? {
+        guard let quorum, let cluster = stateMachine.cluster,
+            stateMachine.runningTask(named: node) != nil || cluster.node(node)?.ready == true
+        else { return nil }
+        let (snapshot, limit) = (cluster.snapshot, Self.quorumCheckTimeout)
+        return try await showing("the answer of etcd", on: node, until: time.now + limit) {
+            let answer = try await time.withTimeout(limit) {
+                try await quorum.reasonToStayUp(leaving: [node], in: snapshot)
+            }
+            return answer ?? "etcd has not answered within \(DurationFormatter.text(limit))"
+        }
+    }
+
+    /// Shows what the node waits for while `body` runs. An earlier reason stays, because `body` only checks it again.
+    private func showing<Value>(
+        _ reason: LocalizableMessage,
+        on node: String,
+        until deadline: Instant,
+        _ body: () async throws -> Value
+    ) async throws -> Value {
+        guard stepWaits[node] == nil else { return try await body() }
+        stepWaits[node] = WaitDescription(reason, since: time.now, until: deadline)
+        defer { stepWaits[node] = nil }
+        return try await body()
+    }
+
+    /// Returns why the watched state of the cluster forbids a playbook step. Nil if it does not.
+    private func reasonInCluster(on node: String) async throws -> LocalizableMessage? {
         guard let cluster = stateMachine.cluster, livenessCheck == nil || !watchFreshness.isStale(at: time.now) else {
             return "the cluster cannot be seen"
         }
-        if stateMachine.runningTask(named: node) != nil {
-            return try await quorum?.reasonToStayUp(leaving: [node], in: cluster.snapshot)
-        }
+        if stateMachine.runningTask(named: node) != nil { return nil }
         // A node that is no longer in the cluster has no pods to protect.
         guard let liveNode = cluster.node(node) else { return nil }
         if !stateMachine.ownsCordon(liveNode), !stateMachine.mayIgnoreExternalBlock(node),
@@ -110,10 +173,7 @@ extension RunExecutor {
             throw PlaybookStepRefusedError(events: [.cordoned(node: node)])
         }
         let snapshot = cluster.snapshot
-        if let problem = await inBackground({ [validator] in validator.quorumProblem(without: node, in: snapshot) }) {
-            return problem
-        }
-        return liveNode.ready ? try await quorum?.reasonToStayUp(leaving: [node], in: snapshot) : nil
+        return await inBackground { [validator] in validator.quorumProblem(without: node, in: snapshot) }
     }
 
     /// Cordons the node again if it was uncordoned after its drain. The node is then drained again before the next
@@ -133,24 +193,23 @@ extension RunExecutor {
         }
     }
 
-    private func endStepWait(on node: String) { stepWaits[node] = nil }
-
-    /// Reports why a playbook step cannot start yet, and sleeps briefly.
+    /// Reports why a playbook step cannot start yet, and sleeps briefly. The caller acts when the deadline has passed.
     ///
-    /// - Throws: `PlaybookStepRefusedError` to give up waiting, for example after the deadline.
-    func wait(on node: String, because reason: LocalizableMessage, until deadline: Instant?) async throws {
+    /// - Throws: `PlaybookStepRefusedError` if the run no longer wants the step.
+    func wait(on node: String, because reason: LocalizableMessage, until deadline: Instant) async throws {
+        try requireStepIsWanted(on: node)
+        stepWaits[node] = WaitDescription(reason, since: stepWaits[node]?.since ?? time.now, until: deadline)
+        reportWait(.step(node: node, reason: reason))
+        try await time.sleep(until: time.now + Self.pause)
+    }
+
+    private func requireStepIsWanted(on node: String) throws {
         let isTaskUntouched = stateMachine.runningTask(named: node).map {
             stateMachine.recorded.progress(of: $0).startedAt == nil
         }
         let isNeedless = isTaskUntouched ?? stateMachine.nodes[node]?.isUntouched ?? true
         let isOver = stateMachine.recorded.stopsAfterCurrentStep || stateMachine.stopReason != nil && isNeedless
         if isOver || !shouldRunSteps(on: node) { throw PlaybookStepRefusedError(events: []) }
-        if let deadline, time.now > deadline {
-            throw PlaybookStepRefusedError(events: [failure(on: node, "its next step would do harm: \(reason)")])
-        }
-        stepWaits[node] = WaitDescription(reason, since: stepWaits[node]?.since ?? time.now, until: deadline)
-        reportWait(.step(node: node, reason: reason))
-        try await time.sleep(until: time.now + Self.pause)
     }
 
     /// Checks that the SSH address still leads to the machine of this node.

@@ -135,7 +135,7 @@ extension RunExecutor {
             if time.now > deadline {
                 throw PlaybookStepRefusedError(events: [failure(on: machine, "it is not back in service: \(reason)")])
             }
-            try await wait(on: machine, because: reason, until: nil)
+            try await wait(on: machine, because: reason, until: deadline)
         }
     }
 

@@ -1,6 +1,5 @@
 package import ClusterModel
 package import Config
-package import Support
 
 /// The callbacks through which a playbook step asks the run for permission to change a node.
 package struct PlaybookStepPermissionCallbacks: Sendable {
@@ -10,6 +9,8 @@ package struct PlaybookStepPermissionCallbacks: Sendable {
     /// Called before each upload, reboot or script that changes the node. Returns when the action may start, and throws
     /// to end the step.
     package var requestPermission: @Sendable () async throws -> Void
+    /// Returns false if the last permission is outdated, because this process was suspended right after it.
+    package var isPermissionCurrent: @Sendable () -> Bool = { true }
     /// Called with the current boot ID before the machine is rebooted.
     package var willReboot: @Sendable (_ bootID: String) async throws -> Void
     /// Returns the boot ID that the cluster shows for the node. Nil if the caller does not watch the cluster.
@@ -44,6 +45,8 @@ package enum PlaybookStepProgress: Sendable {
     /// A script has started, with `limit` as its timeout. The closure `output` returns the last part of the script's
     /// output so far.
     case script(limit: Duration, output: @Sendable () -> String)
+    /// The script has ended, and no other one has started.
+    case scriptEnded
     /// The script has printed something, so it is alive.
     case printed
     /// The step waits for another Evenkeel script on the node to end.
@@ -59,18 +62,9 @@ package enum PlaybookStepProgress: Sendable {
 }
 
 extension PlaybookStepPermissionCallbacks {
-    /// How long a result of `requestPermission` stays valid.
-    private static let permissionLifetime: Duration = .seconds(5)
-
-    /// Waits until the run allows the step's next action. Asks again if the permission arrives too late, for example
-    /// after the computer has slept.
-    package func waitForPermission(clock time: any WallClock) async throws {
-        var requestedAt = time.now
-        try await requestPermission()
-        while time.now.since(requestedAt) > Self.permissionLifetime {
-            requestedAt = time.now
-            try await requestPermission()
-        }
+    /// Waits until the run allows the step's next action. It does not matter how long the run needs for its answer.
+    package func waitForPermission() async throws {
+        repeat { try await requestPermission() } while !isPermissionCurrent()
     }
 }
 

@@ -7,7 +7,8 @@ import Synchronization
 /// Checks the health of etcd over SSH, before a node or a machine with an etcd member is taken out of service.
 package final class EtcdQuorumCheck: QuorumChecker {
     private static let queryTimeout: Duration = .seconds(20)
-    /// How long a result is reused, because the drain and each playbook step request the same check.
+    /// How long a result is reused after it has arrived, because the drain and each playbook step request the same
+    /// check.
     private static let cacheLifetime: Duration = .seconds(5)
 
     private struct Cache: Sendable {
@@ -180,13 +181,12 @@ package final class EtcdQuorumCheck: QuorumChecker {
     }
 
     private func answer(of target: NodeSSHTarget) async throws -> EtcdQueryResult {
-        let now = time.now
-        if let last = cache.withLock({ $0.answers[target.node] }), now < last.at + Self.cacheLifetime {
+        if let last = cache.withLock({ $0.answers[target.node] }), time.now < last.at + Self.cacheLifetime {
             return last.answer
         }
         let answer = try await query(target)
         cache.withLock { cache in
-            cache.answers[target.node] = (answer, now)
+            cache.answers[target.node] = (answer, time.now)
             if answer.report != nil { cache.seenMembers.insert(target.node) }
         }
         return answer

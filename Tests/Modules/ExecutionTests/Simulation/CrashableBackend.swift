@@ -296,7 +296,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             try await stepGuard.requestPermission()
             try await self.waitWhileSuspended()
         }
-        try await slow.waitForPermission(clock: time)
+        try await slow.waitForPermission()
         let holder = hold.withLock { $0?.holder }
         try act { state in
             try state.checkFencingToken(stepGuard.fencingToken, to: node)
