@@ -1,6 +1,10 @@
 import Foundation
+import Operations
+import TestClocks
 import TestSupport
 import Testing
+
+@testable import EvenkeelCommands
 
 /// Tests `evenkeel demo`, the first command that new users try.
 struct DemoTests {
@@ -22,5 +26,23 @@ struct DemoTests {
                 "simulated cluster"
             )
         }
+    }
+
+    @Test func `a demo that does not end is stopped, and says that the computer is too slow`() async {
+        let time = ManualClock()
+        async let error = #expect(throws: CommandError.self) {
+            try await DemoTimeLimit(time: time) { 1 }.run { try await ManualClock().sleep(until: time.now) }
+        }
+        await time.advance(DemoTimeLimit.limit, whileWaiting: 1)
+        #expect(await error?.description.hasPrefix("this computer is too slow for the demo") == true)
+    }
+
+    @Test(arguments: [(0.02, true), (0.9, false)])
+    func `a failure of the demo is blamed on the computer only if it is busy`(share: Double, isBlamed: Bool) async {
+        let error = await #expect(throws: CommandError.self) {
+            try await DemoTimeLimit(time: ManualClock()) { share }.run { throw CommandError("the run failed") }
+        }
+        #expect(error?.description.contains("the run failed") == true)
+        #expect(error?.description.contains("too slow") == isBlamed)
     }
 }

@@ -17,7 +17,8 @@ struct DemoCommand: AsyncParsableCommand {
         discussion: """
             Starts a simulated cluster and an SSH server, both on loopback addresses only, then plans the upgrade, \
             runs it and reports. One of the machines is slow: the others do not wait for it. Then a bad patch \
-            breaks the pod network, and the run stops at the first node. Takes about two minutes.
+            breaks the pod network, and the run stops at the first node. Takes about two minutes, and gives \
+            up after ten on a computer that is too slow.
 
               evenkeel demo
               evenkeel demo --pace wave          to see the difference
@@ -134,7 +135,7 @@ struct DemoCommand: AsyncParsableCommand {
                 group.addTask { try await Self.throwOnSignal(keeping: record) }
                 try folder.write(try await server.kubeconfig(), to: "kubeconfig")
                 try folder.writeSettings(port: sshd.port)
-                group.addTask { try await walkthrough.run() }
+                group.addTask { try await DemoTimeLimit().run { try await walkthrough.run() } }
                 // Wait for the first task to end. Normally that is the demo itself, unless a server fails or a signal
                 // arrives.
                 try await group.next()

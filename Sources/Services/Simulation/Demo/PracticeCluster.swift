@@ -105,7 +105,11 @@ package struct PracticeCluster: Sendable {
     private func waitUntil(_ isReady: () -> Bool) async throws {
         let end = ContinuousClock.now + Self.startTimeout
         while !isReady() {
-            if ContinuousClock.now > end { throw DemoError("the practice machines have not started in a minute") }
+            if ContinuousClock.now > end {
+                throw DemoError(
+                    "the practice machines have not started in a minute: if this computer is busy, end other programs"
+                )
+            }
             try await ContinuousClock().sleep(for: Self.pollInterval)
         }
     }
