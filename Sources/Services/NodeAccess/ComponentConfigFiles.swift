@@ -1,3 +1,4 @@
+import Config
 package import Execution
 import SSH
 
@@ -89,16 +90,16 @@ package struct ComponentConfigFiles: Hashable, Sendable {
 }
 
 extension SSHNodeShell {
-    /// Reads the configuration of a node's Kubernetes components. Runs as the login user, and uses sudo if it needs no
-    /// password.
+    /// Reads the configuration of a node's Kubernetes components. Without sudo, it reads what the login user may read.
     ///
     /// - Throws: ``SSHError``, or `CancellationError`.
     package func componentFiles(
         of node: NodeSSHTarget,
         timeout: Duration = .seconds(30)
     ) async throws -> ComponentConfigFiles {
-        let answer = try await sendAndDisconnect(
+        let answer = try await sendAsRootIfPossible(
             ComponentConfigFiles.script,
+            otherwise: .no,
             purpose: "read component files",
             to: node,
             timeout: timeout

@@ -45,6 +45,29 @@ extension SSHNodeShell {
         }
     }
 
+    /// Runs a script that works best as root, and then closes the connection. It uses the sudo password, if there is
+    /// one.
+    ///
+    /// - Parameter fallback: how the script runs if there is no password, or if sudo refuses it on this node.
+    func sendAsRootIfPossible(
+        _ script: String,
+        otherwise fallback: RemoteScriptRenderer.SudoMode,
+        purpose: String,
+        to node: NodeSSHTarget,
+        timeout: Duration
+    ) async throws -> ScriptAnswer {
+        let become = options.sudoMode(for: PlaybookStep(name: purpose), user: node.ssh.user)
+        guard case .sudoWithPassword = become else {
+            return try await sendAndDisconnect(script, as: fallback, purpose: purpose, to: node, timeout: timeout)
+        }
+        let first = try await sendAndDisconnect(script, as: become, purpose: purpose, to: node, timeout: timeout)
+        if first.hasBegun { return first }
+        var second = try await sendAndDisconnect(script, as: fallback, purpose: purpose, to: node, timeout: timeout)
+        // The last line of the errors becomes the reason of a failure, and sudo's refusal is the likely cause.
+        second.errors += first.errors
+        return second
+    }
+
     /// Runs a script that is safe to repeat, and runs it again if an idle connection has broken.
     func query(
         _ script: String,

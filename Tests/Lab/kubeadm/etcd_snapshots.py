@@ -104,10 +104,20 @@ def move_etcd_to_services(cluster: Cluster) -> None:
     cluster.wait_until_healthy()
 
 
+def require_sudo_password(cluster: Cluster, evenkeel: Evenkeel) -> None:
+    for node in cluster.nodes:
+        cluster.ssh(node, "echo ops:made-up | chpasswd; sed -i 's/NOPASSWD: //' /etc/sudoers.d/ops")
+    password, settings = evenkeel.folder / "password", evenkeel.folder / "evenkeel.yaml"
+    password.touch(mode=0o600)
+    password.write_text("made-up\n")
+    settings.write_text(settings.read_text().replace("\nssh:\n", f"\nssh:\n  sudoPasswordFile: {password.name}\n"))
+
+
 def etcd_snapshots(cluster: Cluster, evenkeel: Evenkeel) -> str:
     cluster.kubectl("create", "configmap", "mark")
     expect_snapshots(cluster, evenkeel, "from-a-static-pod", "kubernetes.io/hostname=cp-1", ["cp-1"])
+    require_sudo_password(cluster, evenkeel)
     move_etcd_to_services(cluster)
     selector = "node-role.kubernetes.io/control-plane"
     expect_snapshots(cluster, evenkeel, "from-a-service", selector, cluster.control_planes)
-    return "etcdutl restored the snapshot of a static pod, and those of three services with Kubespray's paths"
+    return "etcdutl restored the snapshot of a static pod, and those of three services with Kubespray's paths and a sudo password"

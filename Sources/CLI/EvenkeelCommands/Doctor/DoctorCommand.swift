@@ -1,4 +1,5 @@
 import ArgumentParser
+import Config
 import Operations
 import Reporting
 import Support
@@ -29,12 +30,15 @@ struct DoctorCommand: AsyncParsableCommand {
     @Flag(help: "Exit with 1 also if only the upgrade to the next minor is blocked.")
     var upgrade = false
 
+    @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
+
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let settings = try clusterOptions.settings()
-            let diagnosis = try await DiagnoseOperation(settings, checksMachines: ssh)
+            let password = ssh ? try sudo.optionalPassword(orFrom: settings.ssh.sudoPasswordFile) : nil
+            let diagnosis = try await DiagnoseOperation(settings, checksMachines: ssh, sudoPassword: password)
                 .run(on: clusterOptions.clusterAccess, in: .terminal)
             switch output {
             case .json: Console.printResult(try PrintableJSON.text(of: diagnosis))

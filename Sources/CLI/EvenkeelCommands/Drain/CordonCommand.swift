@@ -87,8 +87,9 @@ struct UncordonCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let settings = try clusterOptions.settings()
             try await clusterOptions.withBackend(settings) { backend in
+                let password = try SudoOptions.parse([]).optionalPassword(orFrom: settings.ssh.sudoPasswordFile)
                 let steps = tryOrLog { try SSHAccessResolver(settings, clusterOptions) }.map {
-                    PlaybookStillRunningCheck($0, become: settings.ssh.become, sudoPassword: nil)
+                    PlaybookStillRunningCheck($0, become: settings.ssh.become, sudoPassword: password)
                 }
                 let manualCordon = ManualCordon(backend, dryRun: change.dryRun, runningStepCheck: steps)
                 let states = try await manualCordon.uncordon(nodes, of: cordonOwner)

@@ -64,6 +64,8 @@ struct DrainCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Snapshot") var snapshot: SnapshotInputOptions
 
+    @OptionGroup(title: "Root on the nodes") var sudo: SudoOptions
+
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     func validate() throws {
@@ -118,7 +120,8 @@ struct DrainCommand: AsyncParsableCommand {
 
     /// Drains a node whose machine is powered off.
     private func drainPoweredOffNode(_ settings: Settings) async throws {
-        let access = try SSHAccessResolver(settings, clusterOptions)
+        var access = try SSHAccessResolver(settings, clusterOptions)
+        access.sudoPassword = try sudo.optionalPassword(orFrom: settings.ssh.sudoPasswordFile)
         let drain = PoweredOffNodeDrainer(of: node, off.proof, deletesNode: deleteNode, access)
         try await clusterOptions.withBackend(settings) { backend in
             if dryRun { return Console.printResult(try await drain.forecast(on: backend)) }

@@ -97,8 +97,9 @@ extension StartResumeOrAbortCommand {
         // Report invalid options and inputs before prompting for any secret.
         let runRules = try rules.executionSettings(over: settings, from: context.time.now)
         if case .execute(let source) = aim { try providedInputs.validate(for: source.plan, in: context) }
-        let access = try SSHAccessResolver(settings, clusterOptions)
+        var access = try SSHAccessResolver(settings, clusterOptions)
         let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
+        access.sudoPassword = password
         let wait = await aim.apiServerWaiter(state: options.state, cluster: clusterOptions.localClusterName(settings))
         var request = RunRequest(aim, settings, access, rules: runRules, in: context)
         (request.stateFolder, request.settingsPath) = (options.state, clusterOptions.config)

@@ -44,4 +44,13 @@ struct SudoOptions: ParsableArguments {
         }
         return String(line)
     }
+
+    /// Returns the sudo password for a command that can do most of its work without one. An unreadable file of the
+    /// settings only gets a warning.
+    func optionalPassword(orFrom file: String?) throws -> String? {
+        do { return try password(orFrom: file) } catch  where !askSudoPassword && sudoPasswordFile == nil {
+            Console.printNote("evenkeel: warning: sudo is tried without its password: \(error)")
+            return nil
+        }
+    }
 }

@@ -81,9 +81,9 @@ package enum EtcdGatewayClient {
             find_local_etcd || { status=$?; echo "$etcd_error" >&2; exit "$status"; }
             \#(script)
             """#
-        return try await shell.sendAndDisconnect(
+        return try await shell.sendAsRootIfPossible(
             text,
-            as: .sudoIfAllowed,
+            otherwise: .sudoIfAllowed,
             purpose: purpose,
             to: target,
             timeout: timeout

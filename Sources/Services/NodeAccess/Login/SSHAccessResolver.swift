@@ -12,6 +12,8 @@ package struct SSHAccessResolver: Sendable {
     /// Environment variables such as `KUBECONFIG`. They make local playbook scripts use the same cluster as Evenkeel.
     package var clusterVariables: [String: String] = [:]
     package var uploadRules: OrderUploadRules?
+    /// Nil if sudo must work without a password.
+    package var sudoPassword: String?
     /// Nil for logins that share nothing, not even a ControlMaster of the user.
     package var logins: SSHSharedLogins?
     private let settings: Settings
@@ -141,6 +143,7 @@ package struct SSHAccessResolver: Sendable {
             timeouts: SSHTimeouts(connect: connectTimeout)
         )
         options.uploadRules = uploadRules
+        if settings.ssh.become == .sudo { options.sudoPassword = sudoPassword }
         options.warn = { [note] in if WarningDeduplicator.isNew($0) { note("warning: \($0)") } }
         if let folder = settings.ssh.stagingFolder { options.stagingFolder = "\(folder)/.evenkeel" }
         for (node, entry) in hosts.sorted(by: { $0.key < $1.key }) {

@@ -10,9 +10,10 @@ import Support
 package struct DiagnoseOperation: Sendable {
     private let settings: Settings
     private let checksMachines: Bool
+    private let sudoPassword: String?
 
-    package init(_ settings: Settings, checksMachines: Bool) {
-        (self.settings, self.checksMachines) = (settings, checksMachines)
+    package init(_ settings: Settings, checksMachines: Bool, sudoPassword: String? = nil) {
+        (self.settings, self.checksMachines, self.sudoPassword) = (settings, checksMachines, sudoPassword)
     }
 
     package func run(on access: any ClusterAccess, in context: OperationContext) async throws -> ClusterDiagnosis {
@@ -31,8 +32,10 @@ package struct DiagnoseOperation: Sendable {
     }
 
     private func machines(of cluster: Cluster, _ access: any ClusterAccess) async throws -> MachineHealthReport {
-        try await MachineHealthReport.read(
-            try access.ssh(settings).parallelRunner(cluster.nodes, machines: settings.machines),
+        var ssh = try access.ssh(settings)
+        ssh.sudoPassword = sudoPassword
+        return try await MachineHealthReport.read(
+            try ssh.parallelRunner(cluster.nodes, machines: settings.machines),
             of: cluster,
             machines: settings.machines,
             parse: access.parseComponentConfig

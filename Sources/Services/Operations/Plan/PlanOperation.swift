@@ -40,8 +40,15 @@ package struct PlanOperation: Sendable {
         let checksMachines = usesSSH || source == .live && playbook?.playbook.needsSSH == false
         if checksMachines || onlyNeeded { try playbook?.readSecrets(from: settings.secretsFile, in: context) }
         var request = try goal.request(settings)
-        let (cluster, name) = try await readCluster(for: &request, access, context)
+        var (cluster, name) = try await readCluster(for: &request, access, context)
         let password = usesSSH || onlyNeeded ? try access.sudoPassword(settings) : nil
+        if usesSSH, request.targetVersion != nil, playbook?.playbook.needsSSH != false {
+            var ssh = try access.ssh(settings)
+            ssh.sudoPassword = password
+            let runner = try await ssh.parallelRunner(cluster.nodes.filter(request.includes))
+            let configs = try await PreUpgradeNodeConfigs.read(runner, parse: access.parseComponentConfig)
+            cluster.upgradeCheckData.merge(configs.evidence)
+        }
         let needed = try await findUpToDateNodes(of: request, playbook, in: cluster, access, password, context)
         if !needed.upToDate.isEmpty {
             context.note("up to date: \(needed.upToDate.joined(separator: ", "))")
@@ -88,11 +95,6 @@ package struct PlanOperation: Sendable {
         settings.notesOnObjectives(in: cluster, file: access.settingsPath).forEach(context.note)
         try selectNodes(of: &request, in: cluster, context)
         try PackageVersionCheck.check(request, on: cluster)
-        if usesSSH, isUpgrade, playbook?.playbook.needsSSH != false {
-            let runner = try await access.ssh(settings).parallelRunner(cluster.nodes.filter(request.includes))
-            let configs = try await PreUpgradeNodeConfigs.read(runner, parse: access.parseComponentConfig)
-            cluster.upgradeCheckData.merge(configs.evidence)
-        }
         return (cluster, name)
     }
 

@@ -12,7 +12,13 @@ struct LocalEtcdCluster: Sendable {
     let scratch: ScratchFolder
 
     /// Runs `body` while the members are running. Writes the SSH settings to the folder.
-    static func with(_ scratch: ScratchFolder, _ body: (LocalEtcdCluster) async throws -> Void) async throws {
+    ///
+    /// - Parameter sudoPassword: if set, only sudo reaches etcd, and it asks for this password.
+    static func with(
+        _ scratch: ScratchFolder,
+        sudoPassword: String? = nil,
+        _ body: (LocalEtcdCluster) async throws -> Void
+    ) async throws {
         try scratch.write(localMember, to: "bin/curl", mode: 0o755)
         // Each member must be reachable at 127.0.0.1 from its own machine.
         let session = try FakeMachineIdentity.forcedCommand(for: addresses, in: scratch.folder)
@@ -23,9 +29,19 @@ struct LocalEtcdCluster: Sendable {
 
             """
         }
-        try await TestSSHServer.with(scratch, addresses: addresses, rules: rules.joined()) { sshd in
-            let login = "user: \(NSUserName()), port: \(sshd.port), identity: client_key, knownHosts: known_hosts"
-            try scratch.write("ssh: {\(login), become: none}\n", to: "evenkeel.yaml")
+        var (user, accounts): (String, String?) = (NSUserName(), nil)
+        if let sudoPassword {
+            try scratch.write(sudo(asking: sudoPassword), to: "bin/sudo", mode: 0o755)
+            let curl = localMember.replacing("#!/bin/sh\n", with: "#!/bin/sh\n\(refusalWithoutSudo)\n")
+            try scratch.write(curl, to: "bin/curl", mode: 0o755)
+            if geteuid() == 0 { (user, accounts) = ("ops", accountBesideRoot(scratch)) }
+        }
+        try await TestSSHServer.with(scratch, addresses: addresses, machine: accounts, rules: rules.joined()) { sshd in
+            let login = "user: \(user), port: \(sshd.port), identity: client_key, knownHosts: known_hosts"
+            try scratch.write(
+                "ssh: {\(login), become: \(sudoPassword == nil ? "none" : "sudo")}\n",
+                to: "evenkeel.yaml"
+            )
             try await withRunningMembers(scratch) { try await body(LocalEtcdCluster(scratch: scratch)) }
         }
     }
@@ -49,6 +65,24 @@ struct LocalEtcdCluster: Sendable {
             try await body()
         }
     }
+
+    /// Evenkeel uses no sudo for the user `root`, so the login gets another name.
+    private static func accountBesideRoot(_ scratch: ScratchFolder) -> String {
+        let file = scratch.path("passwd")
+        return
+            "{ cat /etc/passwd; echo 'ops:*:0:0::\(scratch.folder):/bin/sh'; } >\(file); mount --bind \(file) /etc/passwd"
+    }
+
+    private static func sudo(asking password: String) -> String {
+        """
+        #!/bin/sh
+        [ "$1" = -S ] && read -r given && [ "$given" = '\(password)' ] || { echo 'sudo: wrong password' >&2; exit 1; }
+        shift 3
+        SUDO_USER=ops exec "$@"
+        """
+    }
+
+    private static let refusalWithoutSudo = #"[ -n "$SUDO_USER" ] || { echo 'Permission denied' >&2; exit 58; }"#
 
     private static let localMember = """
         #!/bin/sh
