@@ -72,8 +72,8 @@ package struct RunExecutorConfiguration: Sendable {
 /// The playbook steps for one node, and how to reach its machine.
 package struct NodePlaybookSteps: Sendable {
     package var target: NodeSSHTarget
-    /// The script that checks whether the node needs maintenance. Nil if the node is maintained without such a check.
-    package var needed: String?
+    /// The scripts that check whether the node needs maintenance. Empty if the node is maintained without such a check.
+    package var needed: [String]
     /// The playbook's scripts that check the node before a run begins.
     package var preflight: [PlaybookStep] = []
     /// The steps that run before the node is cordoned.
@@ -86,7 +86,7 @@ package struct NodePlaybookSteps: Sendable {
 
     package init(
         target: NodeSSHTarget,
-        needed: String? = nil,
+        needed: [String] = [],
         preparations: [PlaybookStep] = [],
         steps: [PlaybookStep],
         variables: [String: String],
@@ -101,7 +101,7 @@ package struct NodePlaybookSteps: Sendable {
     }
 
     /// True if the playbook runs anything before the node is cordoned.
-    package var hasPreparation: Bool { needed != nil || !preparations.isEmpty }
+    package var hasPreparation: Bool { !needed.isEmpty || !preparations.isEmpty }
 
     /// True if the playbook runs anything on the node.
     package var hasWork: Bool { hasPreparation || !steps.isEmpty }

@@ -32,7 +32,7 @@ package struct UnattendedOperations: Sendable {
     ) async throws -> PlanFileContent {
         let policy = try MaintenancePolicy(settings.policy, file: access.settingsFileName)
         var operation = PlanOperation(goal, settings, policy: policy, playbook: playbook)
-        (operation.onlyNeeded, operation.runOptions) = (playbook.neededScript != nil, runOptions)
+        (operation.onlyNeeded, operation.runOptions) = (playbook.hasNeededScript, runOptions)
         return try await operation.run(on: access, in: context).document
     }
 
@@ -42,7 +42,7 @@ package struct UnattendedOperations: Sendable {
         let policy = try work.policy(from: MaintenancePolicy(settings.policy, file: access.settingsFileName))
         var operation = PlanOperation(try work.goal(), settings, policy: policy, playbook: playbook)
         (operation.usesSSH, operation.onlyNeeded) = (
-            playbook.playbook.needsSSH, work.to == nil && playbook.neededScript != nil
+            playbook.playbook.needsSSH, work.to == nil && playbook.hasNeededScript
         )
         (operation.runOptions, operation.stateFolder) = (runOptions, hasFile("journal.sqlite") ? stateFolder : nil)
         let (document, cluster) = try await operation.run(on: access, in: context)

@@ -5,15 +5,22 @@ from cluster import HERE, Cluster
 from constants import OLD, WORKERS
 from evenkeel import Evenkeel
 
+UPDATES = str(HERE / "updates.sh")
+
+
+def offer_kernel(cluster: Cluster, node: str) -> None:
+    """Installs a kernel package on the node, and publishes its next version."""
+    cluster.run(UPDATES, "kernel", "1")
+    # Remove the first kernel from /boot. Otherwise that kernel alone would make a reboot necessary.
+    cluster.ssh(node, "apt-get update; apt-get install --yes linux-image-lab; rm /boot/vmlinuz-99.1-lab")
+    cluster.run(UPDATES, "kernel", "2")
+
 
 def os_patch(cluster: Cluster, evenkeel: Evenkeel) -> str:
     """Both workers get a containerd with a changed conffile. Only worker-1 gets a kernel."""
-    updates, config = str(HERE / "updates.sh"), "/etc/containerd/config.toml"
-    cluster.run(updates, "kernel", "1")
-    # Remove the first kernel from /boot. Otherwise that kernel alone would make a reboot necessary.
-    cluster.ssh("worker-1", "apt-get update; apt-get install --yes linux-image-lab; rm /boot/vmlinuz-99.1-lab")
-    cluster.run(updates, "kernel", "2")
-    cluster.run(updates, "containerd", "1")
+    config = "/etc/containerd/config.toml"
+    offer_kernel(cluster, "worker-1")
+    cluster.run(UPDATES, "containerd", "1")
     boots = {node: cluster.boot_id(node) for node in cluster.nodes}
     own_config = cluster.ssh("worker-1", f"cat {config}")
 

@@ -11,22 +11,27 @@ from checks import (
     request_count,
 )
 from cluster import Cluster, wait_until
-from constants import ETCD_WAIVER, NEW, OLD, OLDEST, WORKERS
+from constants import ETCD_WAIVER, NEW, OLD, OLDEST
 from evenkeel import Evenkeel
+from os_patch import offer_kernel
 
 
 def upgrade_and_reboot(cluster: Cluster, evenkeel: Evenkeel) -> str:
-    evenkeel.plan("upgrade", "--to", NEW, *ETCD_WAIVER, playbook="kubeadm-upgrade")
-    evenkeel.run()
-    expect_versions(cluster, control_plane=NEW, kubelets=NEW)
+    """The manual's playbook for an upgrade and a patch in one drain. Only worker-1 has an update, which is a kernel."""
+    offer_kernel(cluster, "worker-1")
+    boots = {node: cluster.boot_id(node) for node in cluster.nodes}
+    playbook = evenkeel.folder / "both.yaml"
+    playbook.write_text("name: upgrade-and-patch\ninclude: [kubeadm-upgrade, os-patch]\n")
 
-    before = {node: cluster.boot_id(node) for node in cluster.nodes}
-    evenkeel.plan("maintenance", *WORKERS, "--input", "FORCE=yes", playbook="kernel-reboot")
+    evenkeel.plan("upgrade", "--to", NEW, *ETCD_WAIVER, playbook=playbook)
     output, report = evenkeel.run(), evenkeel.succeed("report")
     expect(report in output, f"the run has ended with another report than `evenkeel report` shows:\n{report}")
-    expect_equal("rebooted", [node for node in cluster.nodes if cluster.boot_id(node) != before[node]], ["worker-1"])
+    expect_versions(cluster, control_plane=NEW, kubelets=NEW)
+    expect_equal("the new kernel", cluster.ssh("worker-1", "cat /boot/vmlinuz-99.2-lab"), "2\n")
+    expect_equal("rebooted", [node for node in cluster.nodes if cluster.boot_id(node) != boots[node]], ["worker-1"])
+    expect_equal("drains of worker-1", output.count("worker-1: drained"), 1)
     expect_in_service(cluster)
-    return f"both nodes have {NEW}, and the worker has rebooted"
+    return f"both nodes have {NEW}, and the worker got its kernel and its reboot in the same drain"
 
 
 def upgrade(cluster: Cluster, evenkeel: Evenkeel) -> str:

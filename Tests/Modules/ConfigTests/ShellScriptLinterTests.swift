@@ -42,7 +42,7 @@ import Testing
     func `no built-in playbook gets a warning`(name: String) throws {
         let playbook = try #require(try PlaybookCatalog.playbook(named: name))
         let finder = ShellScriptLinter(of: playbook)
-        for script in playbook.distinctSteps.flatMap(\.scripts).map(\.text) + [playbook.needed ?? ""] {
+        for script in playbook.distinctSteps.flatMap(\.scripts).map(\.text) + playbook.needed.all {
             #expect(finder.warnings(in: script) == [], "\(script)")
         }
     }

@@ -7,7 +7,7 @@ import Yams
 
 extension Playbook {
     fileprivate var scripts: [String] {
-        stages.flatMap { $0.prepare + $0.steps }.flatMap(\.scripts).map(\.text) + (needed.map { [$0] } ?? [])
+        stages.flatMap { $0.prepare + $0.steps }.flatMap(\.scripts).map(\.text) + needed.all
     }
 }
 

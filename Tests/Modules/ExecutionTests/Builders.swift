@@ -16,7 +16,7 @@ extension RunStateMachineConfiguration {
     /// Returns the same job for every node. The job has a `needed` script only if there are both preparations and
     /// steps.
     func nodeJobs(_ steps: [PlaybookStep], after preparations: [PlaybookStep]) -> [String: NodePlaybookSteps] {
-        let needed = preparations.isEmpty || steps.isEmpty ? nil : "ask"
+        let needed = preparations.isEmpty || steps.isEmpty ? [] : ["ask"]
         return self.steps.keys.reduce(into: [:]) { jobs, name in
             let node = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
             jobs[name] = NodePlaybookSteps(

@@ -98,7 +98,7 @@ struct NonNodeMachineRunTests {
             run.outline.tasks.append(BetweenWavesTask(name: name, point: .beforeFirstNode, machine: machine))
             run.machineJobs[name] = NodePlaybookSteps(
                 target: NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root")),
-                needed: upToDate,
+                needed: [upToDate],
                 steps: [PlaybookStep(name: "reboot", reboot: true)],
                 variables: [:]
             )

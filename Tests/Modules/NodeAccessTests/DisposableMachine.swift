@@ -144,7 +144,11 @@ struct DisposableMachine: Sendable {
 
     /// Runs the playbook's `needed` script, as a run does.
     func needs(_ more: [String: String] = [:]) async throws -> PlaybookStepResult {
-        try await shell.checkNeeded(script: playbook.needed ?? "", on: node.target, variables: variables(more))
+        try await shell.checkNeeded(
+            script: playbook.needed.all.first ?? "",
+            on: node.target,
+            variables: variables(more)
+        )
     }
 
     private func variables(_ more: [String: String]) throws -> [String: String] {
@@ -156,7 +160,7 @@ struct DisposableMachine: Sendable {
         let job = NodePreflightChecks(
             target: node.target,
             requires: playbook.requires,
-            needed: playbook.needed,
+            needed: playbook.needed.all,
             checks: playbook.preflight(for: environment.role),
             steps: playbook.preparations(for: environment.role) + playbook.steps(for: environment.role),
             variablesPerVersion: [try variables(more)],

@@ -24,7 +24,7 @@ struct PackageFolderPlaybookTests {
 
     @Test func `a folder that other users can change is rejected, and the suggested command fixes it`() async throws {
         try await PackageScripts.run("service-reboot", with: .apt) { machine, _ in
-            machine.playbook.needed = nil
+            machine.playbook.needed = .init()
             for (what, fault, name) in Self.faults {
                 try await machine.command("mkdir -p \(Self.folder); touch \(Self.folder)/one.deb; \(fault)")
                 #expect(try await machine.preflight().sortedCodes.contains("package-folder-unsafe"), "\(what)")

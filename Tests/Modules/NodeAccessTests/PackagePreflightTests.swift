@@ -19,7 +19,7 @@ struct PackagePreflightTests {
     ) async throws {
         let inputs = playbook == "service-reboot" ? ["PACKAGE_DIR": "/source"] : [:]
         try await PackageScripts.run(playbook, with: manager, inputs: inputs) { machine, site in
-            machine.playbook.needed = nil
+            machine.playbook.needed = .init()
             try await machine.command(
                 site.make("one", "1", in: "/old") + site.make("other", "1", in: "/old")
                     + site.make("kubelet", "1.35.4", in: "/old") + site.make("one", "2", in: "/source")

@@ -4,9 +4,7 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var description: String
     /// The parameters that the playbook declares, sorted by name.
     package var inputs: [PlaybookInput]
-    /// A script that decides whether a node needs maintenance: exit code 0 means yes, 1 means no. Nil if every node
-    /// needs it.
-    package var needed: String?
+    package var needed: NeededScripts
     package var stages: [RoleSpecificPlaybookSteps]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
@@ -38,7 +36,7 @@ package struct Playbook: Codable, Hashable, Sendable {
         self.name = name
         self.description = description
         self.inputs = inputs
-        self.needed = needed
+        self.needed = NeededScripts(needed)
         self.stages = stages
         self.rebootTimeout = rebootTimeout
         self.nodes = nodes
@@ -50,6 +48,8 @@ package struct Playbook: Codable, Hashable, Sendable {
     package func steps(for role: PlaybookNodeRole) -> [PlaybookStep] {
         stages.filter { $0.roles.contains(role) }.flatMap(\.steps)
     }
+
+    var rolesWithSteps: Set<PlaybookNodeRole> { Set(stages.filter { !$0.steps.isEmpty }.flatMap(\.roles)) }
 
     /// The steps that prepare a node of this role, before any node is drained.
     package func preparations(for role: PlaybookNodeRole) -> [PlaybookStep] {
@@ -127,7 +127,7 @@ extension Playbook {
     /// The scripts that `evenkeel plan` may run on a node: `needed`, the preflight checks and the included shell
     /// functions.
     package var planningScripts: [String] {
-        let own = [needed].compactMap(\.self) + stages.flatMap(\.preflight).compactMap(\.run)
+        let own = needed.all + stages.flatMap(\.preflight).compactMap(\.run)
         return own.isEmpty ? [] : own + functions.map(\.text)
     }
 

@@ -62,7 +62,7 @@ struct PlaybookReader {
         }
         Self.readSettings(document, into: &playbook)
         let reader = PlaybookStepReader(inputs: playbook.inputs, includes: includes)
-        playbook.needed = document["needed"].flatMap(reader.script) ?? playbook.needed
+        let ownNeeded = document["needed"].flatMap(reader.script)
         playbook.onceSteps += document["once"].flatMap { reader.onceSteps($0, after: playbook.onceSteps) } ?? []
         guard let ownStages = Self.stages(document, reader, needsSteps: needsSteps), name != nil else { return nil }
         for other in reader.includedPlaybooks {
@@ -70,7 +70,11 @@ struct PlaybookReader {
             playbook.add(inputs: other.inputs.filter { input in !playbook.inputs.contains { $0.name == input.name } })
         }
         Self.reportRepeatedNames(stages + ownStages)
-        playbook.stages = (stages + ownStages).map(\.stage)
+        let extendsIncludedSteps = !playbook.rolesWithSteps.isEmpty && ownStages.contains { !$0.stage.steps.isEmpty }
+        let isJoined = playbook.needed.isJoined || extendsIncludedSteps
+        if let ownNeeded { playbook.needed = NeededScripts(ownNeeded) }
+        playbook.needed.isJoined = isJoined
+        playbook.stages += ownStages.map(\.stage)
         return playbook
     }
 
@@ -231,30 +235,6 @@ struct PlaybookReader {
             keys["default"]?.reportProblem("a secret would stand in this file", fix: "take out `default`")
         }
         return input
-    }
-}
-
-extension Playbook {
-    /// Merges an included playbook into this one, except for its `stages` (the steps for each node role).
-    fileprivate mutating func include(_ other: Playbook) {
-        if !other.description.isEmpty { description = other.description }
-        if other.rebootTimeout != Self.defaultRebootTimeout { rebootTimeout = other.rebootTimeout }
-        needed = other.needed ?? needed
-        nodes = other.nodes ?? nodes
-        needsPatch = needsPatch || other.needsPatch
-        requires.include(other.requires)
-        add(inputs: other.inputs)
-        add(functions: other.functions)
-        onceSteps += other.onceSteps.filter { !onceSteps.contains($0) }
-    }
-
-    /// Adds inputs. A new input replaces an existing input with the same name.
-    fileprivate mutating func add(inputs new: [PlaybookInput]) {
-        inputs = (inputs.filter { old in !new.contains { $0.name == old.name } } + new).sorted { $0.name < $1.name }
-    }
-
-    fileprivate mutating func add(functions new: [PlaybookShellLibrary]) {
-        for file in new where !functions.contains(where: { $0.text == file.text }) { functions.append(file) }
     }
 }
 

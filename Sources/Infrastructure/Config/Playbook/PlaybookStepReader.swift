@@ -42,7 +42,7 @@ final class PlaybookStepReader {
             return keys.node.reportProblem("`include` stands with other keys", fix: "give it a list item of its own")
         }
         guard let node = keys["include"], let content = includes.content(node) else { return nil }
-        guard case .playbook(let other) = content, other.needed == nil, other.nodes == nil,
+        guard case .playbook(let other) = content, other.needed.all.isEmpty, other.nodes == nil,
             other.requires == PlaybookRequirements(), other.onceSteps.isEmpty,
             other.stages.allSatisfy({ $0 == RoleSpecificPlaybookSteps(steps: $0.steps) })
         else {

@@ -58,7 +58,7 @@ package struct PlaybookSummary: Encodable, Sendable {
     var functions: [PlaybookShellLibrary]
     var inputs: [Input]
     var nodes: [String]?
-    /// The script that decides whether a node needs maintenance.
+    /// The script that decides whether a node needs maintenance, or those of all parts of a joined playbook.
     var needed: String?
     var rebootTimeout: String
     var roles: [NodeRoleSteps]
@@ -73,7 +73,7 @@ package struct PlaybookSummary: Encodable, Sendable {
         requires = playbook.requires
         functions = playbook.functions
         nodes = playbook.nodes?.map(\.name)
-        needed = playbook.needed
+        needed = playbook.needed.canSkipNodes ? playbook.needed.all.joined(separator: "\n# or\n") : nil
         rebootTimeout = DurationSyntax.format(playbook.rebootTimeout)
         inputs = playbook.inputs.map {
             Input(

@@ -69,7 +69,7 @@ package struct RunLengthEstimator {
         result.usesBootTimes = observations.values.contains { $0.boot != nil }
         result.assumedReboot = times?.assumedReboot
         result.assumesUpdates = times?.assumesUpdates ?? false
-        result.assumesAllNodesNeedWork = work?.playbook.needed != nil && observations.isEmpty
+        result.assumesAllNodesNeedWork = work?.playbook.needed.canSkipNodes == true && observations.isEmpty
         result.guessedSteps = times?.guessedSteps.sorted() ?? []
         return result
     }

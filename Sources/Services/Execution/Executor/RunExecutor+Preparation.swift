@@ -14,10 +14,12 @@ extension RunExecutor {
             _ = try await requireMachine(of: job)
             for version in versions(of: node) {
                 let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)
-                if reports.isEmpty, let script = job.needed {
+                if reports.isEmpty, !job.needed.isEmpty {
                     let step = PlaybookStep(name: "needed", location: job.usesSSH ? .node : .operator)
                     let answer = try await runSkippableStep(step, on: node, at: job.target) { [shell] in
-                        try await shell.checkNeeded(script: script, on: job.target, variables: variables)
+                        try await .needed(by: job.needed) {
+                            try await shell.checkNeeded(script: $0, on: job.target, variables: variables)
+                        }
                     }
                     if answer.outcome == .alreadyDone { return [.skipped(node: node, because: .notNeeded)] }
                     reports.append(answer)

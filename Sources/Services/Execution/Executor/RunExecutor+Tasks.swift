@@ -71,13 +71,11 @@ extension RunExecutor {
         if task.machine != nil, isFirstWork, let reason = setup.unreachableNodes[task.name] {
             return [.taskFailed(task: task, reason: LocalizableMessage(reason))]
         }
-        if let script = job.needed {
-            let answer = try await shell.checkNeeded(script: script, on: job.target, variables: job.variables)
-            if answer.outcome == .alreadyDone {
-                return [.taskSkipped(task: task, reason: NodeSkipReason.notNeeded.text)]
-            }
-            if answer.outcome == .failed { return [.taskFailed(task: task, reason: answer.failureMessage)] }
+        let answer = try await PlaybookStepResult.needed(by: job.needed) {
+            try await shell.checkNeeded(script: $0, on: job.target, variables: job.variables)
         }
+        if answer.outcome == .alreadyDone { return [.taskSkipped(task: task, reason: NodeSkipReason.notNeeded.text)] }
+        if answer.outcome == .failed { return [.taskFailed(task: task, reason: answer.failureMessage)] }
         guard isFirstWork, !job.preparations.isEmpty else { return nil }
         for hop in tasksOfMachine.drop(while: { $0 != task }) {
             let variables = job.variables(towards: hop.version, from: hop.fromVersion)

@@ -28,6 +28,7 @@ package struct PlaybookStepsByNode: Sendable {
         target: (Node) -> NodeSSHTarget
     ) throws {
         let playbook = work.playbook
+        let isUpgrade = plan.request.installedVersion != nil
         let servers = cluster.controlPlane.servers.keys
         let first = plan.nodes.first(where: servers.contains)
         leader = playbook.hasFirstControlPlaneSteps ? first : nil
@@ -64,13 +65,13 @@ package struct PlaybookStepsByNode: Sendable {
             }
             let role = PlaybookNodeRole(of: name, firstControlPlaneNode: first, runsAPIServer: servers.contains(name))
             byNode[name] = makeJob(on: target(node), as: role, from: node.kubeletVersion)
-            if name != offNode { byNode[name]?.addSteps(of: playbook, for: role) }
+            if name != offNode { byNode[name]?.addSteps(of: playbook, for: role, isUpgrade: isUpgrade) }
         }
         let startVersion = plan.tasks.first?.fromVersion ?? cluster.nodes.compactMap(\.kubeletVersion).min()
         for machine in plan.request.machines {
             guard let target = machineTargets[machine.name] else { continue }
             var job = makeJob(on: target, as: PlaybookNodeRole(of: machine), from: startVersion)
-            job.addSteps(of: playbook, for: PlaybookNodeRole(of: machine))
+            job.addSteps(of: playbook, for: PlaybookNodeRole(of: machine), isUpgrade: isUpgrade)
             // The etcd check needs SSH, even if all steps run on the operator's computer.
             job.usesSSH = true
             byNode[machine.name] = job
@@ -102,8 +103,8 @@ package struct PlaybookStepsByNode: Sendable {
 }
 
 extension NodePlaybookSteps {
-    fileprivate mutating func addSteps(of playbook: Playbook, for role: PlaybookNodeRole) {
-        (needed, preflight) = (playbook.needed, playbook.preflight(for: role))
+    fileprivate mutating func addSteps(of playbook: Playbook, for role: PlaybookNodeRole, isUpgrade: Bool) {
+        (needed, preflight) = (playbook.needed.scripts(for: role, isUpgrade: isUpgrade), playbook.preflight(for: role))
         (preparations, steps) = (playbook.preparations(for: role), playbook.steps(for: role))
     }
 }

@@ -48,6 +48,23 @@ package protocol NodeShell: Sendable {
     func disconnect(_ node: NodeSSHTarget) async
 }
 
+extension PlaybookStepResult {
+    /// Asks the `needed` scripts of a node one after another, until one does not say no.
+    ///
+    /// - Returns: `done` also if there is no script.
+    package static func needed(
+        by scripts: [String],
+        ask: (_ script: String) async throws -> PlaybookStepResult
+    ) async rethrows -> PlaybookStepResult {
+        var answer = PlaybookStepResult(name: "needed", outcome: .done)
+        for script in scripts {
+            answer = try await ask(script)
+            if answer.outcome != .alreadyDone { break }
+        }
+        return answer
+    }
+}
+
 /// A playbook script that is executing on a node.
 package struct RunningScriptProcess: Hashable, Sendable {
     /// The process ID. Nil if the machine does not report it.

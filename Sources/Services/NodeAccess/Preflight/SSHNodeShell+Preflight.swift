@@ -10,7 +10,7 @@ package struct NodePreflightChecks: Sendable {
     package var target: NodeSSHTarget
     package var requires: PlaybookRequirements
     /// The playbook's `needed` script, which checks whether the node needs maintenance. Nil to skip that check.
-    package var needed: String?
+    package var needed: [String]
     package var checks: [PlaybookStep]
     /// The playbook's preparation steps and maintenance steps. The preflight checks that the files and interpreters for
     /// these steps exist.
@@ -27,7 +27,7 @@ package struct NodePreflightChecks: Sendable {
     package init(
         target: NodeSSHTarget,
         requires: PlaybookRequirements,
-        needed: String?,
+        needed: [String],
         checks: [PlaybookStep],
         steps: [PlaybookStep],
         variablesPerVersion: [[String: String]],
@@ -104,7 +104,7 @@ extension SSHNodeShell {
     ) async throws {
         let isMain = location == options.mainLocation
         let steps = (job.checks + job.steps).filter { $0.location == location }
-        let scripts = steps.flatMap { $0.scripts.map(\.text) } + [isMain ? job.needed : nil].compactMap(\.self)
+        let scripts = steps.flatMap { $0.scripts.map(\.text) } + (isMain ? job.needed : [])
         let interpreters = Set(scripts.map { ScriptInterpreter(of: $0).program }).subtracting(["sh"]).sorted()
         let programs = (isMain ? job.requires.programs : []) + interpreters.map { [$0] }
         let checksSystem = isMain && location == .node && !job.requires.systems.isEmpty
@@ -135,13 +135,15 @@ extension SSHNodeShell {
     }
 
     private func checkNeeded(_ job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
-        guard let script = job.needed else { return }
-        let answer = try await runNeededScript(
-            script,
-            on: job.target,
-            variables: job.variablesPerVersion.first ?? [:],
-            takesLock: false
-        )
+        if job.needed.isEmpty { return }
+        let answer = try await PlaybookStepResult.needed(by: job.needed) {
+            try await runNeededScript(
+                $0,
+                on: job.target,
+                variables: job.variablesPerVersion.first ?? [:],
+                takesLock: false
+            )
+        }
         result.observation.needsMaintenance = answer.outcome != .alreadyDone
         if answer.outcome == .failed { result.add(.neededFailed(answer.cause.description)) }
     }

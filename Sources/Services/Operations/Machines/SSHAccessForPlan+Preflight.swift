@@ -31,7 +31,7 @@ extension SSHAccessForPlan {
             var checks = NodePreflightChecks(
                 target: job.target,
                 requires: requires,
-                needed: asksNeeded ? job.needed : nil,
+                needed: asksNeeded ? job.needed : [],
                 checks: job.preflight,
                 steps: job.preparations + job.steps,
                 variablesPerVersion: Self.variablesPerVersion(of: job, through: versions[job.target.node, default: []]),

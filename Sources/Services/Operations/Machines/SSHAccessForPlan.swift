@@ -120,7 +120,7 @@ package struct SSHAccessForPlan: Sendable {
         do {
             try await shell.checkConnection(job.target)
             let steps = job.preflight + job.preparations + job.steps
-            guard job.needed != nil || steps.contains(where: { $0.become || $0.reboot }) else { return nil }
+            guard !job.needed.isEmpty || steps.contains(where: { $0.become || $0.reboot }) else { return nil }
             return try await shell.checkRootAccess(job.target)
         } catch is CancellationError {
             throw CancellationError()

@@ -120,7 +120,7 @@ package struct PlanOperation: Sendable {
         _ context: OperationContext
     ) async throws -> MaintenanceNeededCheckResults {
         guard onlyNeeded else { return MaintenanceNeededCheckResults() }
-        guard let playbook, let script = playbook.neededScript else {
+        guard let playbook, playbook.hasNeededScript else {
             throw CommandError(
                 "--only-needed: the playbook has no `needed` to ask: write one, or remove this option",
                 code: .usage
@@ -131,7 +131,6 @@ package struct PlanOperation: Sendable {
         }
         return try await playbook.runNeededScript(
             of: request,
-            needed: script,
             in: cluster,
             try access.ssh(settings),
             become: settings.ssh.become,

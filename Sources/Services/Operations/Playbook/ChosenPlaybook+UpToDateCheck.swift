@@ -23,7 +23,6 @@ extension ChosenPlaybook {
     /// A node that does not answer stays in the plan. If no node answers, the plan is blocked.
     func runNeededScript(
         of request: PlanRequest,
-        needed script: String,
         in cluster: Cluster,
         _ access: SSHAccessResolver,
         become: SSHSettings.PrivilegeEscalation,
@@ -47,17 +46,20 @@ extension ChosenPlaybook {
         runner.options.secrets = work.secrets
         let servers = cluster.controlPlane.servers.keys
         let first = nodes.first { servers.contains($0.name) }?.name
-        let nodeVariables = Dictionary(
-            uniqueKeysWithValues: nodes.map { node in
-                let role = PlaybookNodeRole(
-                    of: node.name,
-                    firstControlPlaneNode: first,
-                    runsAPIServer: servers.contains(node.name)
-                )
-                return (node.name, self.variables(for: node, as: role, target: request.installedVersion))
-            }
-        )
-        let machineVariables = request.machines.map { machine in
+        var questions: [String: (scripts: [String], variables: [String: String])] = [:]
+        let isUpgrade = request.installedVersion != nil
+        for node in nodes {
+            let role = PlaybookNodeRole(
+                of: node.name,
+                firstControlPlaneNode: first,
+                runsAPIServer: servers.contains(node.name)
+            )
+            questions[node.name] = (
+                playbook.needed.scripts(for: role, isUpgrade: isUpgrade),
+                variables(for: node, as: role, target: request.installedVersion)
+            )
+        }
+        for machine in request.machines {
             let environment = ScriptEnvironmentVariables(
                 node: machine.name,
                 role: PlaybookNodeRole(of: machine),
@@ -65,18 +67,17 @@ extension ChosenPlaybook {
                 targetVersion: request.installedVersion?.description ?? "",
                 runID: ""
             )
-            return (machine.name, playbook.variables(environment, inputs: work.inputs))
-        }
-        let variables = nodeVariables.merging(machineVariables) { $1 }
-        let answers = try await runner.eachWithProgress(in: context) { shell, target in
-            try await shell.runNeededScript(
-                script,
-                on: target,
-                variables: [ScriptEnvironmentVariables.addressName: target.ssh.host].merging(
-                    variables[target.node, default: [:]]
-                ) { $1 },
-                takesLock: false
+            questions[machine.name] = (
+                playbook.needed.scripts(for: PlaybookNodeRole(of: machine), isUpgrade: isUpgrade),
+                playbook.variables(environment, inputs: work.inputs)
             )
+        }
+        let answers = try await runner.eachWithProgress(in: context) { [questions] shell, target in
+            let (scripts, own) = questions[target.node] ?? ([], [:])
+            let variables = [ScriptEnvironmentVariables.addressName: target.ssh.host].merging(own) { $1 }
+            return try await PlaybookStepResult.needed(by: scripts) {
+                try await shell.runNeededScript($0, on: target, variables: variables, takesLock: false)
+            }
         }
         try answers.requireUninterrupted("nothing is planned")
         var result = MaintenanceNeededCheckResults()

@@ -40,8 +40,7 @@ package struct ChosenPlaybook: Sendable {
         (self.playbook, embeddedPlaybook) = (playbook, stored)
     }
 
-    /// The script that checks whether a node needs maintenance.
-    package var neededScript: String? { playbook.needed }
+    package var hasNeededScript: Bool { !playbook.needed.all.isEmpty }
 
     /// Loads the secrets for the scripts that run during planning. Asks on the terminal for a required secret that
     /// `file` lacks.

@@ -189,7 +189,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         let entry = scheduled.entry
         let inputs = entry.inputs.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
         let playbook = try ChosenPlaybook(file: playbook(of: scheduled).file, inputs: inputs)
-        if program.isInCluster, playbook.neededScript == nil {
+        if program.isInCluster, !playbook.hasNeededScript {
             throw UserError("\(entry.playbook) has no `needed`: write one, as a pod may forget which nodes are done")
         }
         var settings = try context.settings()
@@ -213,7 +213,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         var planned = try await plan(skipping: ownNode.map { [$0] } ?? [])
         planned.hasMoreParts = ownNode != nil
         if planned.hasMoreParts, planned.nodes.isEmpty { planned = try await plan(skipping: []) }
-        planned.usesNeededScript = playbook.neededScript != nil
+        planned.usesNeededScript = playbook.playbook.needed.canSkipNodes
         return planned
     }
 

@@ -1,0 +1,69 @@
+import Config
+import Testing
+
+/// Tests playbooks that include several others with steps.
+struct JoinedPlaybookTests {
+    private static let files = [
+        "a.yaml": "{needed: ask-a, rebootTimeout: 30m, steps: [{name: a, run: x}]}",
+        "b.yaml": "{needed: ask-b, rebootTimeout: 15m, steps: [{name: b, run: x}]}",
+        "always.yaml": "steps: [{name: always, run: x}]",
+        "servers.yaml": "stages: [{roles: [firstControlPlane, controlPlane], steps: [{name: servers, run: x}]}]",
+        "question.yaml": "{needed: ask-all, stages: [{roles: [worker], preflight: [{name: q, run: x}]}]}",
+        "a-and-b.yaml": "include: [a.yaml, b.yaml]",
+    ]
+
+    private func playbook(_ keys: String) throws -> Playbook {
+        try Playbook.resolve(file: "p.yaml", text: "name: p\n\(keys)") { Self.files[$0] }.playbook
+    }
+
+    @Test(arguments: [
+        ("include: [a.yaml, b.yaml]", ["ask-a", "ask-b"]),
+        ("include: [a-and-b.yaml]", ["ask-a", "ask-b"]),
+        ("include: [always.yaml, a.yaml]", []),
+        ("include: [a.yaml, always.yaml]", []),
+        ("include: [always.yaml, a-and-b.yaml]", []),
+        ("include: [servers.yaml, a.yaml]", ["ask-a"]),
+    ])
+    func `a worker needs a joined playbook if it needs any part that has steps for it`(
+        keys: String,
+        asked: [String]
+    ) throws {
+        #expect(try playbook(keys).needed.scripts(for: .worker) == asked)
+    }
+
+    @Test(arguments: [
+        ("include: [a.yaml, always.yaml]\nneeded: own", "own"),
+        ("include: [a.yaml]\nsteps: [{name: more, run: x}]", "ask-a"),
+        ("include: [question.yaml, always.yaml]", "ask-all"),
+        ("include: [a.yaml, b.yaml, question.yaml]", "ask-all"),
+    ])
+    func `a script that is written for the whole playbook decides alone`(keys: String, script: String) throws {
+        #expect(try playbook(keys).needed.scripts(for: .controlPlane) == [script])
+    }
+
+    @Test(arguments: [
+        "include: [a.yaml, b.yaml]", "include: [a-and-b.yaml]", "include: [a.yaml, always.yaml]\nneeded: own",
+        "include: [a.yaml]\nsteps: [{name: upgrade, run: x}]",
+    ])
+    func `in an upgrade, no script of a joined playbook skips a node`(keys: String) throws {
+        #expect(try playbook(keys).needed.scripts(for: .worker, isUpgrade: true) == [])
+    }
+
+    @Test func `an upgrade with one part asks its script`() throws {
+        #expect(try playbook("include: [a.yaml]").needed.scripts(for: .worker, isUpgrade: true) == ["ask-a"])
+    }
+
+    @Test func `the longest time for a reboot counts`() throws {
+        #expect(try playbook("include: [a.yaml, b.yaml]").rebootTimeout == .seconds(1800))
+    }
+
+    @Test(arguments: ["[kubeadm-upgrade, os-patch]", "[os-patch, kubeadm-upgrade]"])
+    func `the built-in upgrade and patch make an upgrade, which asks only the machines that are no nodes`(
+        parts: String
+    ) throws {
+        let joined = try playbook("include: \(parts)")
+        #expect(joined.requires.purposes.contains(.upgrade))
+        #expect(!joined.needed.canSkipNodes)
+        #expect(joined.needed.scripts(for: .etcd, isUpgrade: true).count == 1)
+    }
+}
