@@ -51,7 +51,20 @@ extension EndToEndTests {
                 try await site.run("status", exits: nil).prints("behaves as v1.35", "run --rollback")
                 try await site.run("run --rollback").says("all 3 workloads can still make pods")
                 try expectStep("back v1.35.4", site)
-                try await site.run("run --rollback", exits: nil).says("the last run was no trial")
+                try await site.run("run --rollback", exits: nil).says("no trial is open")
+            }
+        }
+
+        @Test func `a trial can be rolled back after a worker was patched`() async throws {
+            try await withTrial { site in
+                try await site.run("run plan.json")
+                try await endTrial(site)
+                try await site.savePlan("maintenance --playbook count.yaml --node worker-4")
+                try await site.run("run plan.json")
+                #expect(site.maintainedNodes == ["worker-4"])
+                try site.scratch.remove("serviced", "steps")
+                try await site.run("run --rollback")
+                try expectStep("back v1.35.4", site)
             }
         }
 

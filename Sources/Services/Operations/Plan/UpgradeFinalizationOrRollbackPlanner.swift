@@ -35,7 +35,7 @@ package struct UpgradeFinalizationOrRollbackPlanner {
         let file = try StateFolder.journalPath(state: state, cluster: name)
         try StateFolder.require(file)
         let journal = try SQLiteJournal.open(path: file)
-        guard let history = try await lastTrialRun(in: journal), let trial = history.plan.request.trialPhase,
+        guard let history = try await lastVersionChange(in: journal), let trial = history.plan.request.trialPhase,
             trial.kind == .trial
         else { throw noTrial() }
         guard history.state == .finished else {
@@ -55,12 +55,13 @@ package struct UpgradeFinalizationOrRollbackPlanner {
         return try ParsedPlanWithRawJSON(text: plan.text(), named: "the plan for \(option)")
     }
 
-    /// Returns the last run, which should be an upgrade with `--trial`. Skips aborted `--finish-upgrade` runs.
-    private func lastTrialRun(in journal: SQLiteJournal) async throws -> RunHistory? {
+    /// Returns the last run that has changed the cluster's version, which should be a trial. A patch does not end a
+    /// trial, and neither does an aborted upgrade or rollback.
+    private func lastVersionChange(in journal: SQLiteJournal) async throws -> RunHistory? {
         let runs = try await journal.runs()
-        for record in runs {
+        for record in runs where try RunReportLoader.plan(of: record).request.installedVersion != nil {
             let history = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
-            if history.state != .aborted || history.plan.request.trialPhase?.kind != .confirm { return history }
+            if history.state != .aborted || history.plan.request.trialPhase?.kind == .trial { return history }
         }
         return nil
     }
@@ -78,7 +79,7 @@ package struct UpgradeFinalizationOrRollbackPlanner {
     }
 
     private func noTrial() -> CommandError {
-        CommandError("\(option): the last run was no trial: begin one with `evenkeel plan upgrade --trial`")
+        CommandError("\(option): no trial is open: begin one with `evenkeel plan upgrade --trial`")
     }
 
     private func plan(after trial: EmulatedVersionUpgradePhase, _ old: Plan, on cluster: Cluster) throws -> Plan {
@@ -89,6 +90,8 @@ package struct UpgradeFinalizationOrRollbackPlanner {
             request.nodeNames = nil
             request.trialPhase = EmulatedVersionUpgradePhase(.confirm, from: trial.from, to: trial.to)
         } else {
+            // A control-plane node might have been added or replaced since the trial.
+            request.nodeNames = cluster.controlPlane.servers.keys.sorted()
             request.trialPhase = EmulatedVersionUpgradePhase(.back, from: trial.to, to: trial.from)
         }
         let planner = Planner(
