@@ -19,6 +19,8 @@ struct NodeTimeline {
         var failed = false
         /// True if the out-of-service period has ended: the node was uncordoned, or has left the cluster permanently.
         var isOver = true
+        /// False if the node went back untouched, or if a later period continues the same maintenance.
+        var countsAsMaintenance = true
     }
 
     let name: String
@@ -35,6 +37,8 @@ struct NodeTimeline {
     private var part: (kind: Part, since: Instant)?
     private var failedIn = NodePhase.pending
     private var hasFailed = false
+    /// True if a playbook step has ended or rebooted the node in its present maintenance.
+    private var hasWorked = false
     /// When the current playbook step started. This is an estimate, such as the end of the previous step.
     private var stepStartedAt: Instant?
     private var recoveringSince: Instant?
@@ -73,7 +77,10 @@ struct NodeTimeline {
     /// Counts an evicted pod once. Evictions after the node's wave are ignored, because they are not part of the drain.
     mutating func recordEviction(of pod: PodID, uid: String) { if state != .recovered { evictedPodsByUID[uid] = pod } }
 
-    mutating func reboot(at instant: Instant) { enter(.reboot, state, at: instant) }
+    mutating func reboot(at instant: Instant) {
+        hasWorked = true
+        enter(.reboot, state, at: instant)
+    }
 
     /// Records that the node was found uncordoned. The real time is unknown, so the time of the node's last event is
     /// used.
@@ -82,6 +89,7 @@ struct NodeTimeline {
     mutating func touch(at instant: Instant) { lastEventAt = instant }
 
     mutating func cordon(at instant: Instant) {
+        let wasInterrupted = cordonedAt != nil && lastKnownCordonedAt != nil
         if let lastKnownCordonedAt { close(at: lastKnownCordonedAt) }
         lastKnownCordonedAt = nil
         // A node is cordoned again if it fails its checks after the uncordon. No drain follows, so the state stays
@@ -91,7 +99,11 @@ struct NodeTimeline {
         wasCordoned = true
         if cordonedAt != nil { return }
         cordonedAt = instant
-        hasFailed = isIsolated
+        let isContinued = wasInterrupted || isIsolated
+        if isContinued, let last = outOfServicePeriods.indices.last {
+            outOfServicePeriods[last].countsAsMaintenance = false
+        }
+        (hasFailed, hasWorked) = (isIsolated || wasInterrupted && hasFailed, isContinued && hasWorked)
         part = (isIsolated ? .verify : .drain, instant)
     }
 
@@ -110,7 +122,7 @@ struct NodeTimeline {
     /// Records an uncordon. If the node's maintenance was complete, its state becomes `returned`. Otherwise the node
     /// becomes `pending` again, unless it has failed or was skipped.
     mutating func uncordon(at instant: Instant) {
-        close(at: lastKnownCordonedAt ?? instant)
+        close(at: lastKnownCordonedAt ?? instant, isGivenUp: state != .returning)
         lastKnownCordonedAt = nil
         if state == .returning { recoveringSince = instant }
         if state != .failed, state != .skipped { state = state == .returning ? .returned : .pending }
@@ -124,7 +136,7 @@ struct NodeTimeline {
 
     /// Records that the run continues without this node.
     mutating func skip(at instant: Instant) {
-        close(at: instant)
+        close(at: instant, isGivenUp: true)
         state = .skipped
     }
 
@@ -146,7 +158,7 @@ struct NodeTimeline {
                 interval: TimeRange(from: stepStartedAt ?? instant, to: instant)
             )
         )
-        stepStartedAt = instant
+        (stepStartedAt, hasWorked) = (instant, true)
         if part?.kind == .reboot { enter(.service, state, at: instant) }
         let times = stepTimes.filter { $0.step == step }
         steps[step] = SingleRunReport.PlaybookStepSummary(
@@ -166,12 +178,19 @@ struct NodeTimeline {
 
     /// Ends the node's current maintenance phase at `instant`. If the node is cordoned, also ends its out-of-service
     /// period.
-    mutating func close(at instant: Instant, isOver: Bool = true) {
+    ///
+    /// - Parameter isGivenUp: true if the node's maintenance is not complete.
+    mutating func close(at instant: Instant, isOver: Bool = true, isGivenUp: Bool = false) {
         closePart(at: instant)
         if let since = cordonedAt {
             outOfService += instant.since(since)
             outOfServicePeriods.append(
-                OutOfServicePeriod(interval: TimeRange(from: since, to: instant), failed: hasFailed, isOver: isOver)
+                OutOfServicePeriod(
+                    interval: TimeRange(from: since, to: instant),
+                    failed: hasFailed,
+                    isOver: isOver,
+                    countsAsMaintenance: !isGivenUp || hasWorked || hasFailed
+                )
             )
         }
         cordonedAt = nil

@@ -58,4 +58,29 @@ struct OutOfServiceTimeTests {
         #expect(report.runs.map(\.purpose) == ["drain w-1"] && report.runs.map(\.state) == [.finished])
         #expect(report.workload(.database)?.figures.plannedAndUnplannedSeconds == [3617, 0])
     }
+
+    @Test func `a node that went back untouched, and was maintained after a resume, counts one maintenance`() {
+        var journal = TestJournal([0: .admission, 1: .cordon, 2: .drain, 5: .uncordon, 6: .halt])
+        #expect(node(after: [journal])?.maintenanceCount == 0)
+        journal.add([100: .resumed, 101: .admission])
+        journal.addMaintenance(from: 102)
+        journal.add([150: .finished])
+        let node = node(after: [journal])
+        #expect(node?.maintenanceCount == 1 && node?.secondsOutOfService == 46)
+    }
+
+    @Test func `a node that a user uncordons during its drain counts one maintenance`() {
+        var journal = TestJournal([0: .admission, 1: .cordon, 3: .eviction(of: "a"), 9: .foundUncordoned(node: "w-1")])
+        journal.addMaintenance(from: 10)
+        journal.add([60: .finished])
+        #expect(node(after: [journal])?.maintenanceCount == 1)
+    }
+
+    @Test func `a node that fails in service and is cordoned again counts one maintenance, which has failed`() {
+        var journal = TestJournal([0: .admission])
+        journal.addMaintenance(from: 1)
+        journal.add([50: .nodeFailed(node: "w-1", phase: .verifying, reason: "a pod fails"), 51: .cordon, 52: .halt])
+        let node = node(after: [journal])
+        #expect(node?.maintenanceCount == 1 && node?.failed == 1)
+    }
 }

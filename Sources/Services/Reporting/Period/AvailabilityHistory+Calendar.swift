@@ -17,7 +17,7 @@ extension AvailabilityHistory {
     ) -> [AvailabilityReport.Day] {
         if window.duration > Self.longestCalendar { return [] }
         let cordons = knownNodes.filter(focus.includes(node:)).flatMap { outOfServiceIntervals(of: $0) }
-            .filter(\.isMaintenance).map(\.interval.start)
+            .filter(\.isCounted).map(\.interval.start)
         return Self.calendarDays(in: window, zone: zone).map { day, weekday in
             let today = incidents.filter { $0.outages.contains { $0.isDown(in: day) } }
             let time = Downtime(of: today.flatMap(\.outages), in: day)

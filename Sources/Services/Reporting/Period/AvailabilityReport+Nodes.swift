@@ -33,7 +33,7 @@ extension AvailabilityHistory {
     func node(_ name: String, in window: TimeRange) -> AvailabilityReport.Node? {
         let absences = outOfServiceIntervals(of: name)
         let out = absences.map(\.interval).union
-        let begun = absences.filter { $0.isMaintenance && window.containsInstant($0.interval.start) }
+        let begun = absences.filter { $0.isCounted && window.containsInstant($0.interval.start) }
         guard nodes[name].map({ $0.dataPoints.first.map { $0.at < window.end } ?? false }) ?? !out.isEmpty else {
             return nil
         }

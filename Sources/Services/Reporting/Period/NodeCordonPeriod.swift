@@ -10,6 +10,8 @@ struct NodeCordonPeriod {
     private(set) var maintenanceInterval: TimeRange
     /// True if Evenkeel drained the node, in a run or in a manual drain.
     var isMaintenance: Bool
+    /// True for one period of each maintenance. See ``NodeTimeline/OutOfServicePeriod/countsAsMaintenance``.
+    private(set) var isCounted = false
     /// True if the node's maintenance failed in the run.
     var failed: Bool
     /// The last time at which the node is known to have been cordoned. Set only if the uncordon was not recorded.
@@ -63,6 +65,7 @@ struct NodeCordonPeriod {
         _ cordonStates: HealthTimeline?
     ) {
         self.init(interval: recordedCordon.interval, isMaintenance: !run.isCordonOnly, failed: recordedCordon.failed)
+        isCounted = isMaintenance && recordedCordon.countsAsMaintenance
         let end = run.window.interval.end
         if !run.isManualDrain { maintenanceInterval.end = min(maintenanceInterval.end, end) }
         if recordedCordon.isOver || interval.end <= end { return }

@@ -85,7 +85,9 @@ extension ReferenceCalculation {
         var (services, failed) = (0, 0)
         for node in nodes(from: start, to: end) {
             let sums = presentSums(node: node, from: start, to: end)
-            let begun = (nodeTimelines[node]?.cordonPeriods ?? []).filter { start <= $0.from && $0.from < end }
+            let begun = (nodeTimelines[node]?.cordonPeriods ?? []).filter {
+                $0.isMaintenance && start <= $0.from && $0.from < end
+            }
             let out = slices.filter { $0.from >= start && $0.to <= end && $0.out.contains(node) }
                 .reduce(0) { $0 + $1.length }
             add(sums, to: "nodes.\(node)", &all)

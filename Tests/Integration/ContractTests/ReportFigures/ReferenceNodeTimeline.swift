@@ -11,6 +11,8 @@ struct ReferenceNodeTimeline {
         /// uncordoned, or the report time.
         var back: Int64
         var hasFailed: Bool
+        /// False if the run gave the node back without any work, or cordoned it again to go on.
+        var isMaintenance: Bool
     }
 
     struct TimedStep {
@@ -48,7 +50,18 @@ struct ReferenceNodeTimeline {
             let to = stop.map { own[own[$0].event.enumCaseName == "foundUncordoned" ? $0 - 1 : $0].at } ?? end
             let back = stop == nil ? now : to
             let hasFailed = inside.contains { $0.event.enumCaseName == "nodeFailed" }
-            cordonPeriods.append(CordonPeriod(from: rest[begin].at, to: to, back: back, hasFailed: hasFailed))
+            let next = stop.map { own[$0...].prefix(2).map(\.event.enumCaseName) }
+            let hasWork = inside.contains { ["stepFinished", "rebooting", "verified"].contains($0.event.enumCaseName) }
+            let isMaintenance = next != ["foundUncordoned", "cordoned"] && (stop == nil || hasWork || hasFailed)
+            cordonPeriods.append(
+                CordonPeriod(
+                    from: rest[begin].at,
+                    to: to,
+                    back: back,
+                    hasFailed: hasFailed,
+                    isMaintenance: isMaintenance
+                )
+            )
             out += back - rest[begin].at
             measure(Array(inside), until: to)
             if let stop,
