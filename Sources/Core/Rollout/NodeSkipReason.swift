@@ -54,6 +54,11 @@ package struct NodeSkipReason: Hashable, Sendable {
         return NodeSkipReason(code: .byUser, text: "\(user) asked for it; \(state ?? "not cordoned")")
     }
 
+    static func goneAfterSkip(by user: String) -> NodeSkipReason {
+        let state: LocalizableMessage = "the node is no longer in the cluster"
+        return NodeSkipReason(code: .byUser, text: "\(user) asked for it; \(state)")
+    }
+
     package static func cordonDenied(_ message: String) -> NodeSkipReason {
         NodeSkipReason(code: .other, text: "may not be cordoned: \(message)")
     }

@@ -49,6 +49,19 @@ struct SkipNodeTests {
         #expect(run.observe() == [.record(.aborted)])
     }
 
+    @Test func `a skipped node that is deleted stays skipped, and no longer counts as cordoned`() {
+        var run = halted()
+        run.replay([request, leftCordoned(after: 1), .resumed])
+        run.nodes.removeFirst()
+        let gone = RunEvent.skipped(node: "a", because: .gone)
+        let reason: LocalizableMessage = "ops asked for it; the node is no longer in the cluster"
+        let skipped = RunEvent.skipped(node: "a", reason: reason, code: .byUser)
+        #expect(run.observe() == [.record(gone)])
+        #expect(run.record(gone) == [.record(skipped)])
+        run.record(skipped)
+        #expect(run.stateMachine.nodes["a"]?.phase == .skipped && run.stateMachine.recorded.cordonedNodes.isEmpty)
+    }
+
     @Test func `a skipped node that a user uncordons stays skipped`() {
         var run = halted()
         run.replay([request, leftCordoned(after: 1), .resumed])

@@ -92,7 +92,13 @@ struct UncordonCommand: AsyncParsableCommand {
                     PlaybookStillRunningCheck($0, become: settings.ssh.become, sudoPassword: password)
                 }
                 let manualCordon = ManualCordon(backend, dryRun: change.dryRun, runningStepCheck: steps)
-                let states = try await manualCordon.uncordon(nodes, of: cordonOwner)
+                let recorded = await CordonCommandResult.recordedCordons(
+                    of: cordonOwner,
+                    on: backend,
+                    settings,
+                    state: state
+                )
+                let states = try await manualCordon.uncordon(nodes, of: cordonOwner, recorded: recorded)
                 if !change.dryRun, let cordonOwner {
                     await states.recordUncordons(in: cordonOwner, on: backend, settings, state: state)
                 }

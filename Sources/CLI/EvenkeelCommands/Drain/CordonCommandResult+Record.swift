@@ -42,6 +42,23 @@ extension CordonCommandResult {
         } catch { Console.printNote("evenkeel: no record says that the nodes are cordoned: \(error)") }
     }
 
+    /// Returns the nodes that `run` or a manual drain has left cordoned, as the state folder knows it.
+    static func recordedCordons(
+        of run: String?,
+        on backend: any ClusterBackend,
+        _ settings: Settings,
+        state: String?
+    ) async -> Set<String> {
+        let cluster = await ClusterIdentity(of: backend, settings)
+        guard let file = tryOrLog({ try StateFolder.journalPath(state: state, cluster: cluster) }) else { return [] }
+        let ofRun = await tryOrLog { () async throws -> [String] in
+            let journal = try SQLiteJournal.openForReading(path: file)
+            guard let record = try await journal.runs().first(where: { $0.id == run }) else { return [] }
+            return try await RunHistory.read(record, from: journal, isLast: false).stateMachine.recorded.cordonedNodes
+        }
+        return Set(await ManualDrainHistory.cordonedNodes(beside: file).map(\.node) + (ofRun ?? []))
+    }
+
     /// Records a manual uncordon. The journal of `run` is updated only if that run is finished or aborted. Any other
     /// run checks its nodes itself when it resumes.
     ///

@@ -28,9 +28,11 @@ struct ManualCordon {
 
     /// Uncordons each named node, but only if `owner` (a run or a user) has cordoned it. Pass nil for cordons that were
     /// set without Evenkeel.
-    func uncordon(_ names: [String], of owner: String?) async throws -> CordonCommandResult {
-        let nodes = try await change(names, for: "uncordon") {
-            try await uncordon($0, $1, of: owner)
+    ///
+    /// - Parameter recorded: the nodes that the state folder lists as cordoned. They might have been deleted since.
+    func uncordon(_ names: [String], of owner: String?, recorded: Set<String>) async throws -> CordonCommandResult {
+        let nodes = try await change(names, for: "uncordon", mayBeGone: recorded) {
+            $1 == nil ? state($0, CordonOutcome.gone) : try await uncordon($0, $1, of: owner)
         } settle: {
             // Wait until the uncordoned nodes accept pods again. Normally a run does this, but `evenkeel uncordon` has
             // no run.
@@ -44,15 +46,16 @@ struct ManualCordon {
     private func change(
         _ names: [String],
         for purpose: String,
+        mayBeGone: Set<String> = [],
         _ body: (String, Node?) async throws -> NodeCordonResult,
         settle: () async throws -> Void = {}
     ) async throws -> [NodeCordonResult] {
         var seen: [String: Node] = [:]
         for name in names {
-            guard let node = try await backend.readNode(name) else {
+            seen[name] = try await backend.readNode(name)
+            if seen[name] == nil, !mayBeGone.contains(name) {
                 throw UserError("\(name): the cluster has no such node: correct the name", isUsageError: true)
             }
-            seen[name] = node
         }
         func all() async throws -> [NodeCordonResult] {
             var states: [NodeCordonResult] = []

@@ -17,7 +17,7 @@ struct NodeActionItems {
         let skipped = report.skippedNodes.map { entry -> UserActionItem in
             let text = "\(entry.node) was skipped: \(entry.reason)"
             if staysCordoned.contains(entry.node) { return cordonedItem(entry.node, text: text) }
-            return .note(text + (uncordoned.contains(entry.node) ? "; it is uncordoned now" : ""))
+            return .note(text + (uncordoned.contains(entry.node) ? "; it is not cordoned any more" : ""))
         }
         let leftCordoned = report.nodes.compactMap { node in
             node.leftCordoned.map { UserActionItem.note("\(node.node) is done, and was left cordoned: \($0)") }

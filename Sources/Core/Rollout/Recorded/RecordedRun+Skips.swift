@@ -45,6 +45,7 @@ extension RecordedRun {
         guard let user = permanentSkips[node], let progress = nodes[node], progress.skipCode != .byUser,
             ![.returned, .recovered].contains(progress.phase)
         else { return nil }
+        if progress.skipCode == .gone { return .skipped(node: node, because: .goneAfterSkip(by: user)) }
         let steps = progress.needsUncordon ? (progress.stepsDone, spec.steps[node, default: []].count) : nil
         return .skipped(node: node, because: .byUser(user, leftCordonedAfter: steps))
     }

@@ -10,7 +10,7 @@ extension RunStateMachine {
 
     /// Returns the actions that carry out the permanent skips. Nil if none is due.
     func permanentSkipEffects() -> [RunEffect]? {
-        guard let cluster, !isAborting else { return nil }
+        guard let cluster else { return nil }
         let effects = recorded.permanentSkips.keys.sorted().flatMap { permanentSkipEffects(for: $0, cluster) }
             .filter { !session.inFlight.contains($0) }
         return effects.isEmpty ? nil : effects
@@ -18,6 +18,10 @@ extension RunStateMachine {
 
     private func permanentSkipEffects(for node: String, _ cluster: WatchedClusterCache) -> [RunEffect] {
         guard let progress = nodes[node], session.inFlight.effects(on: node).isEmpty else { return [] }
+        if progress.isSkippedAndCordoned, cluster.node(node) == nil {
+            return [.record(.skipped(node: node, because: .gone))]
+        }
+        if isAborting { return [] }
         if progress.isSkippedAndCordoned {
             let isUncordoned = session.confirmedCordons.contains(node) && cluster.node(node)?.unschedulable == false
             return isUncordoned ? [.record(.uncordoned(node: node))] : []
