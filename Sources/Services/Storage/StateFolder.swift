@@ -36,12 +36,21 @@ package enum StateFolder {
             try requireIdentity(cluster.identity, of: state)
             return "\(state)/\(journal)"
         }
-        let name = String(cluster.name.map { $0.isLetter || $0.isNumber || "-_.".contains($0) ? $0 : "_" })
-        let folder = "\(root)/\(name)"
+        let folder = "\(root)/\(folderName(of: cluster.name))"
         guard let own = cluster.identity, let present = identity(of: folder), present != own else {
             return "\(folder)/\(journal)"
         }
         return "\(folder)-\(own.prefix(8))/\(journal)"
+    }
+
+    private static func folderName(of cluster: String) -> String {
+        String(cluster.map { $0.isLetter || $0.isNumber || "-_.".contains($0) ? $0 : "_" })
+    }
+
+    /// True if the folder has the cluster's name, by itself or with the identity that tells equal names apart.
+    private static func isFolder(_ name: String, of cluster: String) -> Bool {
+        let plain = folderName(of: cluster)
+        return name == plain || identity(of: "\(root)/\(name)").map { name == "\(plain)-\($0.prefix(8))" } == true
     }
 
     /// Returns the path of the journal in the folder `state`. Without `state`, returns the journal paths of all
@@ -97,10 +106,14 @@ package enum StateFolder {
     }
 
     /// Finds the journal for a report. The first choice is the folder `state`, and the second is the folder of
-    /// `cluster`. If both are nil, only one cluster may have records.
+    /// `cluster`. If both are nil, and several clusters have records, `configuredCluster` chooses.
     ///
     /// - Throws: ``UserError`` if the folder has no records.
-    package static func existingJournalPath(state: String?, cluster: String?) throws -> String {
+    package static func existingJournalPath(
+        state: String?,
+        cluster: String?,
+        configuredCluster: () -> String?
+    ) throws -> String {
         if let state { return try recorded(in: state, "correct --state-dir") }
         let all = (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted()
         let used = all.count > 1 ? all.filter { isUsed("\(root)/\($0)") } : all
@@ -119,6 +132,8 @@ package enum StateFolder {
             )
         }
         if names.count > 1 {
+            let named = configuredCluster().map { cluster in names.filter { isFolder($0, of: cluster) } } ?? []
+            if named.count == 1 { return "\(root)/\(named[0])/\(journal)" }
             throw UserError(
                 "several clusters are recorded in \(root): choose one with --cluster-name (\(known))"
             )

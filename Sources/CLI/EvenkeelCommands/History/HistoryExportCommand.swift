@@ -28,7 +28,7 @@ struct HistoryExportCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let file = try StateFolder.existingJournalPath(state: state, cluster: clusterName)
+            let file = try JournalLocation(stateFolder: state, clusterName: clusterName).file()
             let journal = try SQLiteJournal.openIfPresent(path: file)
             let drains = try SQLiteJournal.openIfPresent(path: StateFolder.manualDrainJournalPath(beside: file))
             let observations = try HealthObservationDatabase.openForReading(

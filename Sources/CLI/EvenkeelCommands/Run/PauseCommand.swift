@@ -39,14 +39,14 @@ struct PauseCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let file = try StateFolder.existingJournalPath(state: state, cluster: clusterName)
+            let location = JournalLocation(stateFolder: state, clusterName: clusterName)
+            let file = try location.file()
             let files = MaintenanceStateFiles(in: StateFolder.folder(of: file))
             guard let activeRun = ActiveRunStopper(journal: file) else {
                 return try await pauseWaitingRun(in: file, files)
             }
             try activeRun.requestStop(by: by ?? CurrentUser.name)
             Console.printResult("process \(activeRun.process) comes to a safe halt: watch it with `evenkeel status`")
-            let location = JournalLocation(stateFolder: state, clusterName: clusterName)
             for line in activeRun.unfinishedSteps(SuggestedCommands(location: location, journal: file)) {
                 Console.printResult("it \(line)")
             }

@@ -17,12 +17,7 @@ extension JournalLocation {
     /// Loads the settings file. If the default `evenkeel.yaml` has no SLOs, uses those that earlier runs and `evenkeel
     /// watch` have recorded.
     package func settings() async throws -> Settings {
-        let path = settingsPath ?? PracticeEnvironment.defaultSettingsFile
-        let data = try UserSpecifiedFileReader.contents(of: path)
-        if data == nil, settingsPath != nil { throw UserError("\(path): there is no such settings file") }
-        var settings =
-            try data.map { try Settings.load(file: path, text: try TextFileDecoder.decode($0, of: path)) }
-            ?? .default
+        var settings = try settingsFile()
         guard settingsPath == nil, settings.reportSettingsYAML == nil, let text = try await observations()?.objectives()
         else {
             return settings

@@ -1,3 +1,4 @@
+import Config
 import Foundation
 package import Rollout
 package import Storage
@@ -7,7 +8,7 @@ import Support
 package struct JournalLocation: Hashable, Sendable {
     /// The folder from `--state-dir`, if given.
     package var stateFolder: String?
-    /// The name of the cluster whose runs are read. Needed if the state folder has runs of several clusters.
+    /// The name of the cluster whose runs are read. If nil, and several clusters have runs, the settings name it.
     package var clusterName: String?
     /// If nil, `evenkeel.yaml` in the working folder is used, if it exists.
     package var settingsPath: String?
@@ -27,7 +28,18 @@ package struct JournalLocation: Hashable, Sendable {
     ///
     /// - Throws: ``UserError`` if nothing was ever recorded in the state folder.
     package func file() throws -> String {
-        try StateFolder.existingJournalPath(state: stateFolder, cluster: clusterName)
+        try StateFolder.existingJournalPath(state: stateFolder, cluster: clusterName) {
+            tryOrLog { try settingsFile().cluster }
+        }
+    }
+
+    /// Reads the settings file. Without the default file, the settings have their defaults.
+    func settingsFile() throws -> Settings {
+        let path = settingsPath ?? PracticeEnvironment.defaultSettingsFile
+        let data = try UserSpecifiedFileReader.contents(of: path)
+        if data == nil, settingsPath != nil { throw UserError("\(path): there is no such settings file") }
+        return try data.map { try Settings.load(file: path, text: try TextFileDecoder.decode($0, of: path)) }
+            ?? .default
     }
 
     /// Opens the journal of runs read-only.

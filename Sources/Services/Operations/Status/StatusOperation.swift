@@ -64,7 +64,8 @@ package struct StatusOperation: Sendable {
 
     /// Returns the journal of the given state folder or cluster. The file need not exist.
     ///
-    /// If neither is given, returns this computer's only journal. Nil if it has none or several.
+    /// If neither is given, returns this computer's only journal, or that of the cluster in the settings. Nil if there
+    /// is none.
     private func journalFile() throws -> String? {
         if location.stateFolder != nil || location.clusterName != nil {
             return try StateFolder.journalPath(
@@ -73,7 +74,6 @@ package struct StatusOperation: Sendable {
             )
         }
         let all = StateFolder.journalPaths(state: nil)
-        return all.count == 1 ? all[0] : nil
+        return all.count == 1 ? all[0] : tryOrLog { try location.file() }
     }
-
 }
