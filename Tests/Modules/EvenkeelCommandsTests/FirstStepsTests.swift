@@ -68,4 +68,19 @@ struct FirstStepsTests {
             """#
         try await ScratchFolder.with { try await $0.shell(script).prints(exactly: "plan playbook\n") }
     }
+
+    @Test(arguments: [("os-", "os-patch os-patch-rpm os-own.yaml"), ("site/", "site/own.yaml")])
+    func `bash completes the built-in playbooks and files`(typed: String, offered: String) async throws {
+        let script = #"""
+            "$0" completion bash > words
+            mkdir site && touch os-own.yaml site/own.yaml
+            exec bash -c '. ./words
+                COMP_WORDS=("$0" plan maintenance --playbook \#(typed)) COMP_CWORD=4
+                COMP_LINE=${COMP_WORDS[*]}
+                COMP_POINT=${#COMP_LINE}
+                _evenkeel evenkeel \#(typed) --playbook
+                echo "${COMPREPLY[@]}"' "$0"
+            """#
+        try await ScratchFolder.with { try await $0.shell(script).prints(exactly: "\(offered)\n") }
+    }
 }

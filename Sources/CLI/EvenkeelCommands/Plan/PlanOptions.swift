@@ -4,7 +4,7 @@ import ArgumentParser
 struct PlanOptions: ParsableArguments {
     @Option(
         help: "The steps to run on each node: a playbook file, or a name from `evenkeel playbook list`.",
-        completion: .file()
+        completion: .playbook
     )
     var playbook: String?
 

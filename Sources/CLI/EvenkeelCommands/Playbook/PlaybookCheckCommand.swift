@@ -18,7 +18,7 @@ struct PlaybookCheckCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "The playbooks.")
+    @Argument(help: "The playbooks.", completion: .playbook)
     var files: [String]
 
     @Option(help: "text or json.")

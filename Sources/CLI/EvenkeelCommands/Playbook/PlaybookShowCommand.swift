@@ -14,7 +14,7 @@ struct PlaybookShowCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "The playbook: a file, or a built-in name.", completion: .file())
+    @Argument(help: "The playbook: a file, or a built-in name.", completion: .playbook)
     var file: String
 
     @Option(help: "Only the steps for this kind of node, or for this kind of machine.")
