@@ -376,6 +376,9 @@ package struct PlannedWave: Hashable, Sendable, Codable {
     package var version: String?
     /// True for a canary wave: a small wave that tests the playbook before the other nodes follow. Otherwise nil.
     package var isCanary: Bool?
+    /// Nil if the wave has the next free number. Only the copy in the cluster keeps numbers, for the gaps that early
+    /// starts leave.
+    package var number: Int?
 
     package init(rounds: Int, nodes: [String], version: String? = nil, isCanary: Bool? = nil) {
         self.rounds = rounds

@@ -93,7 +93,7 @@ extension RunStateStoredInCluster {
         let watched = (baseline ?? []).compactMap(WorkloadHealth.init(compactText:))
         for (index, (texts, wave)) in zip(finishedWaves ?? [], waves ?? []).enumerated() {
             let isLast = index + 1 == finishedWaves?.count
-            history += Self.wave(index + 1, texts, wave.nodes, isLast ? watched : [])
+            history += Self.wave(wave.number ?? index + 1, texts, wave.nodes, isLast ? watched : [])
         }
         return history + events
     }

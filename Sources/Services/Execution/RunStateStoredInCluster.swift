@@ -90,7 +90,11 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
     /// - Parameter planned: the run's original waves.
     package func withWaves(of stateMachine: RunStateMachine, planned: [Wave]) -> RunStateStoredInCluster {
         var copy = self
-        let waves = stateMachine.spec.waves.map(PlannedWave.init)
+        let waves = zip(1..., stateMachine.spec.waves).map { position, wave in
+            var stored = PlannedWave(wave)
+            if wave.number != position { stored.number = wave.number }
+            return stored
+        }
         copy.waves = waves
         copy.isReplanned = waves != planned.map(PlannedWave.init)
         // The run is observing the canary nodes. It compares the healthy pod counts with those from before the canary

@@ -58,8 +58,8 @@ struct NodeTimelines {
             isOver = true
             updateAll { $0.endWork(at: instant) }
         case .waveAdmitted(let wave, _):
-            // When another computer takes the run over, it renumbers the waves from 1 without gaps. An event from
-            // before the takeover can still have the old, higher number.
+            // A takeover from an older release numbers the waves from 1 without gaps. An event from before that
+            // takeover can still have the old, higher number.
             let number = min(wave, openWaves.min() ?? wave)
             currentWave = number
             updateNodes(of: number) { $0.admit(to: number) }
@@ -112,7 +112,7 @@ struct NodeTimelines {
         let first = open.min() ?? wavesDone + 1
         for number in open { self.waves[number] = nil }
         for (offset, wave) in waves.enumerated() {
-            let number = first + offset
+            let number = wave.number ?? first + offset
             self.waves[number] = wave.nodes
             updateNodes(of: number) { if $0.state == .pending { $0.wave = number } }
         }

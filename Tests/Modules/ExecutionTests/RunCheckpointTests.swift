@@ -45,6 +45,17 @@ struct RunCheckpointTests {
         #expect(rollout.spec.waves.map(\.nodes) == [["a"], ["b"]])
     }
 
+    @Test func `a takeover keeps the numbers of the waves after a wave was done early`() throws {
+        let outline = RunStateMachineConfiguration([["a"], ["b"], ["c"]], steps: [])
+        var events: [RunEvent] = [.firstWave, .startedEarly(node: "b", healthy: [])]
+        for node in ["a", "b"] {
+            events += [.cordoned(node: node), .drained(node: node), .verified(node: node), .uncordoned(node: node)]
+        }
+        events.append(.waveFinished(wave: 1))
+        let stored = try Self.kept(events.map { TimestampedRunEvent(at: RunSimulation.start, event: $0) }, of: outline)
+        #expect(Self.fold(stored.replayEvents, outline).currentWave?.number == 3)
+    }
+
     /// The first releases wrote the four hash bytes of the holder name without leading zeros.
     @Test(arguments: [
         ("root@vm d5f5b074", "root@vm d5f5b074", true), ("root@vm 5f5074", "root@vm 05f50704", false),
@@ -93,6 +104,7 @@ struct RunCheckpointTests {
     private static func expect(_ taken: RunStateMachine, toBeAs whole: RunStateMachine, _ comment: Comment) {
         #expect(taken.waveIndex == whole.waveIndex, comment)
         #expect(taken.spec.waves.map(\.nodes) == whole.spec.waves.map(\.nodes), comment)
+        #expect(taken.spec.waves.map(\.number) == whole.spec.waves.map(\.number), comment)
         #expect(taken.recorded.isAdmitted == whole.recorded.isAdmitted, comment)
         #expect(
             taken.recorded.healthyPodsAtWaveStart == whole.recorded.healthyPodsAtWaveStart

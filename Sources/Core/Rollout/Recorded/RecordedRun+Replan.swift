@@ -44,7 +44,7 @@ extension RecordedRun {
             done
             + waves.enumerated().map { index, wave in
                 Wave(
-                    number: number + index,
+                    number: wave.number ?? number + index,
                     rounds: wave.rounds,
                     nodes: wave.nodes,
                     moves: [],
