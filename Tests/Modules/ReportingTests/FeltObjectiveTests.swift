@@ -89,6 +89,11 @@ struct FeltObjectiveTests {
         #expect(listed + objective.felt.secondsSpentBefore == objective.outcome.secondsSpent)
         let anyDown = Double(60 * Set(contracted.values.joined()).count { $0 >= 1440 })
         #expect(page.overall.measured.secondsDown == anyDown && page.incidents.map(\.seconds).reduce(0, +) == anyDown)
+        let lastDay = Double(60 * contracted.values.reduce(0) { $0 + $1.count { $0 >= 1440 } })
+        let rate = try #require(objective.felt.burnRates?.first { $0.seconds == 86_400 }).rate
+        #expect(abs(rate - lastDay / (3 * 86_400 * 0.05)) < 1e-6)
+        let promise = WorkloadSLO(name: "shop/*", objective: terms) { $0.namespace == "shop" }
+        #expect(history.recentBurnRate(of: promise, over: .seconds(86_400))?.spent.seconds == lastDay)
         #expect(objective.outcome.met == (objective.outcome.secondsSpent <= objective.outcome.secondsAllowed))
     }
 }

@@ -62,6 +62,13 @@ package struct ErrorBudgetChecker: BurnRateChecker {
         )
         let start = AvailabilityHistory.earliestRelevantInstant(of: entries, reachingTo: window.start, now: now)
         let watch = try await observations?.record(in: TimeRange(from: start, to: now)) ?? RecordedClusterHealth()
-        return AvailabilityHistory(cluster: runs.first?.cluster ?? "", watch: watch, runs: entries, now: now)
+        let probes = try await observations?.probes(in: window, withCounts: false) ?? []
+        return AvailabilityHistory(
+            cluster: runs.first?.cluster ?? "",
+            watch: watch,
+            probes: probes,
+            runs: entries,
+            now: now
+        )
     }
 }

@@ -32,17 +32,18 @@ package struct RecentBurnRate: Hashable, Sendable {
 }
 
 extension AvailabilityHistory {
-    /// Computes the error budget's burn rate over the last `length` of time. Nil if no workload of the SLO was
-    /// observed.
+    /// Computes the error budget's burn rate over the last `length` of time, by pods and probes. Nil if no workload of
+    /// the SLO was observed.
     ///
     /// Unobserved time counts as uptime. Otherwise a short outage at the start of a run would give a very high rate.
     package func recentBurnRate(of named: WorkloadSLO, over length: Duration) -> RecentBurnRate? {
         let window = TimeRange(from: now + (.zero - length), to: now)
-        let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }
+        let matching = feltWorkloads(in: window, recordedOutages(), where: named.matches)
         if matching.isEmpty { return nil }
         let objective = named.objective
-        let spent = matching.map {
-            (id: $0, time: ErrorBudget(objective, tally(of: $0, in: window), over: length).spent)
+        let spent = matching.map { workload in
+            let tally = workload.countedTime(in: window, appliesExclusions: false).tally
+            return (id: workload.id, time: ErrorBudget(objective, tally, over: length).spent)
         }
         return RecentBurnRate(
             name: named.name,

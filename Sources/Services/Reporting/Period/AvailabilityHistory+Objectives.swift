@@ -31,6 +31,12 @@ extension AvailabilityHistory {
             named.objective,
             members.map { (id: $0.id, time: $0.time.withoutExclusions(among: outages[$0.id, default: []], in: window)) }
         )
+        var felt = AvailabilityReport.FeltResult(named.objective, feltMembers, in: window, periodStart: period.start)
+        felt.burnRates = burnRates(named.objective, at: end) { window in
+            feltWorkloads(in: window, allOutages, where: named.matches).map {
+                $0.countedTime(in: window, appliesExclusions: false)
+            }
+        }
         return AvailabilityReport.SLOResult(
             workload: named.name,
             workloads: matching.map { "\($0.namespace)/\($0.name)" },
@@ -53,14 +59,15 @@ extension AvailabilityHistory {
             ),
             secondsUnobserved: tally.unobserved.seconds,
             coverage: tally.coverage,
-            burnRates: burnRates(named.objective, of: matching, at: end),
+            burnRates: burnRates(named.objective, at: end) { window in matching.map { countedTime(of: $0, in: window) }
+            },
             spending: spending(named.objective, of: matching, in: window),
             isMet: measured.met,
             appliesTo: named.objective.appliesTo,
             measured: measured,
             afterExclusions: afterExclusions == measured ? nil : afterExclusions,
             name: named.displayName,
-            felt: AvailabilityReport.FeltResult(named.objective, feltMembers, in: window, periodStart: period.start)
+            felt: felt
         )
     }
 
@@ -86,13 +93,12 @@ extension AvailabilityHistory {
 
     private func burnRates(
         _ objective: AvailabilitySLO,
-        of workloads: [WorkloadID],
-        at end: Instant
+        at end: Instant,
+        timesOfWorkloads: (TimeRange) -> [CountedTime]
     ) -> [AvailabilityReport.BurnRate] {
         let windows = Self.burnWindows.filter { $0 < objective.window } + [objective.window]
         return windows.compactMap { length -> AvailabilityReport.BurnRate? in
-            let window = TimeRange(from: end + (.zero - length), to: end)
-            let times = workloads.map { countedTime(of: $0, in: window) }
+            let times = timesOfWorkloads(TimeRange(from: end + (.zero - length), to: end))
             let total = times.reduce(CountedTime(), +)
             let judged = objective.appliesTo == .each ? times : [total]
             let rates = judged.compactMap { ErrorBudget(objective, $0.tally, over: $0.lifetime).spentShare }

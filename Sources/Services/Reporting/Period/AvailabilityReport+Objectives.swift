@@ -27,6 +27,8 @@ extension AvailabilityReport {
         package var byProbes: [String]
         /// The downtime that counts, but lies before the report's period. The objective's window can be longer.
         package var secondsSpentBefore: Double
+        /// Nil in the report of an earlier release.
+        package var burnRates: [BurnRate]?
     }
 
     /// The headline, the incidents and the calendar of the workloads that have an objective.

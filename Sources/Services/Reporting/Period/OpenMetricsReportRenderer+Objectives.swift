@@ -46,12 +46,7 @@ extension OpenMetricsReportRenderer {
             decided.map { ($0, $1.counted.secondsLeft) }
         }
         text.gauge("evenkeel_error_budget_burn_rate", unit: nil, "1 spends exactly the budget over the window.") {
-            objectives.flatMap { labels, objective in
-                // A rate from a part of the window is only a lower limit, so a low one says nothing.
-                objective.burnRates.filter { $0.rate >= 1 || MinimumMonitoredTimeCheck.isEnough($0.coverage) }.map {
-                    (labels + [("window", "\(Int($0.seconds))s")], $0.rate)
-                }
-            }
+            objectives.flatMap { burnRates($1.burnRates, $0) }
         }
         outcomes(objectives.flatMap { byExclusions($0, $1.measured, $1.afterExclusions) }, &text)
         let felt = objectives.flatMap { byExclusions($0, $1.felt.measured, $1.felt.afterExclusions) }
@@ -60,6 +55,18 @@ extension OpenMetricsReportRenderer {
         }
         text.gauge("evenkeel_objective_felt_spent_seconds", unit: "seconds", "Downtime by pods and probes.") {
             felt.map { ($0, $1.secondsSpent) }
+        }
+        text.gauge("evenkeel_objective_felt_burn_rate", unit: nil, "Burn rate of the error budget, by pods and probes.")
+        {
+            objectives.flatMap { burnRates($1.felt.burnRates ?? [], $0) }
+        }
+    }
+
+    /// A rate from a part of the window is only a lower limit, so a low one says nothing and is left out.
+    private static func burnRates(_ rates: [AvailabilityReport.BurnRate], _ labels: Labels) -> [OpenMetricsWriter.Value]
+    {
+        rates.filter { $0.rate >= 1 || MinimumMonitoredTimeCheck.isEnough($0.coverage) }.map {
+            (labels + [("window", "\(Int($0.seconds))s")], $0.rate)
         }
     }
 
