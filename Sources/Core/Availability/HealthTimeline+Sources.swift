@@ -44,13 +44,20 @@ extension HealthTimeline {
         var kept: [DataPoint] = []
         for (index, step) in dataPoints.enumerated() {
             if !step.isDown, kept.last?.isDown == true, let end = downWithinTwoSeconds(after: index),
-                times.contains(where: { $0.start <= step.at && end < $0.end })
+                times.contains(where: { $0.start <= step.at && end < $0.end }), !isSeenTwice(from: index)
             {
                 continue
             }
             kept.append(step)
         }
         return HealthTimeline(kept)
+    }
+
+    /// A recorder writes only changes. So a value that is repeated before the next outage comes from a second recorder,
+    /// which confirms the recovery.
+    private func isSeenTwice(from index: Int) -> Bool {
+        let recovery = dataPoints[index...].prefix { !$0.isDown }
+        return recovery.dropFirst().contains { $0.hasSameValues(as: dataPoints[index]) }
     }
 
     /// Looks at the two seconds after the data point at `index`. Returns the time of the first "down" point, or nil.

@@ -53,6 +53,16 @@ struct ObservationSourceTests {
         #expect(twice.downPeriods(in: span(0, 500)) == [span(100, 103), span(106, 110)])
     }
 
+    @Test func `in the shared record of two observers, a short recovery counts only if it is there twice`() {
+        let outage = [step(0, 2, 2), step(100, 0, 2), step(101, 1, 2), step(102, 0, 2), step(110, 2, 2)]
+        let second = HealthTimeline.DataPoint(at: outage[2].at + .milliseconds(20), healthy: 1, wanted: 2)
+        func downPeriods(_ points: [HealthTimeline.DataPoint]) -> [TimeRange] {
+            HealthTimeline(points).withoutFalseRecoveries(in: [span(0, 500)]).downPeriods(in: span(0, 500))
+        }
+        #expect(downPeriods(outage) == [span(100, 110)])
+        #expect(downPeriods(outage + [second]) == [span(100, 101), span(102, 110)])
+    }
+
     @Test func `without observations the timeline is empty`() {
         #expect(HealthTimeline.merged([]).dataPoints.isEmpty)
         #expect(HealthTimeline([]).restricted(to: [span(0, 10)]).dataPoints.isEmpty)
