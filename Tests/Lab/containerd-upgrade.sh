@@ -1,5 +1,5 @@
 #!/bin/bash
-# Tries the checks of a new containerd with the real 1.6, 1.7 and 2. The checks run without a network.
+# Tries the checks of a new containerd with the real 1.6, 1.7 and 2. The checks reach only a registry on loopback.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 cache=${EVENKEEL_LAB_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/evenkeel}/containerd
@@ -14,7 +14,10 @@ code=0
 expect() {
   local report found
   # shellcheck disable=SC2016  # The inner shell expands its arguments.
-  report=$(PATH=$cache/$2/usr/bin:$PATH unshare --net --mount sh -ec 'mount -t tmpfs tmpfs /run; cat >/run/config.toml
+  report=$(PATH=$cache/$2/usr/bin:$PATH unshare --net --mount --pid --fork --mount-proc sh -ec 'mount -t tmpfs tmpfs /run
+    cat >/run/config.toml
+    ip link set lo up
+    python3 -B "$0/../../Tests/Lab/parts/pause_registry.py" >/dev/null 2>&1
     for name in preflight files services runtimes; do . "$0/$name.sh"; done
     containerd_settings_file() { echo /run/config.toml; }
     make_work_folder; check_containerd_settings "$1"' "$here/../../playbooks/library" "$cache/$3/usr/bin/containerd" <<<"$5")
@@ -56,6 +59,9 @@ expect 'a registry that is not verified' trixie sid containerd/lost/cri.registry
 insecure_skip_verify = true"
 expect 'the default pause image of 1.7' bookworm trixie containerd/pause-image 'version = 2'
 expect 'the default pause image of 2' trixie sid containerd/pause-image 'version = 2'
+expect 'the default pause image of 2, in a mirror of the older form' trixie sid '' "version = 2
+[$cri.registry.mirrors.'registry.k8s.io']
+endpoint = ['http://127.0.0.1:5000']"
 expect 'mirrors beside config_path' trixie sid containerd/start "$pinned
 [$cri.registry]
 config_path = '/etc/containerd/certs.d'

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh and kubeadm.sh set $work, $packages, $bundle, $kubeadm and $images.
-# The images of a kubeadm upgrade: on the node, in the archives below images/, or in a registry. It needs kubeadm.sh.
+# The images of a kubeadm upgrade: on the node, in the archives below images/, or in a registry. It needs kubeadm.sh
+# and services.sh.
 
 # Sets $socket, and $runtime to containerd, crio or docker. $runtime_process is 0 or empty if it does not run.
 find_runtime() {
@@ -28,65 +29,6 @@ has_image() {
   else
     node_images 2>/dev/null | grep --quiet --line-regexp --fixed-strings "$1"
   fi
-}
-
-# Writes the configuration of containerd to $work/containerd.toml, and sets $hosts to its registry hosts folder. ctr
-# ignores the older `registry.mirrors` settings, so this converts them to such a folder.
-read_containerd_settings() {
-  file=$(unit_option containerd --config)
-  containerd ${file:+--config "$file"} config dump 2>/dev/null | tr "'" '"' >"$work/containerd.toml"
-  hosts=$(sed -n '/\.registry\]$/,/\]$/s/^ *config_path = "\([^":]*\).*/\1/p' "$work/containerd.toml" | head -n 1)
-  # From 2.2.2 on, containerd sets this default only at its start, so the dump lacks it.
-  if [ -z "$hosts" ] && grep -q '^version = [3-9]' "$work/containerd.toml"; then hosts=/etc/containerd/certs.d; fi
-  mirrors=$(awk -F '"' '/^ *\[/ { registry = /\.registry\.mirrors\./ ? $0 : "" }
-    registry != "" && /^ *endpoint = / {
-      sub(/.*\.mirrors\."?/, "", registry); sub(/"?\]$/, "", registry)
-      for (i = 2; i < NF; i += 2) print registry == "*" ? "_default" : registry, $i
-    }' "$work/containerd.toml")
-  [ -n "$mirrors" ] || return 0
-  hosts=$work/hosts
-  echo "$mirrors" | while read -r registry url; do
-    mkdir -p "$hosts/$registry"
-    case $url in *://*/?*) has_path=true ;; *) has_path=false ;; esac
-    printf '[host."%s"]\noverride_path = %s\n' "$url" "$has_path" >>"$hosts/$registry/hosts.toml"
-  done
-}
-
-# as_runtime COMMAND...: runs the command with the proxy variables of the container runtime, not those of the login.
-as_runtime() (
-  unset HTTP_PROXY HTTPS_PROXY NO_PROXY http_proxy https_proxy no_proxy
-  while IFS= read -r setting; do
-    if [ -n "$setting" ]; then export "${setting?}"; fi
-  done <<SETTINGS
-$(tr '\0' '\n' 2>/dev/null <"/proc/$runtime_process/environ" | grep -i -E '^(https?|no)_proxy=')
-SETTINGS
-  "$@"
-)
-
-# ask_registry IMAGE: fetches only the image's manifest. Sets $answer to `present`, `missing`, or `unsure` if only a
-# pull can decide. A registry that timed out is not contacted again.
-ask_registry() {
-  answer=missing code=0
-  [ "${1%%/*}" != "${silent_registry:-}" ] || return 0
-  case $runtime in
-  containerd) set -- "$1" ctr content fetch-object ${hosts:+--hosts-dir "$hosts"} "$1" ;;
-  *) set -- "$1" skopeo inspect --raw "docker://$1" ;;
-  esac
-  registry=${1%%/*}
-  shift
-  as_runtime timeout 20 "$@" >/dev/null 2>"$work/error" || code=$?
-  case $code in
-  0) answer=present ;;
-  124) silent_registry=$registry ;;
-  127) answer=unsure ;;
-  *) if is_refusal_without_credentials; then answer=unsure; fi ;;
-  esac
-}
-
-# ctr and skopeo do not have the passwords and certificates that are in the runtime's own settings.
-is_refusal_without_credentials() {
-  grep -q -i -E 'unauthorized|forbidden|authoriz|authenticat|denied|x509|tls:' "$work/error" || return 1
-  [ "$runtime" != containerd ] || grep -q -E '\.registry\.(configs|auths)\.' "$work/containerd.toml"
 }
 
 # Extracts the index files of the image archives, which list the image names, to $work/archives. A truncated archive

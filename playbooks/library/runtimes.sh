@@ -130,12 +130,21 @@ pause_image() { sed -En 's/^ *sandbox(_image)? = .(.+).$/\2/p' | head -n 1; }
 check_pause_image() (
   [ "$1" != "${2:-$1}" ] || exit 0
   if timeout 30 ctr --namespace k8s.io images list --quiet 2>/dev/null | grep -qxF "$2"; then exit 0; fi
-  hosts=$(sed -n '/\.registry\]$/,/\]$/s/^ *config_path = .\([^:]*\).*.$/\1/p' "$work/dump" | head -n 1)
-  timeout 20 ctr content fetch-object --hosts-dir "${hosts:-/etc/containerd/certs.d}" "$2" >/dev/null 2>&1 && exit 0
-  # ctr uses neither the proxy of the service nor `registry.mirrors`, so it may miss a registry that containerd reaches.
-  report_problem containerd/pause-image \
-    "the new containerd starts pods with $2, which is not on the node, and which ctr does not find in a registry" \
-    "pull or import that image, or set sandbox_image to $1"
+  # shellcheck disable=SC2034  # ask_registry reads these.
+  runtime=containerd runtime_process=$(unit_property containerd MainPID)
+  read_containerd_settings "$work/dump"
+  ask_registry "$2"
+  case ${answer:?} in
+  missing)
+    report_problem containerd/pause-image \
+      "the new containerd starts pods with $2, which is not on the node, and which ctr does not find in a registry" \
+      "pull or import that image, or set sandbox_image to $1"
+    ;;
+  unsure)
+    report_warning containerd/not-compared "only a pull can tell whether the new containerd gets its image $2" \
+      "pull or import that image, or set sandbox_image to $1"
+    ;;
+  esac
 )
 
 # try_containerd PROGRAM DUMP: prints why the CRI plugin does not start. The test gets only the CRI's settings, its own

@@ -1,5 +1,5 @@
-# shellcheck shell=sh
-# Functions for systemd services.
+# shellcheck shell=sh disable=SC2154,SC2034  # Callers set $runtime and $runtime_process, and read $answer.
+# Functions for systemd services, and for asking a registry with the settings of the container runtime's service.
 
 # wait_until_stable UNIT...: waits up to a minute until all units keep the same process for five seconds. `is-active` is
 # not enough, because a unit in a crash loop is briefly active after each restart.
@@ -62,3 +62,63 @@ unit_of_program() (
     esac
   done | awk -v best="$2" 'NR == 1 || $1 < rank { rank = $1; best = $2 } END { print best }'
 )
+
+# read_containerd_settings [DUMP]: writes the configuration of containerd to $work/containerd.toml, and sets $hosts to its
+# registry hosts folder. ctr ignores the older `registry.mirrors` settings, so this converts them to such a folder.
+read_containerd_settings() {
+  file=$(unit_option containerd --config)
+  if [ $# = 1 ]; then cat "$1"; else containerd ${file:+--config "$file"} config dump 2>/dev/null; fi |
+    tr "'" '"' >"${work:?}/containerd.toml"
+  hosts=$(sed -n '/\.registry\]$/,/\]$/s/^ *config_path = "\([^":]*\).*/\1/p' "$work/containerd.toml" | head -n 1)
+  # From 2.2.2 on, containerd sets this default only at its start, so the dump lacks it.
+  if [ -z "$hosts" ] && grep -q '^version = [3-9]' "$work/containerd.toml"; then hosts=/etc/containerd/certs.d; fi
+  mirrors=$(awk -F '"' '/^ *\[/ { registry = /\.registry\.mirrors\./ ? $0 : "" }
+    registry != "" && /^ *endpoint = / {
+      sub(/.*\.mirrors\."?/, "", registry); sub(/"?\]$/, "", registry)
+      for (i = 2; i < NF; i += 2) print registry == "*" ? "_default" : registry, $i
+    }' "$work/containerd.toml")
+  [ -n "$mirrors" ] || return 0
+  hosts=$work/hosts
+  echo "$mirrors" | while read -r registry url; do
+    mkdir -p "$hosts/$registry"
+    case $url in *://*/?*) has_path=true ;; *) has_path=false ;; esac
+    printf '[host."%s"]\noverride_path = %s\n' "$url" "$has_path" >>"$hosts/$registry/hosts.toml"
+  done
+}
+
+# as_runtime COMMAND...: runs the command with the proxy variables of the container runtime, not those of the login.
+as_runtime() (
+  unset HTTP_PROXY HTTPS_PROXY NO_PROXY http_proxy https_proxy no_proxy
+  while IFS= read -r setting; do
+    if [ -n "$setting" ]; then export "${setting?}"; fi
+  done <<SETTINGS
+$(tr '\0' '\n' 2>/dev/null <"/proc/$runtime_process/environ" | grep -i -E '^(https?|no)_proxy=')
+SETTINGS
+  "$@"
+)
+
+# ask_registry IMAGE: fetches only the image's manifest. Sets $answer to `present`, `missing`, or `unsure` if only a
+# pull can decide. A registry that timed out is not contacted again.
+ask_registry() {
+  answer=missing code=0
+  [ "${1%%/*}" != "${silent_registry:-}" ] || return 0
+  case $runtime in
+  containerd) set -- "$1" ctr content fetch-object ${hosts:+--hosts-dir "$hosts"} "$1" ;;
+  *) set -- "$1" skopeo inspect --raw "docker://$1" ;;
+  esac
+  registry=${1%%/*}
+  shift
+  as_runtime timeout 20 "$@" >/dev/null 2>"$work/error" || code=$?
+  case $code in
+  0) answer=present ;;
+  124) silent_registry=$registry ;;
+  127) answer=unsure ;;
+  *) if is_refusal_without_credentials; then answer=unsure; fi ;;
+  esac
+}
+
+# ctr and skopeo do not have the passwords and certificates that are in the runtime's own settings.
+is_refusal_without_credentials() {
+  grep -q -i -E 'unauthorized|forbidden|authoriz|authenticat|denied|x509|tls:' "$work/error" || return 1
+  [ "$runtime" != containerd ] || grep -q -E '\.registry\.(configs|auths)\.' "$work/containerd.toml"
+}
