@@ -31,6 +31,7 @@ enum KoreanChangeRequestTranslations {
         "Present Kubernetes: ….": "현재 Kubernetes: $1.",
         "Present kernel: ….": "현재 커널: $1.",
         "The playbook decides the new versions.": "새 버전은 플레이북에 따라 정해집니다.",
+        "The settings allow these times: ….": "설정에서 허용하는 시간: $1.",
         "Maintenance windows (UTC): ….": "점검 시간대(UTC): $1.",
         "No maintenance window is set: it begins when it is started.": "점검 시간대가 지정되지 않아 실행하는 즉시 시작합니다.",
         "Expected duration: ….": "예상 소요 시간: $1.",

@@ -47,7 +47,8 @@ struct ChangeRequestFacts {
         let start: LocalizableMessage =
             windows.map { "Maintenance windows (UTC): \($0)." }
             ?? "No maintenance window is set: it begins when it is started."
-        let rules: [LocalizableMessage] = list(notes.windowSettings ?? []).map { ["\($0)."] } ?? []
+        let rules: [LocalizableMessage] =
+            list(notes.windowSettings ?? []).map { ["The settings allow these times: \($0)."] } ?? []
         return rules + [start] + (plan.estimate.map { ["Expected duration: \($0.text)."] } ?? [])
     }
 
