@@ -38,8 +38,8 @@ struct RunLauncher: Sendable {
         try request.handlePauseRequest(at: context)
         let choice = try await context.selectRun(action)
         if choice.isOver { return try await RunResultPrinter(choice, context, self).printReport() }
-        let run = try await request.prepare(choice, at: &context, abortCommand: commands.abort)
-        let (executor, conclusion) = try await execute(run, at: context)
+        let prepared = try await request.prepare(choice, at: &context, abortCommand: commands.abort)
+        let (run, executor, conclusion) = try await execute(prepared, at: context)
         _ = consume lock
         try await RunResultPrinter(run.choice, context, self).printResult(conclusion, of: executor)
     }
@@ -68,10 +68,11 @@ struct RunLauncher: Sendable {
         }
     }
 
+    /// - Returns: also the run as it was executed. A new run gets its start time only after the checks of the machines.
     private func execute(
         _ prepared: PreparedRun,
         at context: RunBackendAndJournal
-    ) async throws -> (RunExecutor, RunExitResult) {
+    ) async throws -> (PreparedRun, RunExecutor, RunExitResult) {
         let shell = prepared.machines.shell()
         let (files, unreached, lastBoots) =
             action.abortsRuns
@@ -130,7 +131,7 @@ struct RunLauncher: Sendable {
         await tester.close()
         await shell.close()
         try await gates.shutdown()
-        return (executor, conclusion)
+        return (run, executor, conclusion)
     }
 
     /// Serves other Evenkeel commands on this computer, such as `status` and `skip`, while `body` runs.

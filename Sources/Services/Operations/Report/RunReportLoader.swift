@@ -39,15 +39,13 @@ package enum RunReportLoader {
     ///
     /// - Parameter file: the journal's path, used to find the data of probes and `evenkeel watch`. Nil omits that data.
     package static func report(
-        on run: RunMetadata,
+        on record: RunMetadata,
         _ plan: Plan,
         from journal: SQLiteJournal,
         observationsBeside file: String? = nil,
         at now: Instant,
         isAtWork: Bool = true
     ) async throws -> RunReportBuilder {
-        // The caller's copy can be outdated, because a new run gets its start time only after the preflight checks.
-        let record = try await journal.run(run.id)
         let events = try await journal.events(of: record.id)
         let samples = try await journal.samples(of: record.id)
         var (watch, probes): (RecordedClusterHealth, [ProbeMeasurements]) = (RecordedClusterHealth(), [])
