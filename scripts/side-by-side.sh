@@ -13,8 +13,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # No test matches two of these patterns. The slowest parts come first.
 parts=(
-    'EndToEndTests/[A-J]' 'EndToEndTests/[K-Q]' 'EndToEndTests/R' 'EndToEndTests/[S-Z]' '^EvenkeelCommandsTests\.(?!EndToEndTests)'
-    '^ExecutionTests|^ReportingTests' '^ContractTests|^SimulationTests' '^PlanningTests' '^SSHTests'
+    '^EvenkeelCommandsTests\.(?!EndToEndTests|UnattendedTests|RunFeatureTests)' '^ExecutionTests|^ReportingTests'
+    'EndToEndTests/R' 'EndToEndTests/[A-Q]' 'EndToEndTests/[S-Z]' '^ContractTests|^SimulationTests' '^ScenarioTests'
+    'UnattendedTests/Agent[FK]' 'UnattendedTests/Agent[^FK]' 'UnattendedTests/(?!Agent)'
+    'RunFeatureTests/[A-M]' 'RunFeatureTests/[N-O]' 'RunFeatureTests/[P-Z]' '^SSHTests' '^PlanningTests'
     '^NodeAccessTests\.[A-J]' '^NodeAccessTests\.K' '^NodeAccessTests\.[L-Q]' '^NodeAccessTests\.[R-Z]'
 )
 in_a_part=$(IFS='|' && echo "${parts[*]}")

@@ -1,5 +1,6 @@
 import ClusterModel
 import Planning
+import TestSupport
 import Testing
 
 struct CanaryTests {
@@ -9,7 +10,7 @@ struct CanaryTests {
         MaintenancePolicy(maxOut: .count(maxOut), canary: CanaryPolicy(nodes: canary, soak: .seconds(600)))
     }
 
-    @Test(arguments: SampleClusters.names)
+    @Test(arguments: TestThoroughness.cases(25, among: SampleClusters.names))
     func `each sample cluster gets a proven plan with a canary`(name: String) throws {
         let cluster = try SampleClusters.cluster(name)
         let next = cluster.currentVersion.map { Version(major: $0.major, minor: $0.minor + 1) }

@@ -2,6 +2,7 @@ import ClusterModel
 import KubernetesReleases
 import Planning
 import Simulation
+import TestSupport
 import Testing
 
 /// Tests each row of the release change table on a cluster that the row affects.
@@ -12,7 +13,7 @@ struct ReleaseChangeTableTests {
         !written.contains { fact.name.hasSuffix("/\($0)") }
     }
 
-    @Test(arguments: Array(stride(from: 0, to: facts.count, by: 40)))
+    @Test(arguments: TestThoroughness.cases(5, among: Array(stride(from: 0, to: facts.count, by: 40))))
     func `an upgrade reports what a release removes`(first: Int) throws {
         for fact in Self.facts.dropFirst(first).prefix(40) {
             guard let situation = fact.situation else { continue }

@@ -1,8 +1,9 @@
 import Config
+import TestSupport
 import Testing
 
 /// Runs the playbook `ansible` with the real `ansible-playbook`.
-@Suite(.serialized) struct AnsiblePlaybookTests {
+@Suite(.serialized, .inSlowTest("playbooks")) struct AnsiblePlaybookTests {
     private static let play = """
         - hosts: workers
           gather_facts: false

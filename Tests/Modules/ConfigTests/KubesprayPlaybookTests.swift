@@ -4,7 +4,7 @@ import Testing
 
 /// Runs `kubespray-upgrade` with the real `ansible-playbook`, on a checkout that has only the paths, tags and variables
 /// of Kubespray.
-@Suite(.serialized, .enabled(if: TestThoroughness.isEnabled, "in the slow test playbooks, which needs root"))
+@Suite(.serialized, .inSlowTest("playbooks"))
 struct KubesprayPlaybookTests {
     private static let upgrade = """
         - hosts: all

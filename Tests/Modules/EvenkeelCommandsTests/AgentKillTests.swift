@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Kills the real agent with SIGKILL before each of its side effects, and checks that the next agent recovers.
-extension EndToEndTests {
+extension UnattendedTests {
     struct AgentKillTests {
         /// A number above the count of side effects in one poll. The test fails if a poll has more.
         private static let last = 120

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension EndToEndTests {
+extension UnattendedTests {
     /// Tests an order that is bundled with its packages, for a site that cannot download any.
     struct BundleTests {
         /// Runs `body` with a playbook that uploads one file per node and one file named by an input. The order is in

@@ -4,7 +4,7 @@ import Simulation
 import TestSupport
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests the built program while webhooks, operators, autoscalers and other users change the cluster.
     struct ConcurrentChangesRunTests {
         private let run = "run plan.json --verbose"

@@ -4,7 +4,7 @@ import Simulation
 import Subprocess
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests `evenkeel drain --powered-off` and `--off-check` on a node whose machine is dead.
     struct DeadNodeTests {
         private static let taint = "node.kubernetes.io/out-of-service"

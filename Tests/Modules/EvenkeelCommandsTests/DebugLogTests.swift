@@ -11,7 +11,7 @@ extension ScratchFolder {
     }
 }
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// `--debug` and `--log-file`, with the real program.
     struct DebugLogTests {
         private static func isEntry(_ line: some StringProtocol) -> Bool {

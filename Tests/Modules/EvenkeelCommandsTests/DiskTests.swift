@@ -4,7 +4,7 @@ import Subprocess
 import TestSupport
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Runs the real program on real disks that fill up or fail.
     struct DiskTests {
         /// True if this process can mount file systems. Root in a container may lack `CAP_SYS_ADMIN`, bit 21 of the
@@ -103,7 +103,7 @@ private struct LoopbackDisk {
 
     private func mount() async throws { try await shell("mount -o loop,errors=remount-ro disk.img \"$0\"") }
 
-    func inject(_ fault: EndToEndTests.DiskTests.DiskFault) async throws {
+    func inject(_ fault: RunFeatureTests.DiskTests.DiskFault) async throws {
         switch fault {
         case .full: try await shell("dd if=/dev/zero of=\"$0/others\" bs=4k status=none 2>/dev/null || true")
         // Trigger a file system error, which the kernel treats like an unreadable block.

@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests that runs and drains let other nodes pull the images of a last healthy pod before it leaves.
     struct ImagePullRunTests {
         private static let image = "registry.example.com/solo:1.4.2"

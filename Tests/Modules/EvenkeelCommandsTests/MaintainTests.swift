@@ -33,7 +33,7 @@ extension SSHClusterFixture {
     }
 }
 
-extension EndToEndTests {
+extension UnattendedTests {
     @Suite struct MaintainTests {
         /// A daily window that opens in some hours.
         private static var laterWindow: String {

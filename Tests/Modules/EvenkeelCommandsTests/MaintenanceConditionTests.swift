@@ -15,7 +15,7 @@ extension ClusterFixture {
     }
 }
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests the node conditions and Kubernetes Events that a run publishes.
     struct MaintenanceConditionTests {
         private static var cluster: FakeKubernetes {

@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests replacing a node, including the copy of its user-defined metadata.
     struct NodeReplacementTests {
         private let run = "run plan.json --state-dir state"

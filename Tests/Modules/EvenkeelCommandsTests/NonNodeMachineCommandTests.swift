@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests `plan` and `doctor` with machines that are no Nodes.
     struct NonNodeMachineCommandTests {
         private static let playbook =

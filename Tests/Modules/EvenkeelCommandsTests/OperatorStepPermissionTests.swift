@@ -39,7 +39,7 @@ extension SSHClusterFixture {
     }
 }
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests when a playbook from the cluster or from an order may run steps on the operator's computer.
     struct OperatorStepPermissionTests {
         @Test func `a takeover needs the local key, and the same account does not wait for the timeout`() async throws {

@@ -3,7 +3,7 @@ import Subprocess
 import TestSupport
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests steps on the operator's computer, and steps that run once, with the real program.
     struct OperatorStepTests {
         /// Moves the fixture's step to the operator's computer, and removes the SSH key.

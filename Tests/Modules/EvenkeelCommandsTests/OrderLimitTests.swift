@@ -14,7 +14,7 @@ extension SSHClusterFixture {
     }
 }
 
-extension EndToEndTests {
+extension UnattendedTests {
     /// Tests the answers of "What an order can do" in `docs/security.md`. `OperatorStepPermissionTests` has one more.
     struct OrderLimitTests {
         @Test func `a new program is shown first, and a site can forbid it, also at the desk`() async throws {

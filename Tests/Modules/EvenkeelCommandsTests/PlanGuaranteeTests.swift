@@ -4,7 +4,7 @@ import Simulation
 import TestSupport
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Checks with the built program that runs behave as their plans state.
     struct PlanGuaranteeTests {
         @Test func `the canary command of the first upgrade gives a plan on the demo's cluster`() async throws {

@@ -39,7 +39,7 @@ extension SSHClusterFixture {
     fileprivate var reportFiles: [String] { get throws { try scratch.names(in: Self.reports).sorted() } }
 }
 
-extension EndToEndTests {
+extension UnattendedTests {
     /// Tests scheduled maintenance orders, the orders that stop them, and the reports about both.
     struct ScheduledMaintenanceOrderTests {
         @Test func `each signed pause takes effect, and a late revocation with a used serial stops a resumed run`()

@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests the features that shorten or avoid the downtime of a workload with one pod.
     struct SinglePodTests {
         /// Installs a fake `crictl`, which has no images and records each pull.

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests `evenkeel skip` for a step that runs once, with the real program.
     struct SkipTaskTests {
         private func plan(_ site: SSHClusterFixture, runningFirst script: String) async throws {

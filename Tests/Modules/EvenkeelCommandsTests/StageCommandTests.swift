@@ -3,7 +3,7 @@ import Simulation
 import TestSupport
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     /// Tests that playbook files are uploaded to every node before the first cordon.
     struct StageCommandTests {
         /// Runs `body` with a playbook that uploads one file per node. Each node has its own path, because all share

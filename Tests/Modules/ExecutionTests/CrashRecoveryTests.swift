@@ -68,7 +68,7 @@ struct CrashRecoveryTests {
             }
             let calm = try play(dyingAt: nil)
             moved += calm.pods
-            for crashPoint in TestThoroughness.instants(to: calm.instants, by: 23) { _ = try play(dyingAt: crashPoint) }
+            for crashPoint in TestThoroughness.instants(to: calm.instants, by: 61) { _ = try play(dyingAt: crashPoint) }
         }
         #expect(moved > 0)
     }
@@ -179,7 +179,8 @@ struct CrashRecoveryTests {
     }
 
     @Test func `a node that is already in maintenance does not wait for the proof of other nodes`() throws {
-        for (voyage, begun) in try crashedRuns(thenJudgedBy: AlwaysRejectValidator(reason: "no room")) {
+        let crashed = try crashedRuns(thenJudgedBy: AlwaysRejectValidator(reason: "no room"))
+        for (voyage, begun) in TestThoroughness.cases(2, among: crashed) {
             _ = try voyage.runProcess()
             #expect(voyage.state.hosts[begun]?.done == ["patch": 1, "reboot": 1], "\(begun)")
             #expect(voyage.state.nodes[begun]?.unschedulable == false, "\(begun)")

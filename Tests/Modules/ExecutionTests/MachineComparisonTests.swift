@@ -5,6 +5,7 @@ import Planning
 import Rollout
 import Simulation
 import Synchronization
+import TestSupport
 import Testing
 
 struct MachineComparisonTests {
@@ -90,7 +91,7 @@ struct MachineComparisonTests {
     @Test func `a late mount halts nothing, and each kernel is kept wherever the process dies`() throws {
         let whole = simulation(FakeMachines(losingAnswers: 3))
         try #require(try whole.runProcess() == .finished)
-        for point in 1..<whole.crashPoints {
+        for point in TestThoroughness.instants(to: whole.crashPoints - 1, by: 7) {
             let machines = FakeMachines(losingAnswers: 3)
             let simulation = simulation(machines)
             if try simulation.runProcess(dyingAt: point) == nil { try simulation.finish() }

@@ -1,6 +1,7 @@
 import ClusterModel
 import Execution
 import Rollout
+import TestSupport
 import Testing
 
 /// Tests maintenance windows in real time zones, including daylight saving changes.
@@ -89,7 +90,7 @@ struct MaintenanceWindowTests {
 
     // MARK: Runs, which begin on Friday 2027-01-15 at 08:00 UTC
 
-    @Test func `a run that takes three nights starts nothing outside its windows`() throws {
+    @Test(.thorough) func `a run that takes three nights starts nothing outside its windows`() throws {
         var voyage = RunSimulation(seed: 5, workers: 6, apps: 3)
         let seoul = try #require(TimeZoneTable(systemZone: "Asia/Seoul", from: RunSimulation.start))
         // Two waves fit into an opening of 90 minutes: after the second, less than 80 are left.

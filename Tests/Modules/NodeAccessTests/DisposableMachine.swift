@@ -181,7 +181,7 @@ struct DisposableMachine: Sendable {
 extension Trait where Self == ConditionTrait {
     /// Without root, such a suite fails and is not skipped, so that the slow test cannot pass without running it.
     static var onDisposableMachine: Self {
-        .enabled(if: TestThoroughness.isEnabled, "in the slow test playbooks, which needs root")
+        .inSlowTest("playbooks")
     }
 }
 

@@ -5,7 +5,7 @@ import Testing
 @testable import RemoteAgent
 
 struct StageRuleTests {
-    @Test(arguments: 0..<20)
+    @Test(arguments: 0..<TestThoroughness.cases(5, of: 20))
     func `of a hundred sites with bad links and clocks, none starts early, after a failure, or twice`(seed: Int) throws
     {
         var random = SplitMix(seed: UInt64(seed))

@@ -21,5 +21,10 @@ package enum TestThoroughness {
 
 extension Trait where Self == ConditionTrait {
     /// Leaves a test out of `make test`, because it takes long and hardly ever fails by itself.
-    package static var thorough: Self { .enabled(if: TestThoroughness.isEnabled, "in the slow test thorough") }
+    package static var thorough: Self { inSlowTest("thorough") }
+
+    /// Leaves a test out of `make test`. The slow test with this name in `Tests/Slow/tests.toml` runs it.
+    package static func inSlowTest(_ name: String) -> Self {
+        .enabled(if: TestThoroughness.isEnabled, "in the slow test \(name)")
+    }
 }

@@ -83,7 +83,7 @@ struct OutageAndFailoverTests {
     }
 
     @Test func `no single-replica workload has an outage, and each database fails over at most once`() throws {
-        let seeds = 1...UInt64(TestThoroughness.cases(10, of: 120))
+        let seeds = 1...UInt64(TestThoroughness.cases(4, of: 120))
         let all = try seeds.map { try compareStrategies(on: Self.cluster(seed: $0), "seed \($0)") }
         #expect(all.contains { $0.before.longestOutage > .zero })
         #expect(all.map(\.before.failovers).reduce(0, +) > all.map(\.after.failovers).reduce(0, +))

@@ -8,7 +8,7 @@ struct SimulatedYearTests {
     /// Longer than a year, so that the incidents of the last week have ended.
     private static let year = Duration.days(400)
 
-    @Test(arguments: 1...UInt64(TestThoroughness.cases(20, of: 1000)))
+    @Test(arguments: 1...UInt64(TestThoroughness.cases(5, of: 1000)))
     func `no rule is violated in a year of random incidents`(seed: UInt64) {
         let site = MaintenanceSimulation.play(SimulatedMaintenanceEnvironment(seed: seed), for: Self.year)
         if let violation = site.checker.violations.first {
@@ -28,7 +28,7 @@ struct SimulatedYearTests {
         #expect(years[0].notices == years[1].notices && !years[0].notices.isEmpty)
     }
 
-    @Test func `the legacy loop violates every rule in some random year`() {
+    @Test(.thorough) func `the legacy loop violates every rule in some random year`() {
         var unbroken = Set(MaintenanceRuleChecker.MaintenanceRule.allCases)
         for seed: UInt64 in 1...40 where !unbroken.isEmpty {
             let site = MaintenanceSimulation.play(
@@ -116,7 +116,7 @@ struct SimulatedYearTests {
         ),
     ]
 
-    @Test(arguments: faults)
+    @Test(arguments: TestThoroughness.cases(3, among: faults))
     func `the checker finds each bug in the legacy loop, and none in the current loop`(fault: LegacyBugCase) {
         let former = MaintenanceSimulation.play(fault.scene.site, for: .days(21), serve: LegacyMaintenanceLoop.serve)
         #expect(former.checker.violations.contains { $0.rule == fault.rule }, "\(former.checker.violations)")

@@ -2,6 +2,7 @@ import BackendAPI
 import ClusterModel
 import TestBackendContract
 import TestClocks
+import TestSupport
 import Testing
 
 @testable import Docker
@@ -92,7 +93,9 @@ struct SwarmHostReturnTests {
         #expect(swarm.state.node(named: "w1")?.isJustReopened == false)
     }
 
-    @Test func `a host that does not come back is named in the end, and not waited for a second time`() async throws {
+    @Test(.thorough) func `a host that does not come back is named in the end, and not waited for a second time`()
+        async throws
+    {
         let swarm = try swarm {
             $0.json["Spec"] = $0.spec(.pause, owner: "run-1", opensAt: Instant(milliseconds: 1_000_000))
             $0.json["Status"]["State"] = .string("down")

@@ -185,6 +185,3 @@ struct SSHClusterFixture: ClusterFixture {
         return result
     }
 }
-
-/// Tests that start real processes and servers. They run one at a time, because all tests share two cores.
-@Suite(.serialized, .timeLimit(.minutes(2))) enum EndToEndTests {}

@@ -247,7 +247,7 @@ struct PlanSimulatorTests {
         #expect(rehearsal.plan.nodes.count == 6 && night.end == .done && night.returnTimes.count == 6)
     }
 
-    @Test func `200 simulated runs expose a bug in which a deleted node blocks other nodes`() async {
+    @Test(.thorough) func `200 simulated runs expose a bug in which a deleted node blocks other nodes`() async {
         let forgetful = await upgrade(out: 1, rates: FaultProbabilities()) { BuggyWaveValidator(judge: $0) }
             .simulateRuns(200)
         let sound = await upgrade(out: 1, rates: FaultProbabilities()).simulateRuns(200)
