@@ -1,5 +1,8 @@
 #!/usr/bin/env -S python3 -B
-"""e2e.py CASE: runs a case of cases.py on a new real kubeadm cluster. The slow tests `e2e` call this."""
+"""e2e.py [--prepare] CASE: runs a case of cases.py on a new real kubeadm cluster. The slow tests `e2e` call this.
+
+With --prepare, it only downloads and builds the files of the case's cluster.
+"""
 
 import fcntl
 import os
@@ -59,8 +62,8 @@ def passes(case: Case, program: Path) -> bool:
 
 
 @contextmanager
-def reserved_lab(versions: Sequence[str]) -> Iterator[Path]:
-    """Prepares the lab, gives the program under test to the block, and removes the cluster at the end."""
+def prepared_lab(versions: Sequence[str]) -> Iterator[None]:
+    """Keeps other runs out of the lab during the block, and builds the files of these Kubernetes versions."""
     if subprocess.call([LAB, "check"]) != 0:
         sys.exit(1)
     # Only one run can use the lab, because all checkouts use the same names for network namespaces.
@@ -69,9 +72,16 @@ def reserved_lab(versions: Sequence[str]) -> Iterator[Path]:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             sys.exit("e2e: another run uses the lab of this machine: wait for its end")
-        program = copy_of_program()
         if subprocess.call(["timeout", "1800", str(HERE / "build.sh"), *versions]) != 0:
             sys.exit("e2e: the lab's files could not be built")
+        yield
+
+
+@contextmanager
+def reserved_lab(versions: Sequence[str]) -> Iterator[Path]:
+    """Prepares the lab, gives the program under test to the block, and removes the cluster at the end."""
+    with prepared_lab(versions):
+        program = copy_of_program()
         for number in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, signal.default_int_handler)
         try:
@@ -81,8 +91,11 @@ def reserved_lab(versions: Sequence[str]) -> Iterator[Path]:
 
 
 def main(arguments: Sequence[str]) -> int:
+    if len(arguments) == 2 and arguments[0] == "--prepare":
+        with prepared_lab(case_named(arguments[1]).shape.versions):
+            return 0
     if len(arguments) != 1:
-        sys.exit("usage: e2e.py CASE; `make e2e` runs several cases")
+        sys.exit("usage: e2e.py [--prepare] CASE; `make e2e` runs several cases")
     case = case_named(arguments[0])
     with reserved_lab(case.shape.versions) as program:
         return 0 if passes(case, program) else 1
