@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-extension EndToEndTests {
+extension RunFeatureTests {
     struct ApprovalTests {
         @Test func `a ticket and its approvers stay with a run that another computer takes over`() async throws {
             try await SSHClusterFixture.planned { site in

@@ -25,7 +25,7 @@ extension SSHClusterFixture {
     }
 }
 
-extension EndToEndTests {
+extension RunFeatureTests {
     @Suite struct PreflightTests {
         private static let defects = """
             preflight:

@@ -3,7 +3,7 @@ import Foundation
 import Simulation
 import Testing
 
-extension EndToEndTests {
+extension UnattendedTests {
     /// Checks that unattended maintenance continues from state that release 1260579e wrote. The recorded windows have
     /// passed, so each test sets its own.
     struct ReleasedMaintenanceTests {
