@@ -46,7 +46,7 @@ final class RunningStepTracker: Sendable {
         }
     }
 
-    /// A step that has waited for the run's permission was not silent by its own fault, so it must not seem to hang.
+    /// A step prints nothing while it waits for permission to start. That time must not count as a sign of a hang.
     func recordEndOfWait(on node: String, at now: Instant) { state.withLock { $0.steps[node]?.lastOutputAt = now } }
 
     /// The machine counts as away until the step's next script starts there.

@@ -37,7 +37,7 @@ struct NodeTimeline {
     private var part: (kind: Part, since: Instant)?
     private var failedIn = NodePhase.pending
     private var hasFailed = false
-    /// True if a playbook step has ended or rebooted the node in its present maintenance.
+    /// True if, in the current maintenance of the node, a playbook step has finished or the node has rebooted.
     private var hasWorked = false
     /// When the current playbook step started. This is an estimate, such as the end of the previous step.
     private var stepStartedAt: Instant?

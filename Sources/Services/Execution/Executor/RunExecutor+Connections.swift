@@ -114,7 +114,8 @@ extension RunExecutor {
         for pod in pods where stateMachine.cluster?.pod(pod.id).map({ $0.isHealthy && $0.uid == pod.uid }) == true {
             results.append(PodReachability(of: pod, try await judge(answers[pod.id], of: pod, on: node)))
         }
-        // A cancelled check proves nothing, because no second node might have tried the failed connection yet.
+        // The results of a cancelled check are dropped, because a failed connection counts only after a second node
+        // has tried it too.
         try Task.checkCancellation()
         for result in results {
             // A new pod that is not reached has never served, so its time as a Ready pod does not end an outage.

@@ -195,7 +195,7 @@ extension RunExecutor {
 
     /// Reports why a playbook step cannot start yet, and sleeps briefly. The caller acts when the deadline has passed.
     ///
-    /// - Throws: `PlaybookStepRefusedError` if the run no longer wants the step.
+    /// - Throws: `PlaybookStepRefusedError` from `requireStepIsWanted(on:)`.
     func wait(on node: String, because reason: LocalizableMessage, until deadline: Instant) async throws {
         try requireStepIsWanted(on: node)
         stepWaits[node] = WaitDescription(reason, since: stepWaits[node]?.since ?? time.now, until: deadline)
