@@ -25,7 +25,7 @@ package struct NeededScripts: Codable, Hashable, Sendable {
     /// True if a script can say that a node needs no maintenance.
     package var canSkipNodes: Bool { PlaybookNodeRole.ofNodes.contains { !scripts(for: $0).isEmpty } }
 
-    /// Adds the scripts of another part. A part has a say only for the roles for which it has steps.
+    /// Adds the scripts of another part. They apply only to the roles for which that part has steps.
     mutating func join(_ other: NeededScripts, ownRoles: Set<PlaybookNodeRole>, otherRoles: Set<PlaybookNodeRole>) {
         for role in PlaybookNodeRole.allCases {
             let (own, added) = (scripts(for: role), other.scripts(for: role))

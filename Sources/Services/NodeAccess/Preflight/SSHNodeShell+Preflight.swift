@@ -9,7 +9,7 @@ import Support
 package struct NodePreflightChecks: Sendable {
     package var target: NodeSSHTarget
     package var requires: PlaybookRequirements
-    /// The playbook's `needed` script, which checks whether the node needs maintenance. Nil to skip that check.
+    /// The playbook's `needed` scripts, which check whether the node needs maintenance. Empty to skip that check.
     package var needed: [String]
     package var checks: [PlaybookStep]
     /// The playbook's preparation steps and maintenance steps. The preflight checks that the files and interpreters for
