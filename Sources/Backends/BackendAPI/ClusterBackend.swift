@@ -17,7 +17,8 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     func identity() async throws -> String?
     /// Asks the API once whether it is ready.
     ///
-    /// - Throws: `ClusterAPIError` if the API does not answer.
+    /// - Throws: `ClusterAPIError.refused` if Evenkeel cannot ask, for example without a valid credential. That says
+    ///   nothing about the API. Any other `ClusterAPIError` means that the API does not answer.
     func isReady() async throws -> Bool
     /// Checks that the API can read the cluster's current state. Only then does a silent watch mean that nothing has
     /// changed.

@@ -82,4 +82,12 @@ package enum SSHError: Error, Equatable, Sendable {
     package var isRetryable: Bool {
         if case .noBanner = self { true } else { false }
     }
+
+    /// libssh2 reports the reason code 1 of RFC 4254, section 5.1, only in these words.
+    static let prohibitedReason = "administratively prohibited"
+
+    /// True if the server's settings forbid the forwarding, so that it has not tried to connect.
+    package var isForwardingProhibited: Bool {
+        if case .forwardingRefused(_, _, let reason) = self { reason.contains(Self.prohibitedReason) } else { false }
+    }
 }

@@ -116,6 +116,7 @@ extension EndToEndTests {
                     for target in [Self.page(web, body: "well"), Self.port(web.port), .command("exit 0")] {
                         #expect(try await check(target, via: "n-1") == .good, "\(target)")
                     }
+                    #expect(try await check(.command("/no/such/program"), via: "n-1") == .missed)
                     let host = web.requests.last?.headers["host"]
                     #expect(host == ["127.0.0.1:\(web.port)"], "the server is called by its own name")
                     web.answer(status: 500)

@@ -12,7 +12,7 @@ struct APIFailoverTests {
         let config: Kubeconfig
         let address: APIServerHostAndPort?
         let name = "gate"
-        let state = Mutex((opened: 0, isBroken: false, isClosed: false))
+        let state = Mutex((opened: 0, isBroken: false, isClosed: false, refusesLogin: false))
         private let failure: String?
         private let refusal: ClusterAPIError?
 
@@ -28,6 +28,7 @@ struct APIFailoverTests {
         func open() async throws -> any APIConnection {
             state.withLock { ($0.opened, $0.isBroken) = ($0.opened + 1, false) }
             if let refusal { throw refusal }
+            if state.withLock({ $0.refusesLogin }) { throw APIRouteLoginError("gate: the key is refused") }
             return self
         }
 
@@ -121,6 +122,19 @@ struct APIFailoverTests {
             }
             let end = gate.state.withLock { $0 }
             #expect(end.opened == 2 && end.isClosed)
+        }
+    }
+
+    @Test func `a route that refuses the login says nothing about the API's health`() async throws {
+        try await StubAPIServer.serve { api in
+            let gate = FakeTunnelRoute(api.kubeconfig)
+            try await use([gate]) { client in
+                gate.state.withLock { ($0.isBroken, $0.refusesLogin) = (true, true) }
+                await client.transport.markFailed(try await client.transport.currentClient())
+                await #expect(throws: ClusterAPIError.refused("gate: the key is refused")) {
+                    try await client.isReady()
+                }
+            }
         }
     }
 

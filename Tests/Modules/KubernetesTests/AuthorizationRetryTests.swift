@@ -49,10 +49,20 @@ struct AuthorizationRetryTests {
     func `the error for a starting server has no advice about roles or tokens`(refusal: StubResponse) async throws {
         try await StubAPIServer.withClient(["GET /readyz": [.json("ok"), refusal]]) { client, _ in
             #expect(try await client.isReady())
-            let error = try #require(await #expect(throws: ClusterAPIError.self) { try await client.isReady() })
+            let error = try #require(
+                await #expect(throws: ClusterAPIError.self) { try await client.confirmLiveState() }
+            )
             #expect(error.kind == "unreachable" && error.description.contains("the API server may be starting"))
             #expect(!error.description.contains("bind a role") && !error.description.contains("new token"))
         }
+    }
+
+    @Test(arguments: [[StubResponse.badToken], [.json("ok"), .badToken], [.json("ok"), .forbidden]])
+    func `a rejected credential says nothing about the readiness of the server`(answers: [StubResponse]) async throws {
+        let call = try await StubAPIServer.call(["GET /readyz": answers]) { client in
+            for _ in answers { _ = try await client.isReady() }
+        }
+        #expect(call.failure.hasPrefix("refused"))
     }
 
     @Test func `a new kind of request is retried too, while the server denies what it allowed before`() async throws {

@@ -71,6 +71,16 @@ import Testing
         }
     }
 
+    @Test(arguments: [true, false])
+    func `a forbidden forwarding is told apart from a closed port`(isForbidden: Bool) async throws {
+        try await TestSSHServer.connected(["AllowTcpForwarding \(isForbidden ? "no" : "yes")"]) { _, connection in
+            let error = await #expect(throws: SSHError.self) {
+                try await connection.checkForwarding(to: "127.0.0.1", port: 1, limit: .seconds(60))
+            }
+            #expect(error?.isForwardingProhibited == isForbidden)
+        }
+    }
+
     // MARK: Forwarded ports
 
     private func forwardingToEcho(

@@ -12,6 +12,8 @@ actor APIFailover {
     private let time: any WallClock
     private var clients: [Int: APIServerClient] = [:]
     private var opening: [Int: Task<APIServerClient, any Error>] = [:]
+    /// Routes with the same plugin share its credential, so that a change of the route needs no working plugin.
+    private var credentials: [CredentialPlugin: PluginCredentialCache] = [:]
     private var currentIndex = 0
     /// True if the current route has failed: the next request tries the next route.
     private var hasCurrentFailed = false
@@ -60,6 +62,7 @@ actor APIFailover {
         clients = [:]
         for client in open { await client.close() }
         for route in routes { await route.close() }
+        for cache in credentials.values { await cache.close() }
     }
 
     private func closeIfBroken(_ index: Int) async {
@@ -74,8 +77,7 @@ actor APIFailover {
         if let client = clients[index] { return client }
         if isClosed { throw CancellationError() }
         if let task = opening[index] { return try await task.value }
-        let (route, userAgent, time) = (routes[index], userAgent, time)
-        let task = Task { try await Self.open(route, userAgent: userAgent, time: time) }
+        let task = Task { try await open(routes[index]) }
         opening[index] = task
         defer { opening[index] = nil }
         let client = try await task.value
@@ -83,22 +85,34 @@ actor APIFailover {
         return client
     }
 
-    private static func open(
-        _ route: any APIServerRoute,
-        userAgent: String,
-        time: any WallClock
-    ) async throws -> APIServerClient {
+    private func credentialCache(of plugin: CredentialPlugin) -> PluginCredentialCache {
+        let cache = credentials[plugin] ?? PluginCredentialCache(plugin, time: time)
+        credentials[plugin] = cache
+        return cache
+    }
+
+    private func open(_ route: any APIServerRoute) async throws -> APIServerClient {
         do {
             let connection = try await route.open()
             do {
                 try KubeconfigTLS.checkExpiry(of: connection.config, at: time.now)
-                return try APIServerClient(connection, userAgent: userAgent, time: time)
+                let plugin = connection.config.plugin.map { credentialCache(of: $0) }
+                return try APIServerClient(connection, plugin: plugin, userAgent: userAgent, time: time)
             } catch {
                 await connection.close()
                 throw error
             }
         } catch ClusterAPIError.unreachable(let line) {
             throw RequestFailure(error: .unreachable(line), isRetryable: true, isUnreachable: true, isUnsent: true)
+        } catch let error as APIRouteLoginError {
+            var failure = RequestFailure(
+                error: .unreachable("\(error)"),
+                isRetryable: true,
+                isUnreachable: true,
+                isUnsent: true
+            )
+            failure.lacksCredential = true
+            throw failure
         } catch let error as ClusterAPIError {
             throw RequestFailure(error: error, isUnsent: true)
         }

@@ -98,7 +98,9 @@ extension APIServerClient {
             guard let end = await certificateExpiry(), end < time.now else {
                 return permanentFailure("the certificate of its authority has expired: renew it on the control plane")
             }
-            return permanentFailure("its certificate expired at \(end): renew it on the control plane")
+            var failure = permanentFailure("its certificate expired at \(end): renew it on the control plane")
+            failure.isServerCertificateExpired = true
+            return failure
         case .notYetValid: return permanentFailure("its certificate is not valid yet: is this machine's clock right?")
         case .unknownAuthority:
             return permanentFailure(

@@ -18,8 +18,10 @@ final class APIServerClient: Sendable {
 
     /// Creates a client for the API server behind this connection.
     ///
+    /// - Parameter plugin: the credentials of the kubeconfig's plugin, if it has one.
     /// - Throws: `ClusterAPIError` if a certificate or key cannot be read.
-    init(_ connection: any APIConnection, userAgent: String, time: any WallClock) throws {
+    init(_ connection: any APIConnection, plugin: PluginCredentialCache?, userAgent: String, time: any WallClock) throws
+    {
         self.connection = connection
         self.time = time
         self.userAgent = userAgent
@@ -30,7 +32,7 @@ final class APIServerClient: Sendable {
         )
         (baseURL, options.connectTo) = Self.connectTarget(connection)
         self.options = options
-        plugin = connection.config.plugin.map { PluginCredentialCache($0, time: time) }
+        self.plugin = plugin
     }
 
     func close() async { await connection.close() }
@@ -111,7 +113,7 @@ final class APIServerClient: Sendable {
     private func prepare(
         _ request: APITransport.Request
     ) async throws -> (HTTPClient, HTTPRequest, PluginCredential?) {
-        let credential = try await plugin?.credential()
+        let credential = try await plugin?.credential(mayWait: request.waitsForCredential)
         var headers = [("User-Agent", userAgent), ("Accept", request.accept)]
         if let token = try credential == nil ? token() : credential?.token {
             headers.append(("Authorization", "Bearer \(token)"))

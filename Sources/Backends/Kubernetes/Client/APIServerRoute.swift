@@ -7,11 +7,18 @@ package protocol APIServerRoute: Sendable {
 
     /// Opens a connection to the API server. Called again if the previous connection is broken.
     ///
-    /// - Throws: `ClusterAPIError`; `.unreachable` if a retry might succeed.
+    /// - Throws: `ClusterAPIError`; `.unreachable` if a retry might succeed. Or an ``APIRouteLoginError``.
     func open() async throws -> any APIConnection
 
     /// Permanently closes everything that the route keeps open between connections, such as an SSH connection.
     func close() async
+}
+
+/// A route that has worked before refuses Evenkeel's login. A retry might succeed, and the API server might be up.
+package struct APIRouteLoginError: Error, CustomStringConvertible {
+    package let description: String
+
+    package init(_ description: String) { self.description = description }
 }
 
 /// An open connection to one API server, made by an `APIServerRoute`.

@@ -76,6 +76,8 @@ final class APITransport: Sendable {
         var acceptsGzip = false
         /// True if the request must not wait behind other requests in the rate limiter.
         var isUrgent = false
+        /// False if the request must fail at once when the credential plugin would have to run first.
+        var waitsForCredential = true
     }
 
     /// A complete response of the API server.

@@ -13,6 +13,10 @@ struct RequestFailure: Error {
     var isUnanswered = false
     /// True for a 401 or 403 that is probably temporary, for example while the API server starts.
     var isTemporaryDenial = false
+    /// True if the request was not sent, because the credential plugin gives no credential, or an SSH login is refused.
+    var lacksCredential = false
+    /// True if the server's own certificate has expired, so that no client can use the server.
+    var isServerCertificateExpired = false
     /// The delay that the server requests before a retry.
     var retryAfter: Duration?
 

@@ -61,15 +61,26 @@ extension KubernetesClient: ClusterHealthSource {
         return evidence
     }
 
-    /// Checks the API server's `/readyz` once. If the user may not read this endpoint (401 or 403), the server is
-    /// assumed to be ready.
+    /// Checks the API server's `/readyz` once. If the user may never read this endpoint (403), the server is assumed
+    /// to be ready.
     ///
-    /// - Throws: `ClusterAPIError` if the server does not answer.
+    /// - Throws: `ClusterAPIError.refused` if Evenkeel cannot ask, and `.unreachable` if the server does not answer.
     package func isReady() async throws -> Bool {
-        let request = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
+        let request = APITransport.Request(
+            path: "/readyz",
+            purpose: "get /readyz",
+            isUrgent: true,
+            waitsForCredential: false
+        )
         do {
-            return try await transport.exchange(request).status < 500
+            let answer = try await transport.exchange(request)
+            if answer.status == 401 { throw APIStatus(answer).failure(request, at: transport.serverName) }
+            return answer.status < 500
         } catch let failure as RequestFailure {
+            if failure.lacksCredential || failure.isTemporaryDenial {
+                throw ClusterAPIError.refused("\(failure.error)")
+            }
+            if failure.isServerCertificateExpired { throw ClusterAPIError.unreachable("\(failure.error)") }
             throw failure.error
         }
     }

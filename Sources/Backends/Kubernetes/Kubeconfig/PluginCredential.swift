@@ -1,6 +1,5 @@
 import ClusterModel
 import HTTP
-import Support
 
 /// The result of a credential plugin: a token, a client certificate with its key, or both.
 struct PluginCredential: Sendable {
@@ -23,8 +22,7 @@ struct PluginCredential: Sendable {
         expires = text("expirationTimestamp").flatMap { Instant(typed: $0) }
     }
 
-    /// True if the credential stays valid for longer than the next 60 seconds.
-    func isFresh(at now: Instant) -> Bool { expires.map { now + .seconds(60) < $0 } ?? true }
+    func isValid(at instant: Instant) -> Bool { expires.map { instant < $0 } ?? true }
 
     /// Prepares the plugin's client certificate and key for TLS, and stores them in `identity`.
     ///
@@ -35,44 +33,5 @@ struct PluginCredential: Sendable {
         identity = try KubeconfigTLS.identity(own, Kubeconfig.PEMData(pem: key ?? "", source: source))
         let end = try KubeconfigTLS.expiry(of: own)
         expires = expires ?? end
-    }
-}
-
-/// Caches a plugin's credential until it expires or the server rejects it.
-actor PluginCredentialCache {
-    private let plugin: CredentialPlugin
-    private let time: any WallClock
-    private var cached: PluginCredential?
-    private var pendingFetch: Task<PluginCredential, any Error>?
-
-    init(_ plugin: CredentialPlugin, time: any WallClock) {
-        self.plugin = plugin
-        self.time = time
-    }
-
-    /// Returns the cached credential, or runs the plugin to get a new one. Concurrent callers wait for the same plugin
-    /// process.
-    func credential() async throws -> PluginCredential {
-        if let cached, cached.isFresh(at: time.now) { return cached }
-        let task = pendingFetch ?? Task { [plugin] in try await Self.fetch(plugin) }
-        pendingFetch = task
-        defer { pendingFetch = nil }
-        let credential = try await task.value
-        cached = credential
-        return credential
-    }
-
-    private static func fetch(_ plugin: CredentialPlugin) async throws -> PluginCredential {
-        var credential = try await plugin.run()
-        do { try credential.loadIdentity(from: plugin.command) } catch {
-            DebugLog.dropped(error)
-            throw plugin.failure("gave a client certificate or key that is no PEM", "run it by hand to see why")
-        }
-        return credential
-    }
-
-    /// Drops a credential that the server has rejected.
-    func invalidate(_ credential: PluginCredential) {
-        if cached?.token == credential.token, cached?.certificate == credential.certificate { cached = nil }
     }
 }

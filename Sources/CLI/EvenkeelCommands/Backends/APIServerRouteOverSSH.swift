@@ -82,6 +82,9 @@ final class APIServerRouteOverSSH: APIServerRoute {
             line = "\(error)".hasPrefix(target.node) ? "\(error)" : "\(target.node): \(error)"
             if error.isHostKeyRejected { return ClusterAPIError.refused(line) }
             if error.isTransient { return ClusterAPIError.unreachable(line) }
+            if case .authenticationRefused = error, hasConnected.load(ordering: .relaxed) {
+                return APIRouteLoginError(line)
+            }
         case is NodeFileReadError, is KubeconfigError, is ClusterAPIError: line = "\(error)"
         default: return error
         }

@@ -173,10 +173,10 @@ extension ControlMasterChannel.State {
             (remoteID, remoteWindow, isOpen) = (id, Int(window), true)
             remoteMaxPacketBytes = min(Int(limit), ControlMasterChannel.maxPacketBytes)
         case .openFailure:
-            guard message.readInteger(as: UInt32.self) != nil, let reason = message.readSSHString() else {
+            guard let code = message.readInteger(as: UInt32.self), let reason = message.readSSHString() else {
                 return false
             }
-            openFailureReason = String(buffer: reason)
+            openFailureReason = code == 1 ? SSHError.prohibitedReason : String(buffer: reason)
         case .windowAdjust:
             guard let count = message.readInteger(as: UInt32.self) else { return false }
             remoteWindow += Int(count)

@@ -58,13 +58,17 @@ package actor AvailabilityProbeSSHTunnels {
                 // The command of a probe is written for the user's login shell.
                 let text = #""${SHELL:-sh}" -c \#(RemoteScriptRenderer.quoted(script))"#
                 let answer = try await shell.send(text, purpose: "probe", to: target, timeout: probe.timeout)
-                return answer.exitCode.map { $0 == 0 ? .good : .failed } ?? .missed
+                return answer.exitCode.map { DefaultWorkloadProber.Outcome(exitCode: $0) } ?? .missed
             case .prometheus, .api: return .missed
             }
         } catch is CancellationError {
             throw CancellationError()
+        } catch let error as SSHError where error.isForwardingProhibited {
+            DebugLog.dropped(error)
+            return .missed
         } catch SSHError.forwardingRefused {
-            return .failed
+            // A jump host that cannot reach the node causes the same error, and then the workload was not asked.
+            return await shell.isConnected(to: target) ? .failed : .missed
         } catch SSHError.timedOut(_, .forwarding, _), SSHError.commandTimedOut {
             return await shell.isReachable(target, within: Self.livenessTimeout) ? .failed : .missed
         } catch {

@@ -1,4 +1,5 @@
 package import Availability
+import BackendAPI
 import ClusterModel
 package import Config
 import Foundation
@@ -13,6 +14,11 @@ package struct DefaultWorkloadProber: WorkloadProber {
     /// The outcome of a probe, without its latency.
     enum Outcome {
         case good, failed, missed
+
+        /// A command that the shell cannot start has not asked the workload, so it counts as missed.
+        init(exitCode: Int) {
+            self = exitCode == 0 ? .good : ShellCommandRunner.notStartedCodes.contains(exitCode) ? .missed : .failed
+        }
     }
 
     private let httpOptions: HTTPOptions
@@ -25,8 +31,8 @@ package struct DefaultWorkloadProber: WorkloadProber {
     /// - Parameters:
     ///   - tunnels: runs the probes that go through a node.
     ///   - authorities: a file of CA certificates to trust in addition to the system's.
-    ///   - api: returns whether the cluster's API is ready, and throws if the API does not answer.
-    ///   - note: called once for each distinct reason why a probe fails.
+    ///   - api: returns whether the cluster's API is ready. It throws as `ClusterBackend.isReady()` does.
+    ///   - note: called once for each distinct reason why a probe fails or has no data.
     package init(
         tunnels: AvailabilityProbeSSHTunnels? = nil,
         authorities: String? = nil,
@@ -63,8 +69,12 @@ package struct DefaultWorkloadProber: WorkloadProber {
                 try await Self.connect(to: host, port, within: probe.timeout)
                 return .good
             case .command(let script):
-                return try await ShellCommandRunner.failure(of: script, variables: [:], timeout: probe.timeout) == nil
-                    ? .good : .failed
+                guard let failure = try await ShellCommandRunner.run(script, timeout: probe.timeout) else {
+                    return .good
+                }
+                let outcome = failure.exitCode.map { Outcome(exitCode: $0) } ?? .failed
+                if outcome == .missed { failureLogger.logNoData(probe, failure.text) }
+                return outcome
             case .api:
                 guard let api else { return .missed }
                 return try await MonotonicWallClock().withTimeout(probe.timeout) { try await api() } == true
@@ -73,6 +83,9 @@ package struct DefaultWorkloadProber: WorkloadProber {
             }
         } catch is CancellationError {
             throw CancellationError()
+        } catch ClusterAPIError.refused(let reason) {
+            failureLogger.logNoData(probe, reason)
+            return .missed
         } catch {
             if case .command = probe.target { return .missed }
             if Self.isLocalError(error) { return .missed }
@@ -118,7 +131,14 @@ private final class ProbeFailureLogger: Sendable {
     init(note: @escaping @Sendable (String) -> Void) { self.note = note }
 
     func log(_ probe: AvailabilityProbeSettings, _ reason: String) {
-        let line = "probe \(probe.workload) \(probe.name) fails: \(reason)"
+        logOnce("probe \(probe.workload) \(probe.name) fails: \(reason)")
+    }
+
+    func logNoData(_ probe: AvailabilityProbeSettings, _ reason: String) {
+        logOnce("probe \(probe.workload) \(probe.name) has no data: \(reason)")
+    }
+
+    private func logOnce(_ line: String) {
         if logged.withLock({ $0.insert(line).inserted }) { note(line) }
     }
 }

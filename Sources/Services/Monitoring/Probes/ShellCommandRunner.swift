@@ -6,6 +6,15 @@ import SystemPackage
 
 /// Runs a shell command on the computer on which Evenkeel runs.
 package enum ShellCommandRunner {
+    struct Failure {
+        var text: String
+        /// Nil after a signal or a timeout.
+        var exitCode: Int?
+    }
+
+    /// The exit codes of a shell for a program that is not executable, and for one that it does not find (POSIX).
+    static let notStartedCodes: Set = [126, 127]
+
     private static let maxOutputBytes = 1 << 20
 
     /// Pipes the input to the user's script. The script might exit without reading it. Then this wrapper shell gets the
@@ -52,6 +61,17 @@ package enum ShellCommandRunner {
         timeout: Duration = .seconds(60),
         mayAsk: Bool = false
     ) async throws -> String? {
+        try await run(script, variables: variables, input: input, timeout: timeout, mayAsk: mayAsk)?.text
+    }
+
+    /// - Returns: nil if the exit status is 0.
+    static func run(
+        _ script: String,
+        variables: [String: String] = [:],
+        input: String = "",
+        timeout: Duration,
+        mayAsk: Bool = false
+    ) async throws -> Failure? {
         var environment = Environment.inherit
         var variables = variables
         if !input.isEmpty {
@@ -63,7 +83,7 @@ package enum ShellCommandRunner {
         }
         let final = environment
         let start = ContinuousClock.now
-        return try await withThrowingTaskGroup(of: String?.self) { group in
+        return try await withThrowingTaskGroup(of: Failure?.self) { group in
             group.addTask {
                 let result = try await Subprocess.run(
                     .path("/bin/sh"),
@@ -77,12 +97,13 @@ package enum ShellCommandRunner {
                 log(result.terminationStatus, since: start)
                 if result.terminationStatus.isSuccess { return nil }
                 let lines = (result.standardOutput + result.standardError).split(separator: "\n")
-                return
-                    "the command ended with \(result.terminationStatus): \(lines.last.map(String.init) ?? "no output")"
+                let lastLine = lines.last.map(String.init) ?? "no output"
+                let code: Int? = if case .exited(let code) = result.terminationStatus { Int(code) } else { nil }
+                return Failure(text: "the command ended with \(result.terminationStatus): \(lastLine)", exitCode: code)
             }
             group.addTask {
                 try await ContinuousClock().sleep(for: timeout)
-                return "the command ran out of time after \(DurationFormatter.text(timeout))"
+                return Failure(text: "the command ran out of time after \(DurationFormatter.text(timeout))")
             }
             defer { group.cancelAll() }
             return try await group.next() ?? nil
