@@ -4,7 +4,8 @@
 # Each line has KIND/NAME, a value, and `optional` for a thing that comes and goes by itself. Tabs separate them.
 
 # A playbook without root keeps the record in the user's home.
-record=/var/lib/evenkeel/machine
+system_record=/var/lib/evenkeel/machine
+record=$system_record
 [ -w /var/lib ] || record=${HOME:-}/.evenkeel-locks/machine
 
 # Runs before the drain, because the runtime forgets the containers of a pod that has left.
@@ -13,18 +14,37 @@ record_pod_settings() {
   sysctls_in_containers >"$record-pods"
 }
 
+# False for a login without root that has no home to write to. A full disk does not change the answer.
+may_keep_record() {
+  if [ "$(id -u)" = 0 ] || [ -w /var/lib ]; then return 0; fi
+  if [ -e "${record%/*}" ]; then [ -w "${record%/*}" ]; else [ -w "${HOME:-}" ]; fi
+}
+
+# Prints nothing if this login can never keep a record. Every other obstacle ends the script with an error.
 record_machine() {
+  may_keep_record || return 0
+  # A record without services would hide their loss. Only root can ask systemd on a machine without D-Bus.
+  [ "$(id -u)" != 0 ] || systemctl list-units --type service >/dev/null
   rm -rf "$record"
   (umask 022 && mkdir -p "$record")
-  machine_state >"$record/before"
+  state=$(machine_state)
+  # The last line of an error reaches the user, and only that of cat names the cause.
+  printf '%s\n' "$state" | cat >"$record/before"
   newest_kernel >"$record/newest"
   sync "$record/before" "$record/newest" 2>/dev/null || :
   echo recorded
 }
 
-# Prints the versions and all lines that differ, each after `before` or `after`.
+# Prints the versions and all lines that differ, each after `before` or `after`. Prints nothing if the record is gone.
 compare_machine() {
-  [ -s "$record/before" ] || return 0
+  # The steps might have left /var/lib read-only, with the record in it.
+  if [ ! -e "$record/before" ] && [ "$(id -u)" = 0 ]; then record=$system_record; fi
+  if [ ! -e "$record/before" ]; then
+    # A folder that cannot be read might still have the record, so ls ends the script with its error.
+    for folder in "${record%/*}" "$record"; do [ ! -e "$folder" ] || ls "$folder/." >/dev/null; done
+    return 0
+  fi
+  [ -s "$record/before" ] || { echo "$record/before is empty" >&2; return 1; }
   { machine_state; cat "$record/reboots" 2>/dev/null || :; } | awk -F '\t' '
     FILENAME != "-" { before[$0] = 1; next }
     $0 in before && $1 ~ /\// { delete before[$0]; next }
@@ -39,7 +59,8 @@ machine_state() {
   {
     printf '%s\t%s\n' kernel "$(uname -r)" system "$(sed -n 's/^PRETTY_NAME=//p' /etc/os-release | tr -d '"')" \
       kubelet "$KUBELET_VERSION" runtime "$RUNTIME_VERSION"
-    installed_packages
+    # Packages are only for the report, so a damaged database must not cut off the parts that are compared.
+    installed_packages || :
     machine_parts "$(cat "$record-pods" 2>/dev/null)"
   } | sort -u
 }

@@ -5,7 +5,8 @@ package protocol MachineInspector: Sendable {
     /// Records the kernel settings that the node's pods make, so that their loss does not count. Call it before the drain.
     func recordPodSettings(of job: NodePlaybookSteps) async throws
 
-    /// - Returns: false if the machine cannot tell its state.
+    /// - Returns: false only if the check does not apply, as without systemd.
+    /// - Throws: for every other failure.
     func recordMachine(of job: NodePlaybookSteps, node: Node?) async throws -> Bool
 
     /// - Returns: nil if the record is gone, for example because a step has installed the system again.

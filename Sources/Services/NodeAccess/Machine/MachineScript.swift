@@ -22,16 +22,17 @@ struct MachineScript {
         "NODE", "NODE_ADDRESS", "ROLE", "TRIAL_BOOT", "KUBELET_VERSION", "RUNTIME_VERSION",
     ]
 
-    /// The script does nothing on a machine without systemd.
+    /// - Parameter needsSystemd: true if the script does nothing on a machine without systemd.
     init(
         _ name: String,
         _ call: String,
         from library: Library,
         become: Bool = true,
+        needsSystemd: Bool = true,
         variables: [String: String],
         rebootTimeout: Duration = .zero
     ) {
-        let script = "[ -d /run/systemd/system ] || exit 0; export LC_ALL=C; \(call)"
+        let script = (needsSystemd ? "[ -d /run/systemd/system ] || exit 0; " : "") + "export LC_ALL=C; \(call)"
         step = PlaybookStep(name: name, run: script, become: become)
         var all = variables.filter { Self.passedVariables.contains($0.key) }
         all["TRIAL_SECONDS"] = "\(Self.trialTime(input: variables["TRIAL_BOOT"], rebootTimeout).components.seconds)"

@@ -5,39 +5,51 @@ import Support
 
 extension SSHNodeShell: MachineInspector {
     package func recordPodSettings(of job: NodePlaybookSteps) async throws {
-        _ = try await lines(of: "record_pod_settings", "record the settings of pods", job, nil)
+        let script = Self.script("record_pod_settings", "record the settings of pods", job)
+        _ = try await output(of: script.step, on: job.target, script.variables)
     }
 
     package func recordMachine(of job: NodePlaybookSteps, node: Node?) async throws -> Bool {
-        do {
-            return try await lines(of: "record_machine", "record the machine", job, node).contains("recorded")
-        } catch let error as UserError {
-            DebugLog.dropped(error)
-            return false
-        }
+        let script = Self.script("record_machine", "record the machine", job, node)
+        let (end, tail) = try await executeWithoutLock(script.step, on: job.target, script.variables)
+        let lines = tail.text.split(whereSeparator: \.isNewline)
+        guard let failure = end.failure(limit: script.step.timeout) else { return lines.contains("recorded") }
+        let fix =
+            if case .unknown(_, hasBegun: false) = end {
+                "check that \(job.target.ssh.user) can run commands there, also with sudo"
+            } else {
+                "correct that, check that /var/lib (without root: the home folder) is writable and has room"
+            }
+        throw UserError(
+            "the state of \(job.target.node) cannot be recorded before its steps "
+                + "(\(failure): \(lines.last ?? "no output")): \(fix), then resume"
+        )
     }
 
     package func compareMachine(of job: NodePlaybookSteps, node: Node?) async throws -> MachineComparison? {
-        let lines = try await lines(of: "compare_machine", "compare the machine", job, node)
+        // A machine with a record had systemd. If systemd is gone, the comparison must show that loss.
+        let script = Self.script("compare_machine", "compare the machine", job, node, needsSystemd: false)
+        let lines = try await output(of: script.step, on: job.target, script.variables)
+            .split(whereSeparator: \.isNewline).map(String.init)
         return lines.contains("compared") ? MachineComparison(lines: lines) : nil
     }
 
     package func finishKernelTrial(of job: NodePlaybookSteps) async throws {
-        _ = try await lines(of: "finish_trial", "keep the new kernel", job, nil)
+        let script = Self.script("finish_trial", "keep the new kernel", job)
+        _ = try await output(of: script.step, on: job.target, script.variables)
     }
 
-    private func lines(
-        of call: String,
+    private static func script(
+        _ call: String,
         _ name: String,
         _ job: NodePlaybookSteps,
-        _ node: Node?
-    ) async throws -> [String] {
+        _ node: Node? = nil,
+        needsSystemd: Bool = true
+    ) -> MachineScript {
         var variables = job.variables
         variables["KUBELET_VERSION"] = node?.kubeletVersion?.description ?? ""
         variables["RUNTIME_VERSION"] = node?.containerRuntime ?? ""
         let become = job.steps.contains { $0.location == .node && ($0.become || $0.reboot) }
-        let script = MachineScript(name, call, from: .state, become: become, variables: variables)
-        return try await output(of: script.step, on: job.target, script.variables).split(whereSeparator: \.isNewline)
-            .map(String.init)
+        return MachineScript(name, call, from: .state, become: become, needsSystemd: needsSystemd, variables: variables)
     }
 }

@@ -206,7 +206,7 @@ extension SSHNodeShell {
         throw UserError("\(step.name): \(failure): \(tail.text.split(whereSeparator: \.isNewline).last ?? "no output")")
     }
 
-    private func executeWithoutLock(
+    func executeWithoutLock(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
         _ variables: [String: String]

@@ -1,0 +1,58 @@
+// Tests that the record of a machine is left out only where it does not apply.
+import Config
+import Execution
+import Support
+import Testing
+
+@testable import NodeAccess
+
+@Suite(.onDisposableMachine, .serialized)
+struct MachineRecordTests {
+    /// Runs `body` on a machine with systemd that keeps its record on a small disk.
+    private func withMachine(_ body: (DisposableMachine, NodePlaybookSteps) async throws -> Void) async throws {
+        try await DisposableMachine.run("kernel-reboot") { machine in
+            try await machine.command(
+                "mkdir -p /run/systemd/system /var/lib/evenkeel; mount -t tmpfs -o size=1m tmpfs /var/lib/evenkeel"
+            )
+            let step = PlaybookStep(name: "patch", run: "true")
+            try await body(machine, NodePlaybookSteps(target: machine.node.target, steps: [step], variables: [:]))
+        }
+    }
+
+    @Test func `a machine without systemd is not recorded, and that is no error`() async throws {
+        try await withMachine { machine, job in
+            try await machine.command("rm -r /run/systemd/system")
+            #expect(try await !machine.shell.recordMachine(of: job, node: nil))
+        }
+    }
+
+    @Test(arguments: [
+        ("cat /dev/zero >/var/lib/evenkeel/ballast || :", "No space left on device"),
+        ("mount -o remount,ro /var/lib/evenkeel", "Read-only file system"),
+        ("touch /fail/systemctl-list-units", "systemctl: told to fail"),
+    ])
+    func `a record that fails is an error with the node and the cause`(damage: String, cause: String) async throws {
+        try await withMachine { machine, job in
+            try await machine.command(damage)
+            let error = await #expect(throws: UserError.self) {
+                try await machine.shell.recordMachine(of: job, node: nil)
+            }
+            let text = error?.description ?? ""
+            #expect(text.contains("node-1") && text.contains(cause) && text.hasSuffix("then resume"), "\(text)")
+        }
+    }
+
+    @Test func `a comparison is left out only if the record is gone`() async throws {
+        try await withMachine { machine, job in
+            #expect(try await machine.shell.recordMachine(of: job, node: nil))
+            #expect(try await machine.shell.compareMachine(of: job, node: nil) != nil)
+            try await machine.command("rm -r /run/systemd/system; mount --rbind /var/lib /var/lib")
+            try await machine.command("mount -o remount,bind,ro /var/lib")
+            #expect(try await machine.shell.compareMachine(of: job, node: nil) != nil)
+            try await machine.command(": >/var/lib/evenkeel/machine/before")
+            await #expect(throws: UserError.self) { try await machine.shell.compareMachine(of: job, node: nil) }
+            try await machine.command("rm -r /var/lib/evenkeel/machine")
+            #expect(try await machine.shell.compareMachine(of: job, node: nil) == nil)
+        }
+    }
+}
