@@ -74,7 +74,7 @@ struct HelpTests {
     }
 
     /// Each line of `Tests/Fixtures/Released/…/commands.txt` has a command, its arguments, and its options; `=` takes a value.
-    @Test(arguments: ["56e6140", "aedf5816", "2516fdf3"])
+    @Test(arguments: ["56e6140", "aedf5816", "2516fdf3", "82bf5c7f"])
     func `every command and option of a released program is still there`(release: String) throws {
         let file = Project.file("Tests/Fixtures/Released/\(release)/commands.txt")
         let lines = try String(contentsOf: file, encoding: .utf8).split(separator: "\n")

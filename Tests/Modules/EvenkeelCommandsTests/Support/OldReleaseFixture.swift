@@ -5,7 +5,7 @@ import TestServers
 import TestSupport
 import Testing
 
-/// The cluster of `evenkeel demo`, on which the release 1260579e has written the folders of `Tests/Fixtures/Released`.
+/// The cluster of `evenkeel demo`, on which the releases have written the folders of `Tests/Fixtures/Released`.
 ///
 /// One of those folders is the state folder `state`.
 struct OldReleaseFixture: ClusterFixture {
@@ -30,11 +30,16 @@ struct OldReleaseFixture: ClusterFixture {
     /// With the demo's seed, the cluster and its nodes get the same UIDs as in the stored records.
     private static let seed: UInt64 = 1
 
-    static func with(state: String, _ body: (OldReleaseFixture) async throws -> Void) async throws {
+    static func with(
+        state: String,
+        of release: String = "1260579e",
+        _ body: (OldReleaseFixture) async throws -> Void
+    ) async throws {
         try await ScratchFolder.with { scratch in
-            let released = "Tests/Fixtures/Released/1260579e"
-            for (name, copy) in [state: "state", "site": "site", "playbook.yaml": "playbook.yaml"] {
-                try Project.copy("\(released)/\(name)", to: scratch.path(copy))
+            let released = "Tests/Fixtures/Released"
+            try Project.copy("\(released)/\(release)/\(state)", to: scratch.path("state"))
+            for name in ["site", "playbook.yaml"] {
+                try Project.copy("\(released)/1260579e/\(name)", to: scratch.path(name))
             }
             try await TestSSHServer.with(scratch, addresses: (1...12).map { "127.0.77.\($0)" }) { sshd in
                 let cluster = FakeKubernetes.demo(
