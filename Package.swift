@@ -142,8 +142,8 @@ let package = Package(
         module(
             "Services/Monitoring",
             [
-                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "NodeAccess", "SSH",
-                "Storage", "Support", nioCore, nioPosix, subprocess, systemPackage,
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "LibCrypto", "NodeAccess",
+                "Rollout", "SSH", "Storage", "Support", nioCore, nioPosix, subprocess, systemPackage,
             ]
         ),
         module("Services/Reporting", ["Availability", "ClusterModel", "Planning", "Rollout", "Support"]),
@@ -250,9 +250,10 @@ let package = Package(
         tests(
             "Modules/MonitoringTests",
             [
-                "Availability", "BackendAPI", "ClusterModel", "Config", "Monitoring", "Storage", "Support",
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Monitoring", "Rollout", "Storage", "Support",
                 "TestClocks", "TestSupport",
-            ]
+            ],
+            data: ["Balancer/Recordings"]
         ),
         tests(
             "Modules/NodeAccessTests",

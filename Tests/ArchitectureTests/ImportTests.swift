@@ -36,7 +36,10 @@ struct ImportTests {
             common + ["KubernetesReleases", "Rollout", "BuiltInPlaybooks", "Config", "SSH", "Execution"]
         ),
         ("Services/Storage", common + ["Rollout", "Availability"]),
-        ("Services/Monitoring", common + infrastructure + ["Availability", "BackendAPI"] + services.prefix(3)),
+        (
+            "Services/Monitoring",
+            common + infrastructure + ["Rollout", "Availability", "BackendAPI"] + services.prefix(3)
+        ),
         ("Services/Reporting", common + core),
         ("Services/Operations", core + infrastructure + ["BackendAPI"] + services.prefix(5)),
         (

@@ -43,8 +43,8 @@ package struct Evenkeel: AsyncParsableCommand {
             CommandGroup(
                 name: "Run",
                 subcommands: [
-                    PauseCommand.self, ResumeCommand.self, SkipCommand.self, AbortCommand.self, BoardCommand.self,
-                    LogsCommand.self, MaintainCommand.self, LockCommand.self,
+                    PauseCommand.self, ResumeCommand.self, SkipCommand.self, UndoCommand.self, AbortCommand.self,
+                    BoardCommand.self, LogsCommand.self, MaintainCommand.self, LockCommand.self,
                 ]
             ),
             CommandGroup(name: "Report", subcommands: [WatchCommand.self, HistoryCommand.self]),

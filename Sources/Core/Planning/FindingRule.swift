@@ -15,6 +15,8 @@ extension Finding {
         case fixedAPIServer = "fixed-api-server"
         /// A DaemonSet takes requests from outside until its node goes down.
         case entryPoint = "entry-point"
+        /// A node has the last working server of a backend in the load balancer.
+        case lastServer = "last-server"
         /// A DaemonSet keeps copies of data, and a run cannot see when they are in sync.
         case dataCopies = "data-copies"
         /// A PDB never allows an eviction, even if all its pods are healthy.
@@ -400,6 +402,11 @@ package struct FindingHeadline: Hashable, Sendable {
             "have addresses that volumes or Services need"
         ),
         .serviceOfOnePod: .init("pod", "is the only one behind a Service", "are each the only one behind a Service"),
+        .lastServer: .init(
+            "node",
+            "has the last working server in the load balancer",
+            "have the last working servers in the load balancer"
+        ),
         .leaseHolder: .init("node", "holds a Lease for a role", "hold Leases for roles"),
         .unhealthyData: .init("node", "has data that is not healthy", "have data that is not healthy"),
         .brokenDaemon: .init("DaemonSet", "has a broken pod already", "have broken pods already"),

@@ -22,11 +22,19 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case runStep(node: String, step: Int, rebootedFrom: String?)
     /// Undo the changes that the step made on the node.
     case undoStep(node: String, step: Int)
-    /// Check that the cordoned node can start pods: create a small test pod on the node, wait until it starts, and
-    /// delete it.
+    /// Check that a small test pod starts on the cordoned node, and has its connections. The first attempt creates it.
     case runProbePod(node: String)
-    /// Record which connections work, and check that the nodes which will get pods can start one.
+    case deleteProbePod(node: String, pod: PodID)
+    /// Connect to these pods on a maintained node.
+    case reachPods(node: String, pods: [PodID])
+    /// Run the user's probes, and ask the load balancer about its servers.
+    case observeServices
+    /// The first time, choose the nodes to measure. When they are measured, record what works.
     case recordBaseline
+    /// Start a probe pod on a node before the maintenance, and find out which connections work there.
+    case measureNode(node: String)
+    /// Let the step that waits on this node or in this task make its safety checks again.
+    case recheckPermission(name: String)
     /// Test the first maintained node once more, with a probe pod and with connections to its pods.
     case retestNode(node: String)
     /// Compare the machine with its record from before the steps. If nothing is lost, keep its new kernel.
@@ -63,7 +71,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case runStep = "perform"
         case undoStep = "undo"
         case runProbePod = "probe"
-        case recordBaseline, retestNode, compareMachine, uncordon
+        case recordBaseline, retestNode, compareMachine, uncordon, deleteProbePod, reachPods, observeServices
+        case measureNode, recheckPermission
         case copyNodeMetadata = "inherit"
         case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, wake, conclude
     }
@@ -92,10 +101,11 @@ extension RunEffect {
         case .prepare(let node), .cordon(let node), .evict(let node, _, _), .delete(let node, _, _, _),
             .runStep(let node, _, _),
             .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
-            .deleteNode(let node), .runProbePod(let node), .retestNode(let node), .compareMachine(let node):
+            .deleteNode(let node), .runProbePod(let node), .retestNode(let node), .compareMachine(let node),
+            .deleteProbePod(let node, _), .measureNode(let node):
             node
         case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record, .wake,
-            .conclude, .recordBaseline:
+            .conclude, .recordBaseline, .reachPods, .observeServices, .recheckPermission:
             nil
         }
     }
@@ -105,7 +115,17 @@ extension RunEffect {
     package var isMutating: Bool {
         switch self {
         case .steer, .runTask, .recordBaseline: true
+        // These are parts of an action that the journal has already.
+        case .deleteProbePod, .measureNode: false
         default: node != nil
+        }
+    }
+
+    /// True if the action only looks, and nothing has to wait for its end.
+    var isObservation: Bool {
+        switch self {
+        case .reachPods, .observeServices: true
+        default: false
         }
     }
 
@@ -114,7 +134,9 @@ extension RunEffect {
         switch (self, event) {
         case (.validateWave(let wave), .waveAdmitted(let admitted, _)): wave == admitted
         case (.validateWave, .replanned), (.validateWave, .drifted), (.recordBaseline, .baselineRecorded): true
-        case (.retestNode(let node), .firstNodeTested(let other, _)): node == other
+        case (.retestNode(let node), .firstNodeTested(let other, _)),
+            (.retestNode(let node), .nodeFailed(let other, _, _)):
+            node == other
         case (.compareMachine(let node), .machineCompared(let other, _, _)): node == other
         case (.validateEarlyStart, .startedEarly), (.rebalance, .relocating), (.rebalance, .rebalanced): true
         case (.checkGate(let gate, let point), .gatePassed(let other, let otherPoint)):

@@ -19,10 +19,18 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case readinessRecorded(node: String, readiness: NodeReadiness)
     /// Records the health that owners of pods and volumes show. They must show it again before their next node starts.
     case ownerHealthRecorded(health: RecordedOwnerHealth)
-    /// Records the connections that work before the maintenance. It replaces an earlier baseline.
+    /// Records what works before the maintenance. It includes an earlier baseline, and replaces it.
     case baselineRecorded(baseline: RunBaseline)
-    /// The run cannot make this check. The journal has each check once.
-    case checkSkipped(check: SkippedCheck, reason: LocalizableMessage)
+    /// Further pods have become healthy since the baseline was recorded, so they must stay healthy too.
+    case baselineExtended(by: PodBaseline.Extension)
+    /// The run cannot make this check. `node` is nil if that holds for the whole run. The journal has each pair once.
+    case checkSkipped(check: SkippedCheck, reason: LocalizableMessage, node: String? = nil)
+    /// Something that worked before fails, and `reason` says why no maintained node is blamed for it at the moment.
+    case failureExcused(reason: LocalizableMessage)
+    /// A pod that was Ready on a maintained node has restarted. `count` is its restart count.
+    case podRestarted(node: String, pod: PodID, uid: String, count: Int)
+    /// Only a takeover has this event. It stands for the events of a node that the copy in the cluster has shortened.
+    case nodeRestored(node: String, facts: FinishedNodeFacts)
     /// The first maintained node has passed its test. `pod` serves there, and is nil if no pod could be spared.
     case firstNodeTested(node: String, pod: PodID?)
     /// The pod does not serve on a maintained node, and `nodeFailed` comes next. `workloads` are all that have such a
@@ -119,6 +127,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case quickStopRequested
     /// A user is aborting the run. The run's nodes are uncordoned where that is safe.
     case aborting(by: String)
+    /// A user has asked to undo the steps of a failed node. The run does only that, and halts again.
+    case undoRequested(node: String, by: String)
     /// The step is about to be undone on the node. From now on, its changes might be partly reverted.
     case undoing(node: String, step: Int)
     /// The undo of the step on the node has ended.
@@ -162,7 +172,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case prepared
         case readinessRecorded = "measured"
         case ownerHealthRecorded, baselineRecorded, checkSkipped, firstNodeTested, podFailed, nodeCleared
-        case machineRecorded, machineCompared
+        case machineRecorded, machineCompared, baselineExtended, failureExcused, podRestarted, nodeRestored
         case cordoned, evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished,
             podStarted, probeUnavailable, stepNotice, stepRetried, verified, uncordoned
         case foundUncordoned = "foundOpen"
@@ -177,7 +187,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case sessionStarted = "takenUp"
         case nodeStartsPaused = "held"
         case quickStopRequested = "hurried"
-        case aborting, undoing, undone
+        case aborting, undoRequested, undoing, undone
         case leftCordoned = "left"
         case aborted
         case gatePassed = "gateOpened"
@@ -238,7 +248,8 @@ extension RunEvent {
             .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
             .podStarted(let node, _), .probeUnavailable(let node, _), .firstNodeTested(let node, _),
             .podFailed(let node, _, _), .nodeCleared(let node, _), .machineRecorded(let node),
-            .machineCompared(let node, _, _),
+            .machineCompared(let node, _, _), .podRestarted(let node, _, _, _), .nodeRestored(let node, _),
+            .checkSkipped(_, _, .some(let node)), .undoRequested(let node, _),
             .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .leftCordoned(let node, _),
             .skipped(let node, _, _), .skipRequested(let node, _, _),
             .startedEarly(let node, _), .gatePassed(_, .node(let node)), .gateFailed(_, .node(let node), _):
@@ -430,6 +441,8 @@ package struct PlaybookStepResult: Hashable, Sendable, Codable {
     package var failure: LocalizableMessage?
     /// True if the step's undo script ran after its last attempt, so that none of its changes remain.
     package var isUndone: Bool?
+    /// True if the step is `alreadyDone` after an earlier attempt, which has probably made the change.
+    package var wasBegunEarlier: Bool?
     /// The node's boot ID after a reboot by this step. Nil if the step did not reboot.
     package var bootID: String?
     /// The ID of the node's machine, see machine-id(5). Nil if the machine does not report it.

@@ -1,7 +1,7 @@
 import ClusterModel
 import Planning
 
-/// The reason why a node cannot be uncordoned yet after its maintenance.
+/// The reason why a node is not fit for service after its steps, or after their undo.
 enum UncordonBlocker {
     case gone
     case notReady(message: String?)
@@ -17,9 +17,15 @@ enum UncordonBlocker {
     case probePodNotStarted(reason: LocalizableMessage?)
     /// The probe pod has started, and lacks a connection that it had before the maintenance.
     case lostConnection(LocalizableMessage)
+    case connectionsNotTried(LocalizableMessage)
     /// The Ready condition might be older than the last playbook step, and no test pod can start. So the run waits long
     /// enough for a broken node to turn NotReady.
     case staleReady(until: Instant)
+    /// The machine has not passed the comparison with its earlier state.
+    case machineNotCompared
+    case servicesNotAsked
+    /// One of the user's probes has not worked since the last step.
+    case serviceFails(LocalizableMessage, until: Instant)
 
     /// Describes why the node cannot be uncordoned.
     ///
@@ -36,7 +42,11 @@ enum UncordonBlocker {
                 time.map { "no pod has started there \($0) after its steps" } ?? "no pod has started there yet"
             return text.with(detail: reason)
         case .lostConnection(let reason): return "a connection that worked before its maintenance fails: \(reason)"
+        case .connectionsNotTried(let reason): return reason
         case .staleReady: return "it has to stay Ready for a while after its last step"
+        case .machineNotCompared: return "its machine is compared with its earlier state"
+        case .servicesNotAsked: return "the probes and the load balancer are asked"
+        case .serviceFails(let reason, _): return reason
         case .noReportSinceReboot:
             return time.map { "its kubelet has not reported since the reboot, \($0) ago" }
                 ?? "its kubelet has not reported since the reboot"
@@ -52,23 +62,52 @@ enum UncordonBlocker {
 }
 
 extension RunStateMachine {
-    /// Returns why the node cannot be uncordoned yet. Nil if it can.
+    /// How long something that worked before may fail, before it counts as lost. A network needs some seconds to learn
+    /// its routes, and a balancer to check its servers.
+    var lossTimeout: Duration { min(.seconds(45), spec.timeouts.nodeReady) }
+
+    /// Returns why the node is not fit for service. Nil if it is. Success, undo, abort, the test of the first node and the
+    /// canary all ask here.
     func uncordonBlocker(of node: String, _ cluster: WatchedClusterCache) -> UncordonBlocker? {
         guard let liveNode = cluster.node(node), let progress = nodes[node] else { return .gone }
         if !liveNode.ready { return .notReady(message: liveNode.notReadyMessage) }
         if let boot = progress.lastReboot, !hasReported(liveNode, since: boot) { return .noReportSinceReboot }
-        let held = nodesHeld(by: node)
-        if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, holding: held, in: cluster) {
+        var required = requiredReadiness(of: node)
+        // On a node in service, `waitForFailingPod` judges the DaemonSets, because a rollout can replace their pods.
+        if progress.hasReturned { required.agents = [] }
+        if let missing = required.missingComponent(on: liveNode, holding: nodesHeld(by: node), in: cluster) {
             return .missingComponent(missing)
         }
-        // Do not check the version again if the node failed after its uncordon. Such a node has moved to the current
-        // wave. That wave might want a higher version than the node was meant to get.
-        if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
+        if progress.hasReturned { return nil }
+        // A node that failed after its uncordon has moved to the current wave, which might want a higher version. A node
+        // that goes back unchanged keeps its old version.
+        let needsVersion = !progress.hasFailedInService && (isVerifying(node) || !progress.isUntouched)
+        if let wantedVersion, needsVersion, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .outdatedAPIServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
         }
         if needsProbe(progress) { return probeBlocker(of: node) }
-        return endOfStaleReady(liveNode, progress).map { .staleReady(until: $0) }
+        if let end = endOfStaleReady(liveNode, progress) { return .staleReady(until: end) }
+        // The machine's comparison comes last, because it makes a new kernel the default.
+        return serviceBlocker(of: progress) ?? (recorded.machinesToCompare.contains(node) ? .machineNotCompared : nil)
+    }
+
+    /// True if the node is checked at the normal end of its maintenance, and not after an undo or in an abort.
+    func isVerifying(_ node: String) -> Bool { nodes[node]?.phase == .verifying && !isAborting }
+
+    /// True while the run needs to know whether the cordoned node is fit.
+    func wantsChecks(on node: String) -> Bool {
+        guard let progress = nodes[node], progress.isCordoned else { return false }
+        if isAborting { return progress.remark == nil }
+        if recorded.stopsAfterCurrentStep || progress.skippedBy != nil { return false }
+        return progress.phase == .verifying
+            || progress.phase == .failed && progress.isUntouched && progress.remark == nil
+    }
+
+    /// The event that gives up waiting for the node to become fit.
+    func unfitEvent(for node: String, _ reason: LocalizableMessage) -> RunEvent {
+        isVerifying(node)
+            ? .nodeFailed(node: node, phase: .verifying, reason: reason) : .leftCordoned(node: node, reason: reason)
     }
 
     /// What must be ready again after the node's maintenance, such as DaemonSet pods. Startup taints such as
@@ -78,9 +117,17 @@ extension RunStateMachine {
     /// The kubelet version that the nodes of the current wave must have after their maintenance.
     var wantedVersion: Version? { currentWave?.version ?? spec.targetVersion }
 
-    func probeBlocker(of node: String) -> UncordonBlocker {
-        guard let probe = session.probes[node] else { return .probePodNotStarted(reason: nil) }
-        return probe.hasStarted ? .lostConnection(probe.reason) : .probePodNotStarted(reason: probe.reason)
+    /// The attempts of the node's probe pod. Nil for a pod that was created before the other checks had passed.
+    func probePodCheck(on node: String) -> RepeatedCheck? {
+        session.checks[.runProbePod(node: node)].flatMap { $0.last.kind == .early ? nil : $0 }
+    }
+
+    private func probeBlocker(of node: String) -> UncordonBlocker {
+        switch probePodCheck(on: node)?.last {
+        case let last? where last.kind == .loss: .lostConnection(last.reason)
+        case let last? where last.kind == .noData: .connectionsNotTried(last.reason)
+        case let last: .probePodNotStarted(reason: last?.reason)
+        }
     }
 
     func verificationDeadline(_ progress: NodeProgress) -> Instant {

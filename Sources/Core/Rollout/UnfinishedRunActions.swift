@@ -2,6 +2,8 @@
 struct UnfinishedRunActions: Sendable {
     private var onNodes: [String: Set<RunEffect>] = [:]
     private var others: Set<RunEffect> = []
+    /// The observations in progress. Nothing waits for them, so `isEmpty` and `contains(where:)` leave them out.
+    private(set) var observations: Set<RunEffect> = []
 
     var isEmpty: Bool { onNodes.isEmpty && others.isEmpty }
     /// The unfinished actions that change a node.
@@ -11,7 +13,8 @@ struct UnfinishedRunActions: Sendable {
     var globalEffects: [RunEffect] { Array(others) }
 
     func contains(_ effect: RunEffect) -> Bool {
-        effect.node.map { onNodes[$0]?.contains(effect) ?? false } ?? others.contains(effect)
+        effect.node.map { onNodes[$0]?.contains(effect) ?? false }
+            ?? (others.contains(effect) || observations.contains(effect))
     }
 
     func contains(where holds: (RunEffect) -> Bool) -> Bool {
@@ -22,11 +25,18 @@ struct UnfinishedRunActions: Sendable {
     func effects(on node: String) -> Set<RunEffect> { onNodes[node, default: []] }
 
     mutating func insert(_ effect: RunEffect) {
-        if let node = effect.node { onNodes[node, default: []].insert(effect) } else { others.insert(effect) }
+        if let node = effect.node {
+            onNodes[node, default: []].insert(effect)
+        } else if effect.isObservation {
+            observations.insert(effect)
+        } else {
+            others.insert(effect)
+        }
     }
 
     mutating func remove(_ effect: RunEffect) {
         others.remove(effect)
+        observations.remove(effect)
         guard let node = effect.node else { return }
         onNodes[node]?.remove(effect)
         if onNodes[node]?.isEmpty == true { onNodes[node] = nil }

@@ -8,9 +8,13 @@ package struct RunCheckpoint: Sendable {
     /// The finished waves. Each wave is its end time, followed by one entry for each node. Times are milliseconds since
     /// 1970.
     ///
-    /// A maintained node is `NAME,OUT,BACK,STEPS`: when it left service, when it returned, and how many steps it
-    /// completed. A skipped node is `NAME,-,CODE,REASON`. Older Evenkeel releases wrote `-` for the code.
+    /// A maintained node is `NAME,OUT,BACK,STEPS,FACTS,CHECKS`: when it left service, when it returned, how many steps it
+    /// completed, its index in `facts`, and the seconds from its last step to its return. Older releases ended at `STEPS`.
+    ///
+    /// A skipped node is `NAME,-,CODE,REASON`. Older releases wrote `-` for the code.
     private(set) var finishedWaves: [[String]] = []
+    /// The different facts of finished nodes, without their times. Most nodes have the same.
+    private(set) var facts: [FinishedNodeFacts] = []
     /// All events since the last finished wave. Older events are kept only for nodes that are neither finished nor
     /// skipped.
     private(set) var recentEvents: [TimestampedRunEvent] = []
@@ -26,6 +30,12 @@ package struct RunCheckpoint: Sendable {
         }
         if case .waveFinished = entry.event, let wave {
             close(wave, at: entry.at)
+        } else if case .baselineExtended(let later) = entry.event {
+            guard let index = recentEvents.firstIndex(where: \.event.isBaseline),
+                case .baselineRecorded(var baseline) = recentEvents[index].event
+            else { return }
+            baseline.pods?.extend(by: later)
+            recentEvents[index].event = .baselineRecorded(baseline: baseline)
         } else if RunStateStoredInCluster.mustStore(entry.event) {
             if case .steered = entry.event { recentEvents.removeAll { $0.event.isSteering } }
             if entry.event.isBaseline { recentEvents.removeAll(where: \.event.isBaseline) }
@@ -40,14 +50,15 @@ package struct RunCheckpoint: Sendable {
         var eventsByNode: [String: [TimestampedRunEvent]] = [:]
         for entry in recentEvents { if let node = entry.event.node { eventsByNode[node, default: []].append(entry) } }
         let ends = wave.nodes.compactMap { node in
-            Self.summary(of: node, eventsByNode[node, default: []]).map { (node, $0) }
+            summary(of: eventsByNode[node, default: []]).map { (node, $0) }
         }
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
         // Drop the events of finished nodes. Keep `probeUnavailable`: it says that no test pod has checked the node, so
         // the run must still watch it.
         recentEvents.removeAll { entry in
-            !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
+            if case .podRestarted = entry.event { return end.since(entry.at) >= RecordedRun.restartMemory }
+            return !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }
         // Keep `resumed` events only if nodes have failed, because a resume retries those nodes.
         let hasFailures = recentEvents.contains { if case .nodeFailed = $0.event { true } else { false } }
@@ -58,26 +69,35 @@ package struct RunCheckpoint: Sendable {
     }
 
     /// Returns the compact entry for a finished or skipped node. Nil for any other node.
-    private static func summary(of node: String, _ history: [TimestampedRunEvent]) -> String? {
+    private mutating func summary(of history: [TimestampedRunEvent]) -> String? {
         var (out, steps, isVerified): (Instant?, Int, Bool) = (nil, 0, false)
         var (lastEventAt, openSince, end): (Instant?, Instant?, String?) = (nil, nil, nil)
+        var (facts, back) = (FinishedNodeFacts(), Instant?.none)
         for entry in history {
             defer { lastEventAt = entry.at }
+            facts.apply(entry.event, at: entry.at)
             switch entry.event {
             case .cordoned: (out, isVerified, openSince, end) = (out ?? entry.at, false, nil, nil)
             case .foundUncordoned: openSince = lastEventAt
             case .stepFinished(_, let step, let report) where report.outcome != .failed: steps = step + 1
             case .verified: isVerified = true
             case .uncordoned where isVerified, .leftCordoned where isVerified, .retired, .deleted:
+                back = openSince ?? entry.at
                 end = "\((out ?? entry.at).milliseconds),\((openSince ?? entry.at).milliseconds),\(steps)"
             // The short entry cannot say that the node stays cordoned, so its events are kept.
             case .skipped(_, _, .some(.byUser)): return nil
-            case .skipped(_, let reason, let code): end = "-,\(code?.rawValue ?? "-"),\(reason)"
+            case .skipped(_, let reason, let code): (back, end) = (nil, "-,\(code?.rawValue ?? "-"),\(reason)")
             case .nodeFailed: end = nil
             default: break
             }
         }
-        return end
+        guard let end, let back else { return end }
+        let checks = facts.lastStepEnd.take().map { "\(back.since($0).components.seconds)" } ?? ""
+        // The name of a static pod has the name of its node, so no two nodes would share their facts.
+        facts.readiness?.staticPods = []
+        let index = self.facts.firstIndex(of: facts) ?? self.facts.count
+        if index == self.facts.count { self.facts.append(facts) }
+        return "\(end),\(index),\(checks)"
     }
 }
 
@@ -93,12 +113,12 @@ extension RunStateStoredInCluster {
         let watched = (baseline ?? []).compactMap(WorkloadHealth.init(compactText:))
         for (index, (texts, wave)) in zip(finishedWaves ?? [], waves ?? []).enumerated() {
             let isLast = index + 1 == finishedWaves?.count
-            history += Self.wave(wave.number ?? index + 1, texts, wave.nodes, isLast ? watched : [])
+            history += self.wave(wave.number ?? index + 1, texts, wave.nodes, isLast ? watched : [])
         }
         return history + events
     }
 
-    private static func wave(
+    private func wave(
         _ number: Int,
         _ texts: [String],
         _ nodes: [String],
@@ -122,7 +142,7 @@ extension RunStateStoredInCluster {
             + [TimestampedRunEvent(at: end, event: .waveFinished(wave: number))]
     }
 
-    private static func node(
+    private func node(
         _ node: String,
         _ out: Substring,
         _ back: Substring,
@@ -139,9 +159,14 @@ extension RunStateStoredInCluster {
         }
         let (first, last) = (Instant(milliseconds: out), Instant(milliseconds: back))
         var events: [(Instant, RunEvent)] = [(first, .cordoned(node: node)), (first, .drained(node: node))]
-        if let steps = Int(rest), steps > 0 {
+        let parts = rest.split(separator: ",", omittingEmptySubsequences: false)
+        if let steps = parts.first.flatMap({ Int($0) }), steps > 0 {
             let report = PlaybookStepResult(name: "the steps before", outcome: .alreadyDone)
             events.append((last, .stepFinished(node: node, step: steps - 1, report: report)))
+        }
+        if parts.count > 2, let index = Int(parts[1]), index >= 0, var facts = facts?.dropFirst(index).first {
+            facts.lastStepEnd = Int(parts[2]).map { last + .seconds(-$0) }
+            events.append((last, .nodeRestored(node: node, facts: facts)))
         }
         events += [(last, .verified(node: node)), (last, .uncordoned(node: node))]
         return events.map { TimestampedRunEvent(at: $0.0, event: $0.1) }

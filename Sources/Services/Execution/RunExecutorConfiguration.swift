@@ -17,6 +17,8 @@ package struct RunExecutorConfiguration: Sendable {
     package var session: RunStartOrResumeRecord?
     /// True to abort the run instead of continuing it.
     package var abortsRun: Bool
+    /// A failed node whose steps this process undoes, instead of continuing the run.
+    package var nodeToUndo: String?
     /// The holder name that this process writes into the Lease. It is unique to this computer and its journal, and
     /// defaults to the run's ID.
     package var holder: String

@@ -4,8 +4,7 @@ import Synchronization
 
 /// An input to the main loop of a run.
 enum RunExecutorMessage: Sendable {
-    /// The test pod on this node has not passed yet, and `reason` says why.
-    case testPodPending(node: String, reason: LocalizableMessage, hasStarted: Bool)
+    case attemptFailed(RunEffect, FailedAttempt)
     case tick
     case snapshot(Cluster)
     case changed(ClusterChange)

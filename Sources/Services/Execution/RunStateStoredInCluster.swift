@@ -29,6 +29,8 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
     var isReplanned: Bool?
     /// The finished waves, in the format of `RunCheckpoint`.
     var finishedWaves: [[String]]?
+    /// The facts to which `finishedWaves` refers.
+    var facts: [FinishedNodeFacts]?
     /// The healthy pod count of each workload at the start of the current wave. Each entry is `KIND NAMESPACE NAME
     /// HEALTHY WAITING`. The canary wave's counts stay here while the run observes the canary nodes.
     var baseline: [String]?
@@ -110,6 +112,7 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
     package func withCheckpoint(_ checkpoint: RunCheckpoint) -> RunStateStoredInCluster {
         var copy = self
         (copy.finishedWaves, copy.events) = (checkpoint.finishedWaves, checkpoint.recentEvents)
+        copy.facts = checkpoint.facts.isEmpty ? nil : checkpoint.facts
         return copy
     }
 
@@ -148,7 +151,7 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .nodeStartsPaused, .prepared: false
         // Not needed: after a takeover, the new computer checks the node itself.
         case .nodeNotReady, .nodeReadyAgain, .podStarted: false
-        case .stepNotice, .stepRetried: false
+        case .stepNotice, .stepRetried, .failureExcused: false
         default: true
         }
     }
@@ -160,7 +163,7 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
         case ownershipID = "term"
         case ended, waves, isReplanned
         case finishedWaves = "past"
-        case baseline, events
+        case facts, baseline, events
     }
 }
 

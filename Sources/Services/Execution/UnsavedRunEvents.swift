@@ -29,7 +29,7 @@ struct UnsavedRunEvents {
 
     func mustBeSaved(before effect: RunEffect) -> Bool {
         switch effect {
-        case .evict, .runProbePod, .compareMachine, .steer: false
+        case .evict, .runProbePod, .deleteProbePod, .measureNode, .compareMachine, .steer: false
         default: effect.node.map(nodes.contains) ?? effect.isMutating
         }
     }

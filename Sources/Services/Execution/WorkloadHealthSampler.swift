@@ -42,6 +42,7 @@ struct WorkloadHealthSampler {
 
     /// A Ready pod that cannot be reached is not healthy. The result applies from `since`, or from the last sample.
     mutating func samples(after answer: PodReachability, since: Instant) -> [RunHealthSample] {
+        if case .noData = answer.result { return [] }
         let isReachable = if case .failed = answer.result { false } else { true }
         counts?.setReachable(isReachable, pod: answer.pod, uid: answer.uid)
         var samples = (counts?.changes() ?? []).compactMap { RunHealthSample($0, at: since) }

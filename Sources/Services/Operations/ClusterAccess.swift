@@ -15,6 +15,8 @@ package protocol ClusterAccess: Sendable {
     /// Reads snapshot files in any format, and merges them into one cluster.
     func readSnapshots(_ paths: [String], _ settings: Settings) throws -> Cluster
     func ssh(_ settings: Settings) throws -> SSHAccessResolver
+    /// Nil if the cluster's nodes do not leave a load balancer for their maintenance.
+    func loadBalancerSettings(_ settings: Settings) -> LoadBalancerSettings?
     /// Nil if no password is configured.
     func sudoPassword(_ settings: Settings) throws -> String?
     var parseComponentConfig: ComponentConfigParsing { get }

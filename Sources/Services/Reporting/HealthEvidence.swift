@@ -6,6 +6,8 @@ package struct HealthEvidence: Hashable, Sendable, Codable {
     package struct Gap: Hashable, Sendable, Codable {
         package var check: SkippedCheck
         package var reason: String
+        /// The nodes for which the check was not made. Nil if it was left out for the whole run only.
+        package var nodes: [String]?
     }
 
     /// The workloads whose pods on maintained nodes got connections from another machine.
@@ -17,11 +19,10 @@ package struct HealthEvidence: Hashable, Sendable, Codable {
         var baseline: RunBaseline?
         for entry in events {
             if case .baselineRecorded(let recorded) = entry.event { baseline = recorded }
-            if case .checkSkipped(let check, let reason) = entry.event,
-                !notChecked.contains(where: { $0.check == check })
-            {
-                notChecked.append(Gap(check: check, reason: reason.description))
-            }
+            guard case .checkSkipped(let check, let reason, let node) = entry.event else { continue }
+            let index = notChecked.firstIndex { $0.check == check } ?? notChecked.count
+            if index == notChecked.count { notChecked.append(Gap(check: check, reason: reason.description)) }
+            if let node { notChecked[index].nodes = (notChecked[index].nodes ?? []) + [node] }
         }
         guard let baseline else { return nil }
         connectedWorkloads = baseline.workloads.keys.sorted().map { "\($0.namespace)/\($0.name)" }

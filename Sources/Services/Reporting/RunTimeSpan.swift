@@ -82,7 +82,7 @@ struct RunTimeSpan {
         case .aborted: end(.interrupted, reason: SingleRunReport.Run.State.aborted, at: entry.at)
         case .interrupted: interruptedFirst = !failedFirst
         case .nodeFailed, .taskFailed: failedFirst = !interruptedFirst
-        case .resumed:
+        case .resumed, .undoRequested:
             state = .running
             reason = nil
             interruptedFirst = false

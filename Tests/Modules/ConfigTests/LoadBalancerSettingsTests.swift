@@ -37,6 +37,17 @@ import Testing
         #expect(states == ["drain", "maint", "ready"].map { "set server web/app1 state \($0)\n" })
     }
 
+    @Test func `the state script names the servers of each host as the shell expands them`() throws {
+        let settings = LoadBalancerSettings(via: [], haproxy: "/run/admin.sock", servers: ["web/${HOST%%.*}"])
+        let script = try #require(settings.stateScript)
+        let output = try run("set -- a.lan b.lan\n\(script)", "", socat: "cat").text
+        #expect(output == "host a.lan web/a\nhost b.lan web/b\nshow stat\n")
+    }
+
+    @Test func `the user's own commands give no way to read the state`() {
+        #expect(LoadBalancerSettings(drainScript: "true", enableScript: "true").stateScript == nil)
+    }
+
     /// Runs a script from the settings with a fake `socat`.
     private func run(
         _ script: String,

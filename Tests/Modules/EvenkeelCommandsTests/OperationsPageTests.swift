@@ -14,6 +14,9 @@ struct OperationsPageTests {
         "a connection that worked before its maintenance fails: …": "a node whose probe pod has lost a connection",
         "… would get pods, but cannot start one: …": "a node that could start no pod before the run",
         "its machine has lost: …": "a loss keeps the first node cordoned",
+        "the step … is the suspect": "the command of the halt returns the failed node to service",
+        "the state of … cannot be recorded before its steps": "a bad step harms one node",
+        "… worked before the maintenance, and fails: …": "a probe that fails after a step fails the node",
         "was uncordoned, but …": "without the right to create pods, the first pod finds it",
         "was back in service, and has not been Ready for …": "a maintained node that stays NotReady fails",
         "the maintenance window has closed: …":

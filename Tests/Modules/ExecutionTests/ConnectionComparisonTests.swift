@@ -9,47 +9,7 @@ import Testing
 
 /// A run compares the connections of each node before and after its maintenance.
 struct ConnectionComparisonTests {
-    enum Fault: CaseIterable { case incoming, dns, api }
-
-    /// A probe pod's address is the name of its node. The address of any other pod is its UID.
-    private struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
-        let services: ServiceTargets
-        let pods: @Sendable (_ node: String) -> [Pod]
-        let connectToApp: @Sendable () async throws -> ConnectionResult
-        let fault: @Sendable (_ node: String) -> Fault?
-
-        func createProbePod(on node: String) -> ProbePodCreationResult {
-            .created(PodID(namespace: "probe", name: node))
-        }
-        func status(ofProbePod pod: PodID, explain: Bool) -> ProbePodStatus { .started }
-        func deleteProbePod(_ pod: PodID) {}
-        func kubeletWarning(about pod: PodID, uid: String) -> String? { nil }
-        func serviceTargets() -> ServiceTargets { services }
-        func canTest(from node: NodeSSHTarget, podUIDs: [String]) -> Bool { true }
-        func disconnect(_ node: NodeSSHTarget) {}
-
-        func podAddresses(on node: String) -> [PodAddress] {
-            [PodAddress(id: PodID(namespace: "probe", name: node), uid: node, host: node)]
-                + pods(node).map { PodAddress(id: $0.id, uid: $0.uid, host: $0.uid) }
-        }
-
-        func connect(
-            to endpoints: [TCPEndpoint],
-            from node: NodeSSHTarget
-        ) async throws -> [TCPEndpoint: ConnectionResult] {
-            if endpoints.allSatisfy({ $0.host.hasPrefix("app-") }) {
-                let result = try await connectToApp()
-                return endpoints.reduce(into: [:]) { $0[$1] = result }
-            }
-            return endpoints.reduce(into: [:]) {
-                $0[$1] = $1.host == "dns" ? .open : fault($1.host) == .incoming ? .lost : .refused
-            }
-        }
-
-        func connect(fromPod uid: String, on node: NodeSSHTarget, api: TCPEndpoint?) -> OutgoingConnections? {
-            OutgoingConnections(dnsServer: "dns", reachesDNS: fault(uid) != .dns, reachesAPI: fault(uid) != .api)
-        }
-    }
+    typealias Fault = FakeNetwork.Fault
 
     /// - Parameter appAnswer: the result of a connection to an app. Nil if it takes longer than the run.
     private func simulation(
@@ -67,17 +27,14 @@ struct ConnectionComparisonTests {
         let network = FakeNetwork(
             services: services,
             pods: { node in shared.state.withLock { $0.cluster.snapshot.pods.filter { $0.node == node } } },
-            connectToApp: {
+            connectToApp: { _ in
                 if let answer = shared.state.withLock({ appAnswer($0) }) { return answer }
                 try await time.sleep(until: time.now + .seconds(3600))
                 return .lost
             },
             fault: { node in shared.state.withLock { fault(node, $0) } }
         )
-        let checker = ConnectionChecker(api: network, tester: network, mayBecomeRoot: true) {
-            NodeSSHTarget(node: $0.name, ssh: NodeSSHAddress(host: $0.name, port: 22, user: "root"))
-        }
-        (simulation.probePods, simulation.connectionChecks) = (network, .made(by: checker))
+        (simulation.probePods, simulation.connectionChecks) = (network, network.checks)
         return simulation
     }
 
@@ -100,7 +57,7 @@ struct ConnectionComparisonTests {
     func `a connection that never worked halts no run, and is named once`(fault: Fault) throws {
         let events = try simulation { _, _ in fault }.finish().events
         let wanted: SkippedCheck = fault == .incoming ? .connectionsToPods : .connectionsFromPods
-        #expect(events.count { if case .checkSkipped(wanted, _) = $0 { true } else { false } } == 1)
+        #expect(events.count { if case .checkSkipped(wanted, _, _) = $0 { true } else { false } } == 1)
     }
 
     @Test(arguments: [0, 1])

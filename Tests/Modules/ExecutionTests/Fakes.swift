@@ -259,3 +259,29 @@ struct AlwaysRejectValidator: WaveValidator {
         .blocked(reason: "\(reason)")
     }
 }
+
+/// Allows `maxOut` nodes to be out of service at once, regardless of their pods.
+struct MaxOutValidator: WaveValidator {
+    var maxOut: Int
+    /// These nodes cannot be drained while any other node remains.
+    var blocked: Set<String> = []
+
+    func validate(
+        _ wave: Wave,
+        remaining: [String],
+        settled: Set<String>,
+        in cluster: Cluster
+    ) -> WaveValidationResult {
+        blocked.isDisjoint(with: wave.nodes) || blocked.isSuperset(of: remaining)
+            ? .safe() : .blocked(reason: "its budget is spent")
+    }
+
+    func earlyStarts(
+        for request: DrainAheadOfScheduleCandidates,
+        in cluster: Cluster
+    ) -> [NodeDrainableAheadOfSchedule] {
+        request.candidates.filter { !blocked.contains($0) }.prefix(max(0, maxOut - request.cordoned.count)).map {
+            NodeDrainableAheadOfSchedule(node: $0)
+        }
+    }
+}

@@ -8,29 +8,21 @@ import Synchronization
 import TestSupport
 import Testing
 
-struct MachineComparisonTests {
-    /// Each machine has a kernel on trial, and lacks a mount in the first `losingAnswers` comparisons.
-    private final class FakeMachines: MachineInspector {
-        let losingAnswers: Mutex<Int>
-        let keptKernels = Mutex<Set<String>>([])
-
-        init(losingAnswers: Int) { self.losingAnswers = Mutex(losingAnswers) }
-
-        var kept: Set<String> { keptKernels.withLock { $0 } }
-
-        func recordPodSettings(of job: NodePlaybookSteps) {}
-        func recordMachine(of job: NodePlaybookSteps, node: Node?) -> Bool { true }
-        func finishKernelTrial(of job: NodePlaybookSteps) { keptKernels.withLock { _ = $0.insert(job.target.node) } }
-
-        func compareMachine(of job: NodePlaybookSteps, node: Node?) -> MachineComparison? {
-            losingAnswers.withLock { left in
-                left -= 1
-                return MachineComparison(lines: left < 0 ? ["trial"] : ["trial", "before\tmount/data\twritable"])
+extension FakeInspector {
+    /// The machines lack a mount in the first `losingAnswers` comparisons.
+    fileprivate convenience init(losingAnswers: Int) {
+        let left = Mutex(losingAnswers)
+        self.init(loss: { _ in
+            left.withLock {
+                $0 -= 1
+                return $0 < 0 ? nil : "mount/data\twritable"
             }
-        }
+        })
     }
+}
 
-    private func simulation(_ machines: FakeMachines) -> RunSimulation {
+struct MachineComparisonTests {
+    private func simulation(_ machines: FakeInspector) -> RunSimulation {
         var simulation = RunSimulation(seed: 1, workers: 3, apps: 2, waveSize: 1)
         simulation.inspector = machines
         return simulation
@@ -59,7 +51,7 @@ struct MachineComparisonTests {
     }
 
     @Test func `a loss keeps the first node cordoned and its old kernel the default, also in an abort`() throws {
-        let machines = FakeMachines(losingAnswers: .max)
+        let machines = FakeInspector(losingAnswers: .max)
         let simulation = simulation(machines)
         #expect(try simulation.runProcess()?.whyHalted?.contains("has lost: mount /data") == true)
         #expect(try simulation.runProcess(aborts: true) == .aborted)
@@ -72,14 +64,14 @@ struct MachineComparisonTests {
 
     @Test(arguments: ["lost", "lost/mount", "lost/mount/data", "lost/mount/dat"])
     func `a halted run goes on if a waiver names the loss or its kind`(code: String) throws {
-        var simulation = simulation(FakeMachines(losingAnswers: .max))
+        var simulation = simulation(FakeInspector(losingAnswers: .max))
         try #require(try simulation.runProcess()?.whyHalted != nil)
         simulation.outline.waivers = [try Waiver(text: "machine-check \(code) until 2999-01-01: not needed")]
         #expect((try simulation.runProcess() == .finished) == (code != "lost/mount/dat"))
     }
 
     @Test func `a machine that is no Node is compared too`() throws {
-        var simulation = simulation(FakeMachines(losingAnswers: .max))
+        var simulation = simulation(FakeInspector(losingAnswers: .max))
         simulation.addTasks()
         let reason = try #require(try simulation.runProcess()?.whyHalted)
         #expect(
@@ -89,10 +81,10 @@ struct MachineComparisonTests {
     }
 
     @Test func `a late mount halts nothing, and each kernel is kept wherever the process dies`() throws {
-        let whole = simulation(FakeMachines(losingAnswers: 3))
+        let whole = simulation(FakeInspector(losingAnswers: 3))
         try #require(try whole.runProcess() == .finished)
         for point in TestThoroughness.instants(to: whole.crashPoints - 1, by: 7) {
-            let machines = FakeMachines(losingAnswers: 3)
+            let machines = FakeInspector(losingAnswers: 3)
             let simulation = simulation(machines)
             if try simulation.runProcess(dyingAt: point) == nil { try simulation.finish() }
             #expect(machines.kept == Set(simulation.outline.waves.flatMap(\.nodes)), "\(point)")

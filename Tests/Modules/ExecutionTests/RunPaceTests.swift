@@ -9,32 +9,6 @@ import Testing
 
 /// Tests the eager pace: nodes do not wait for a slow node, and all limits still hold.
 struct RunPaceTests {
-    /// Allows `maxOut` nodes to be out of service at once, regardless of their pods.
-    private struct MaxOutValidator: WaveValidator {
-        var maxOut: Int
-        /// These nodes cannot be drained while any other node remains.
-        var blocked: Set<String> = []
-
-        func validate(
-            _ wave: Wave,
-            remaining: [String],
-            settled: Set<String>,
-            in cluster: Cluster
-        ) -> WaveValidationResult {
-            blocked.isDisjoint(with: wave.nodes) || blocked.isSuperset(of: remaining)
-                ? .safe() : .blocked(reason: "its budget is spent")
-        }
-
-        func earlyStarts(
-            for request: DrainAheadOfScheduleCandidates,
-            in cluster: Cluster
-        ) -> [NodeDrainableAheadOfSchedule] {
-            request.candidates.filter { !blocked.contains($0) }.prefix(max(0, maxOut - request.cordoned.count)).map {
-                NodeDrainableAheadOfSchedule(node: $0)
-            }
-        }
-    }
-
     /// Returns a run of twelve nodes, two at a time. The first node takes two hours, and each other node 90 seconds.
     private func makeSimulation(_ change: (inout RunSimulation) -> Void = { _ in }) -> RunSimulation {
         var simulation = RunSimulation(seed: 4, workers: 12, apps: 4, waveSize: 2)

@@ -25,7 +25,7 @@ struct RunReportSchemaTests {
         let task = try #require(TaskReportTests.failedMachine.report().tasks?.first)
         members["tasks"] = .array([try TestJSON(of: task)])
         let compared = TestJournal([
-            1: .checkSkipped(check: .realPod, reason: "why"), 2: .baselineRecorded(baseline: RunBaseline()),
+            1: .checkSkipped(check: .realPod, reason: "why", node: "a"), 2: .baselineRecorded(baseline: RunBaseline()),
         ])
         members["evidence"] = try TestJSON(of: try #require(compared.report().evidence))
         members["changes"] = .array([try TestJSON(of: try #require(MachineChangeTests.journal.report().changes?.last))])

@@ -68,28 +68,43 @@ struct PodStartCheckTests {
     @Test func `a node whose probe pod does not start fails with the cause, and stays cordoned`() {
         var machine = maintained()
         machine.observe()
-        machine.handle(.probePodPending(node: "a", reason: "no bridge plugin"))
+        machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no bridge plugin")))
         let reason = "no pod has started there 10 min after its steps: no bridge plugin"
-        #expect(machine.observe(after: .seconds(601)) == [.record(.failed(.verifying, reason))])
+        #expect(machine.observe(after: .seconds(1)) == [.runProbePod(node: "a")])
+        #expect(machine.observe(after: .seconds(600)) == [.record(.failed(.verifying, reason))])
         #expect(machine.record(.failed(.verifying, reason)).isEmpty)
         #expect(!machine.stateMachine.wantsProbe(on: "a"))
         #expect(machine.handle(.dropped(.runProbePod(node: "a"))) == [.halt("a: \(reason)")])
         #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
     }
 
-    @Test func `a node whose probe pod has lost a connection fails with that connection`() {
+    @Test func `a node whose probe pod has lost a connection fails with it within a minute`() {
         var machine = maintained()
         machine.observe()
-        machine.handle(.probePodPending(node: "a", reason: "no DNS", hasStarted: true))
+        machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.loss, "no DNS")))
         let reason = "a connection that worked before its maintenance fails: no DNS"
-        #expect(machine.observe(after: .seconds(601)) == [.record(.failed(.verifying, reason))])
+        #expect(machine.observe(after: .seconds(45)) == [.runProbePod(node: "a")])
+        #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
+    }
+
+    @Test func `the cause of a waiting probe pod is named only when it is late`() {
+        var machine = maintained()
+        machine.observe()
+        machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no network")))
+        machine.observe(after: .seconds(29))
+        #expect(machine.stateMachine.waitDescription(of: "a")?.reason == "no pod has started there yet")
+        machine.observe(after: .seconds(1))
+        #expect(
+            machine.stateMachine.waitDescription(of: "a")?.reason.description
+                == "no pod has started there yet: no network"
+        )
     }
 
     @Test func `no other node starts early while a probe pod is slow`() {
         var machine = maintained { $0.pace = .eager }
         machine.handle(.noEarlyStart)
         #expect(machine.observe(after: .seconds(5)).earlyStartCandidates == [["b"]])
-        machine.handle(.probePodPending(node: "a", reason: "no bridge plugin"))
+        machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no bridge plugin")))
         machine.handle(.noEarlyStart)
         #expect(machine.observe(after: .seconds(31)).earlyStartCandidates.isEmpty)
         #expect(machine.stateMachine.waveWaitDescription()?.reason == "a has to start a pod first")
@@ -101,12 +116,12 @@ struct PodStartCheckTests {
         #expect(machine.record(.podStarted(node: "a", pod: nil)) == [.uncordon(node: "a")])
     }
 
-    @Test func `an abort that waits for a probe pod does not announce the run's timeout`() {
+    @Test func `an abort that waits for a probe pod announces its own timeout of one minute`() {
         var machine = maintained()
         machine.record(.aborting(by: "kim"))
-        machine.handle(.probePodPending(node: "a", reason: "no bridge plugin"))
+        machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no bridge plugin")))
         machine.observe(after: .seconds(31))
-        #expect(machine.stateMachine.waitDescription(of: "a").map { $0.until == nil } == true)
+        #expect(machine.stateMachine.waitDescription(of: "a")?.until == StateMachineHarness.start + .seconds(60))
         #expect(machine.stateMachine.waveWaitDescription() == nil)
     }
 

@@ -163,6 +163,37 @@ struct RealPodTests {
         #expect(machine.stateMachine.failingPod(on: "a") == nil)
     }
 
+    @Test func `the excuse of a crash elsewhere is logged, and ends with that crash`() {
+        var machine = with(Self.crashing("new", on: "a"))
+        machine.pods[1] = Self.crashing("q", on: "c")
+        let excuse = "shop/new fails on a, but \(StateMachineHarness.web) also fails on c, without maintenance"
+        #expect(machine.observe().contains(.record(.failureExcused(reason: "\(excuse)"))))
+        machine.pods[1] = .named("q", on: "c")
+        machine.observe(after: .seconds(2))
+        machine.observe(after: .seconds(61))
+        #expect(machine.stateMachine.failingPod(on: "a") == nil)
+        machine.observe(after: .seconds(1))
+        #expect(machine.stateMachine.failingPod(on: "a")?.pod.id == .shop("new"))
+    }
+
+    @Test(arguments: [true, false])
+    func `a pod that restarts again and again fails its node, unless it does so elsewhere too`(isElsewhere: Bool) {
+        var machine = with(.named("new", on: "a"))
+        machine.observe()
+        for count in 1...3 {
+            #expect(machine.stateMachine.failingPod(on: "a") == nil)
+            if isElsewhere { machine.handle(.clusterChanged(.pod(.named("q", on: "c") { $0.restarts = count }))) }
+            let effects = machine.handle(
+                .clusterChanged(.pod(.named("new", on: "a") { $0.restarts = count })),
+                after: .seconds(20)
+            )
+            let restart = RunEvent.podRestarted(node: "a", pod: .shop("new"), uid: "new", count: count)
+            #expect(effects.contains(.record(restart)))
+            machine.record(restart)
+        }
+        #expect((machine.stateMachine.failingPod(on: "a") == nil) == isElsewhere)
+    }
+
     @Test func `the healthy pods leave a failed node when the failed workload runs elsewhere`() {
         var machine = isolated()
         machine.pods[0] = .named("newer", on: "b", ready: false)

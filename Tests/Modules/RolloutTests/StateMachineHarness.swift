@@ -4,7 +4,7 @@ import Rollout
 
 /// Drives a `RunStateMachine` with a small cluster that the test can change freely.
 ///
-/// Each method that sends an input returns the resulting effects, without the `wake` effects.
+/// Each method that sends an input returns the resulting effects, without timers and connections to pods.
 struct StateMachineHarness {
     static let start = Instant(milliseconds: 1_000_000)
     static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
@@ -56,7 +56,12 @@ struct StateMachineHarness {
         after duration: Duration = .zero
     ) -> [RunEffect] {
         now = now + duration
-        return stateMachine.handle(input, at: now).filter { if case .wake = $0 { false } else { true } }
+        return stateMachine.handle(input, at: now).filter { effect in
+            switch effect {
+            case .wake, .reachPods: false
+            default: true
+            }
+        }
     }
 
     /// Advances the clock by `duration`, and sends the current cluster to the state machine.

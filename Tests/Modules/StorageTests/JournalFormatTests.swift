@@ -85,7 +85,12 @@ struct JournalFormatTests {
         .podStarted(node: "w-1", pod: pod),
         .probeUnavailable(node: "w-1", reason: "why"),
         .baselineRecorded(baseline: RunBaseline()),
-        .checkSkipped(check: .realPod, reason: "why"),
+        .baselineExtended(by: PodBaseline.Extension(healthyOwners: [7], recoveredWorkloads: [])),
+        .checkSkipped(check: .realPod, reason: "why", node: "w-1"),
+        .failureExcused(reason: "why"),
+        .podRestarted(node: "w-1", pod: pod, uid: "u", count: 2),
+        .nodeRestored(node: "w-1", facts: FinishedNodeFacts()),
+        .undoRequested(node: "w-1", by: "ops"),
         .firstNodeTested(node: "w-1", pod: nil),
         .machineRecorded(node: "w-1"),
         .machineCompared(
@@ -183,7 +188,13 @@ struct JournalFormatTests {
         case .baselineRecorded:
             #"{"baselineRecorded":{"baseline":{"exceptions":{},"sources":[],"#
                 + #""usual":{"ports":[],"reachesAPI":false},"workloads":[]}}}"#
-        case .checkSkipped: #"{"checkSkipped":{"check":"realPod","reason":"why"}}"#
+        case .checkSkipped: #"{"checkSkipped":{"check":"realPod","node":"w-1","reason":"why"}}"#
+        case .baselineExtended: #"{"baselineExtended":{"by":{"healthyOwners":[7],"recoveredWorkloads":[]}}}"#
+        case .failureExcused: #"{"failureExcused":{"reason":"why"}}"#
+        case .podRestarted: #"{"podRestarted":{"count":2,"node":"w-1","pod":"shop/web-0","uid":"u"}}"#
+        case .nodeRestored:
+            #"{"nodeRestored":{"facts":{"changedSteps":[],"hasFailed":false,"isTested":false},"node":"w-1"}}"#
+        case .undoRequested: #"{"undoRequested":{"by":"ops","node":"w-1"}}"#
         case .machineRecorded: #"{"machineRecorded":{"node":"w-1"}}"#
         case .machineCompared:
             #"{"machineCompared":{"changes":[{"after":"2","before":"1","kind":"package","name":"a"}],"#
@@ -265,6 +276,11 @@ struct JournalFormatTests {
         .runProbePod(node: "w-1"),
         .recordBaseline,
         .retestNode(node: "w-1"),
+        .deleteProbePod(node: "w-1", pod: pod),
+        .reachPods(node: "w-1", pods: []),
+        .observeServices,
+        .measureNode(node: "w-1"),
+        .recheckPermission(name: "w-1"),
         .compareMachine(node: "w-1"),
         .uncordon(node: "w-1"),
         .copyNodeMetadata(node: "w-1", replacementNode: "w-9"),
@@ -292,6 +308,11 @@ struct JournalFormatTests {
         case .undoStep: #"{"undo":{"node":"w-1","step":1}}"#
         case .recordBaseline: #"{"recordBaseline":{}}"#
         case .compareMachine: #"{"compareMachine":{"node":"w-1"}}"#
+        case .deleteProbePod: #"{"deleteProbePod":{"node":"w-1","pod":"shop/web-0"}}"#
+        case .reachPods: #"{"reachPods":{"node":"w-1","pods":[]}}"#
+        case .measureNode: #"{"measureNode":{"node":"w-1"}}"#
+        case .recheckPermission: #"{"recheckPermission":{"name":"w-1"}}"#
+        case .observeServices: #"{"observeServices":{}}"#
         case .retestNode: #"{"retestNode":{"node":"w-1"}}"#
         case .runProbePod: #"{"probe":{"node":"w-1"}}"#
         case .uncordon: #"{"uncordon":{"node":"w-1"}}"#

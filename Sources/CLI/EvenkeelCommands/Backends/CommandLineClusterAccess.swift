@@ -1,4 +1,5 @@
 import ArgumentParser
+import Availability
 import BackendAPI
 import ClusterModel
 import Config
@@ -43,6 +44,12 @@ struct CommandLineClusterAccess: ClusterAccess {
             resolver.uploadRules = OrderUploadRules(settings, file: settingsFileName, state: folder)
         }
         return resolver
+    }
+
+    func loadBalancerSettings(_ settings: Settings) -> LoadBalancerSettings? {
+        let orchestrator = options.orchestrator(settings)
+        let isUsed = orchestrator == .compose || orchestrator == .kubernetes && settings.balancesKubernetesNodes
+        return isUsed ? settings.loadBalancer : nil
     }
 
     func sudoPassword(_ settings: Settings) throws -> String? {

@@ -143,7 +143,7 @@ actor DashboardJournalReader {
 
     private static func appendLog(_ events: [TimestampedRunEvent], in following: inout DisplayedRun) {
         if following.history.events.count == events.count { following.formatter.follow(following.history.plan) }
-        for entry in events.withoutStartsOfAborts where !following.refusals.repeats(entry.event) {
+        for entry in events.withoutStartsOfAbortsAndUndos where !following.refusals.repeats(entry.event) {
             following.formatter.record(entry)
             for text in following.formatter.shortTexts(for: entry.event) {
                 following.lines += 1

@@ -29,7 +29,7 @@ struct RunEventLog: Encodable, Sendable {
     init(_ history: RunHistory, of node: String?) {
         var formatter = RunLogFormatter(isVerbose: true)
         formatter.follow(history.plan)
-        entries = history.events.withoutStartsOfAborts.flatMap { entry -> [Entry] in
+        entries = history.events.withoutStartsOfAbortsAndUndos.flatMap { entry -> [Entry] in
             formatter.record(entry)
             guard node == nil || entry.event.concerns(node ?? "", in: history) else { return [] }
             return formatter.texts(for: entry.event).map {

@@ -7,7 +7,7 @@ import Operations
 import Rollout
 import Support
 
-/// A command that starts, resumes or aborts a run.
+/// A command that starts, resumes or aborts a run, or undoes one of its nodes.
 ///
 /// Do not nest its option groups. A debug build would start slowly, because ArgumentParser validates nested groups
 /// repeatedly.
@@ -19,7 +19,8 @@ protocol StartResumeOrAbortCommand: AsyncParsableCommand, Sendable {
     var verbosity: VerbosityOptions { get }
 }
 
-/// The command-line options that `run`, `resume` and `abort` share: the state folder, the output format and the approval.
+/// The command-line options that `run`, `resume`, `abort` and `undo` share: the state folder, the output format and the
+/// approval.
 struct CommonRunOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),
@@ -77,8 +78,8 @@ extension StartResumeOrAbortCommand {
     /// Starts, resumes or aborts a run, and executes it until it ends.
     ///
     /// - Parameters:
-    ///   - off: the options for a powered-off node. Nil for an abort.
-    ///   - serving: the options for monitoring the run. Nil for an abort.
+    ///   - off: the options for a powered-off node. Nil for an abort and an undo.
+    ///   - serving: the options for monitoring the run. Nil for an abort and an undo.
     func launch(
         _ aim: RunLaunchMode,
         _ rules: RunExecutionOptions,
@@ -109,6 +110,7 @@ extension StartResumeOrAbortCommand {
         let launch = RunLauncher(
             request: request,
             origin: SavedRunOptions(self, rules),
+            loadBalancer: clusterOptions.clusterAccess.loadBalancerSettings(settings),
             metricsAddress: serving?.metrics,
             showsWebPage: serving?.board == true,
             failsOnSkippedNodes: rules.requireAll,

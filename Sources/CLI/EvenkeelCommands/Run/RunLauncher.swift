@@ -11,11 +11,13 @@ import Rollout
 import Storage
 import Support
 
-/// Starts or resumes a run, and executes it until it ends or halts. Shared by `run`, `resume` and `abort`.
+/// Starts or resumes a run, and executes it until it ends or halts. Shared by `run`, `resume`, `abort` and `undo`.
 struct RunLauncher: Sendable {
     let request: RunRequest
     /// The command-line options, saved for a later `resume` or `abort`.
     let origin: SavedRunOptions
+    /// The load balancer that the nodes leave for their maintenance.
+    var loadBalancer: LoadBalancerSettings?
     /// The address on which the run's metrics are served as OpenMetrics.
     var metricsAddress: String?
     /// True to show the run in a browser.
@@ -75,9 +77,9 @@ struct RunLauncher: Sendable {
     ) async throws -> (PreparedRun, RunExecutor, RunExitResult) {
         let shell = prepared.machines.shell()
         let (files, unreached, lastBoots) =
-            action.abortsRuns
-            ? ([:], [:], [:])
-            : try await prepared.prepareMachines(through: shell, in: context.cluster, isQuiet: verbosity == .quiet)
+            action.maintainsNodes
+            ? try await prepared.prepareMachines(through: shell, in: context.cluster, isQuiet: verbosity == .quiet)
+            : ([:], [:], [:])
         let run = prepared.afterPreparation(lastBoots: lastBoots)
         for note in run.uploads.changes(in: files, abort: commands.abort) { Console.printNote("evenkeel: \(note)") }
         let gates = try await gates(at: context)
@@ -106,11 +108,21 @@ struct RunLauncher: Sendable {
         let quorum =
             run.machines.jobs.jobsOverSSH.isEmpty
             ? nil : try await makeEtcdQuorumCheck(for: run, at: context, progress)
+        let observers = try await RunServiceObservers(self, in: context.cluster)
         let (statuses, live) = AsyncStream.makeStream(of: RunStatus.self, bufferingPolicy: .bufferingNewest(1))
-        let executor = makeExecutor(run, with: files, without: unreached, at: context, shell, tester, gates, quorum) {
-            [journal = context.journal.file] update in
+        let executor = makeExecutor(
+            run,
+            with: files,
+            without: unreached,
+            at: context,
+            shell,
+            tester,
+            gates,
+            quorum,
+            observers.all
+        ) { [journal = context.journal.file] update in
             saveOptions(at: update, beside: journal)
-            if !isStartOfAbort(update) { progress.report(update) }
+            if !isStartOfAbortOrUndo(update) { progress.report(update) }
             hooks.handle(update)
             notices.handle(update)
             if case .status(let status) = update { live.yield(status) }
@@ -129,6 +141,7 @@ struct RunLauncher: Sendable {
         }
         await puller.close()
         await tester.close()
+        await observers.close()
         await shell.close()
         try await gates.shutdown()
         return (run, executor, conclusion)
@@ -198,15 +211,15 @@ struct RunLauncher: Sendable {
         )
     }
 
-    /// True for the event that would be printed as "started by …", although this process aborts the run.
-    private func isStartOfAbort(_ update: RunProgressUpdate) -> Bool {
-        if case .event(.sessionStarted, _) = update { action.abortsRuns } else { false }
+    /// True for the event that would be printed as "started by …", although this process maintains no node.
+    private func isStartOfAbortOrUndo(_ update: RunProgressUpdate) -> Bool {
+        if case .event(.sessionStarted, _) = update { !action.maintainsNodes } else { false }
     }
 
     /// Saves the command's options for a later `resume`. Waits until the run has really started, so that a failed
     /// command does not overwrite the old options.
     private func saveOptions(at update: RunProgressUpdate, beside journal: String) {
-        guard !action.abortsRuns, case .event(.sessionStarted, _) = update else { return }
+        guard action.maintainsNodes, case .event(.sessionStarted, _) = update else { return }
         origin.save(beside: journal)
         guard BackgroundProcess.isChild else { return }
         let log = StateFolder.folder(of: journal) + "/run.log"
@@ -236,7 +249,7 @@ struct RunLauncher: Sendable {
             time: time
         )
         var plan = run.choice.plan
-        if pulls, !action.abortsRuns {
+        if pulls, action.maintainsNodes {
             plan = plan.withMoves(in: context.cluster, excluding: run.startedNodes, at: time.now)
         }
         return ImagePullQueue(for: plan, in: context.cluster, by: puller, note: note)
@@ -268,6 +281,7 @@ struct RunLauncher: Sendable {
         _ tester: SSHNodeShell,
         _ gates: DefaultHealthGateChecker,
         _ quorum: EtcdQuorumCheck?,
+        _ observers: [any ServiceObserver],
         report: @escaping @Sendable (RunProgressUpdate) -> Void
     ) -> RunExecutor {
         RunExecutor(
@@ -293,6 +307,7 @@ struct RunLauncher: Sendable {
             probePods: context.backend.probePods,
             connectionChecks: connectionChecks(for: run, at: context, over: tester),
             machines: shell,
+            observers: observers,
             switchOver: settings.switchOver?.switchOver,
             report: report
         )
@@ -385,8 +400,11 @@ struct RunLauncher: Sendable {
 
     /// Returns a message that names the cordoned nodes, and how to resume or abort the run.
     func nextStepsMessage(cordoned: [String]) -> String {
+        "\(cordonedMessage(cordoned)); continue with `\(commands.resume)`, or give it up with `\(commands.abort)`"
+    }
+
+    func cordonedMessage(_ cordoned: [String]) -> String {
         let names = cordoned.joined(separator: ", ")
-        let left = cordoned.isEmpty ? "this run leaves no node cordoned" : "still cordoned by this run: \(names)"
-        return "\(left); continue with `\(commands.resume)`, or give it up with `\(commands.abort)`"
+        return cordoned.isEmpty ? "this run leaves no node cordoned" : "still cordoned by this run: \(names)"
     }
 }

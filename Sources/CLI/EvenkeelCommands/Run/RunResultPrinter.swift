@@ -16,9 +16,6 @@ struct RunResultPrinter {
     private let context: RunBackendAndJournal
     private let launch: RunLauncher
 
-    /// The terminal rows that the message of a halt usually takes.
-    private var haltMessageRows: Int { launch.showsWebPage ? 5 : 3 }
-
     init(_ choice: NewOrResumedRun, _ context: RunBackendAndJournal, _ launch: RunLauncher) {
         (self.choice, self.context, self.launch) = (choice, context, launch)
     }
@@ -48,9 +45,19 @@ struct RunResultPrinter {
             warnOfNextWindow()
             return try result.show(as: launch.output)
         }
+        let recorded = await run.recordedRun
+        let suspects = SuspectSteps(of: recorded)
+        if let node = launch.request.action.nodeToUndo, case .halted(let reason) = conclusion.conclusion {
+            // Only the saved options have the rules that a resume must repeat, such as the windows.
+            let location = JournalLocation(stateFolder: launch.request.stateFolder)
+            let commands = SuggestedCommands(location: location, journal: context.journal.file)
+            return try UndoResult(of: node, in: choice.record.id, recorded, haltReason: reason)
+                .show(as: launch.output, others: suspects, commands: commands)
+        }
         let cordoned = await run.cordonedNodes
+        let advice = suspects.map { HaltAdvice($0, launch.commands) }
         try await printReport(
-            reservedRows: conclusion.conclusion == .finished ? 2 * cordoned.count : haltMessageRows
+            reservedRows: conclusion.conclusion == .finished ? 2 * cordoned.count : haltMessageRows(with: advice)
         )
         let events = try await context.journal.events(of: choice.record.id)
         let tasks = BetweenWavesTaskExecutionHistory.all(of: choice.plan, events, isRunning: false).map(\.summary)
@@ -78,7 +85,6 @@ struct RunResultPrinter {
         }
         let isGate = await run.failedGate != nil
         let subject = choice.plan.request.trialOrRollback.map { "\($0) " } ?? ""
-        let nextSteps = launch.nextStepsMessage(cordoned: cordoned)
         // On a terminal, the report above this message has the reason in full.
         let isShownAbove = launch.output == .text && Console.screenHeight != nil
         let cause = isShownAbove ? reason.shortened(failures: await run.failures) : reason
@@ -86,10 +92,18 @@ struct RunResultPrinter {
             "; to continue without the step, first run `\(launch.commands.skip($0.name))`"
         }
         let outcome = await run.isPaused ? "paused safely" : "halted safely: \(cause)"
+        let message =
+            advice?.appended(to: "\(subject)\(outcome); \(launch.cordonedMessage(cordoned))")
+            ?? "\(subject)\(outcome); \(launch.nextStepsMessage(cordoned: cordoned))"
         throw CommandError(
-            "\(subject)\(outcome); \(nextSteps)\(skipHint ?? "")",
+            message + (skipHint ?? ""),
             code: isGate ? .gate : conclusion.isInterrupted ? .interrupted : .halted
         )
+    }
+
+    /// The terminal rows that the message of a halt usually takes.
+    private func haltMessageRows(with advice: HaltAdvice?) -> Int {
+        (launch.showsWebPage ? 5 : 3) + (advice?.lines(width: Console.resultWidth).count ?? 0)
     }
 
     private func keepPageOfHaltedRun() {

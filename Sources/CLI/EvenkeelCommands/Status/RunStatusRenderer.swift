@@ -99,7 +99,8 @@ struct RunStatusRenderer {
         var text = "\(report.run) on \(report.cluster), started \(begun) (\(style.clock.name)) by \(report.startedBy)"
         if let last = report.sessions.last, report.sessions.count > 1 {
             let at = Instant(text: last.at).map { style.clock.shortTime($0, now: now) } ?? last.at
-            text += ", \(report.isAborting ? "aborted" : "resumed") \(at) by \(last.who)"
+            let action = report.nodeOfLastUndo.map { "undo of \($0)" } ?? (report.isAborting ? "aborted" : "resumed")
+            text += ", \(action) \(at) by \(last.who)"
         }
         if let process = report.process { text += ", process \(process)" }
         let waivers = report.waivers.flatMap {
@@ -143,7 +144,14 @@ struct RunStatusRenderer {
     // MARK: Actions for the user
 
     private func nextCommands(needsUser: Bool) -> [String] {
-        switch report.state {
+        if let suspects = report.suspectSteps { return HaltAdvice(suspects, commands).lines(width: style.textWidth) }
+        if let node = report.nodeOfLastUndo, report.process != nil {
+            return ["The steps of \(node) are being undone. Then the run halts again."]
+        }
+        if let node = report.nodeOfLastUndo, report.state == .halted {
+            return HaltAdvice(afterUndoOf: node, commands).lines(width: style.textWidth)
+        }
+        return switch report.state {
         case .running where needsUser: ["To stop the run safely:  \(commands.pause)"]
         case .running: ["Nothing to do. To stop it safely:  \(commands.pause)"]
         case .stopping where tasks.contains(where: { $0.state == .running }):

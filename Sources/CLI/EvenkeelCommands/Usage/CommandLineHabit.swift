@@ -114,7 +114,7 @@ struct CommandLineHabit: Sendable {
         Self("maintenance patch reboot restart", .command("plan maintenance --playbook NAME")),
         Self("replace delete remove", .command("plan replace NODE")),
         Self("apply start execute rollout", .command("run PLAN")),
-        Self("rollback undo", .command("run --rollback")),
+        Self("rollback", .command("run --rollback")),
         Self(
             "get top",
             .advice("`evenkeel status` shows the run, `evenkeel doctor` the cluster, and `evenkeel facts` the machines")

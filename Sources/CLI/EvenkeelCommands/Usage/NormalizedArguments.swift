@@ -7,7 +7,7 @@ struct NormalizedArguments {
     /// kubectl takes these options before the name of the command too.
     private static let leadingOptions = ["--context", "--kubeconfig", "--config", "--state-dir"]
     /// The commands whose arguments are nodes, which kubectl also takes as `node/NAME`.
-    private static let nodeCommands = ["drain", "cordon", "uncordon", "skip", "logs"]
+    private static let nodeCommands = ["drain", "cordon", "uncordon", "skip", "undo", "logs"]
 
     /// Arguments after `--` belong to another program and stay unchanged.
     init(_ typed: [String]) {

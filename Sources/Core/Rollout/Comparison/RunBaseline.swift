@@ -1,11 +1,15 @@
 package import ClusterModel
 
-/// The connections that worked before the maintenance. Only these are required afterwards.
+/// What worked before the maintenance. Only this is required afterwards. The journal and the cluster's copy have it.
 package struct RunBaseline: Hashable, Sendable, Codable {
     /// The nodes from which connections to pods have worked.
     package var sources: [String] = []
     /// For each workload: the ports of its Services that were open on all its pods.
     package var workloads: [WorkloadID: Set<Int>] = [:]
+    /// Nil in the baseline of an earlier release.
+    package var pods: PodBaseline?
+    /// The user's probes and the balancer's servers that worked. Nil if there are none.
+    package var services: [ServiceObservation]?
     /// Most nodes are alike, so their result is stored once. The copy of a run in the cluster has a limited size.
     private var usual = ProbePodConnections()
     private var exceptions: [String: ProbePodConnections] = [:]
@@ -33,7 +37,7 @@ package struct ProbePodConnections: Hashable, Sendable, Codable {
 
 /// A part of the comparison that a run could not make. The journal and the reports store the raw values.
 package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
-    case podStart, connectionsToPods, connectionsFromPods, realPod, machine
+    case podStart, connectionsToPods, connectionsFromPods, realPod, machine, services
 
     package var text: LocalizableMessage {
         switch self {
@@ -41,6 +45,7 @@ package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
         case .connectionsToPods: "connections to pods"
         case .connectionsFromPods: "connections from pods to DNS and the API"
         case .machine: "the machines before and after"
+        case .services: "probes and the servers of the load balancer"
         case .realPod: "a real pod on the first node"
         }
     }
@@ -50,8 +55,10 @@ package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
 package struct PodReachability: Hashable, Sendable {
     package enum Result: Hashable, Sendable {
         case reached
-        /// No connection could be tried, or its failure says nothing about the pod's node.
+        /// The check does not apply to the pod, or its failure says nothing about the pod's node.
         case unknown
+        /// The connection could not be tried, because of an error.
+        case noData(reason: LocalizableMessage)
         /// `mayOpenLater` is true if the pod itself has refused a port that its readiness probe does not cover.
         case failed(reason: LocalizableMessage, mayOpenLater: Bool)
     }

@@ -6,7 +6,7 @@ import ClusterModel
 /// then keeps its other pods.
 extension RunStateMachine {
     /// The run halts if no pod has left the node for this time.
-    private static let isolationTimeout: Duration = .seconds(180)
+    static let isolationTimeout: Duration = .seconds(180)
 
     /// Nil if nothing is left to do.
     func isolate(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> Decision? {
@@ -18,7 +18,7 @@ extension RunStateMachine {
         if !progress.isCordoned { return progress.mayBeCordoned ? .wait(wait, doing: [.cordon(node: node)]) : nil }
         let gone = progress.leaving.filter { cluster.pod($0.value)?.uid != $0.key }.min { $0.value < $1.value }
         if let (uid, pod) = gone { return .record(.podGone(node: node, pod: pod, uid: uid)) }
-        if let workload = progress.failedWorkload, let other = session.maintainedPods.failsElsewhere[workload] {
+        if let workload = progress.failedWorkload, let other = failingNode(of: workload) {
             let reason: LocalizableMessage =
                 "new pods of \(workload) also fail on \(other), which has had no maintenance: repair the workload"
             return .record(.nodeCleared(node: node, reason: reason))
@@ -29,7 +29,8 @@ extension RunStateMachine {
         )
         guard !recorded.stopsAfterCurrentStep, now < start + limit else { return nil }
         wait.recheckAt = [start + limit, start + limit / 2] + progress.retryAt.values
-        let pods = cluster.pods(on: node).filter { !$0.terminating && mayGoBack($0, cluster) }
+        let undoes = recorded.wantsUndo(on: node) && recorded.stepWithoutUndo(on: node) == nil
+        let pods = cluster.pods(on: node).filter { !$0.terminating && mayGoBack($0, undoes: undoes, cluster) }
         let isRecovering = lastEviction != nil && shortfall(in: cluster, nodesAreOut: true) != nil
         guard !pods.isEmpty || isRecovering else { return nil }
         let due = pods.filter { progress.leaving[$0.uid] == nil && progress.retryAt[$0.uid] ?? now <= now }
@@ -48,13 +49,14 @@ extension RunStateMachine {
         if case .unreachable = session.maintainedPods.entries[pod.id]?.state { true } else { !pod.ready }
     }
 
-    /// A pod that serves must not be traded for one that stays Pending.
-    private func mayGoBack(_ pod: Pod, _ cluster: WatchedClusterCache) -> Bool {
+    /// A pod that serves must not be traded for one that stays Pending. But an undo needs an empty node, as a step does.
+    private func mayGoBack(_ pod: Pod, undoes: Bool, _ cluster: WatchedClusterCache) -> Bool {
         guard pod.isEvictable, pod.owner != nil, !pod.toleratesCordon, !staysWithNode(pod) else { return false }
         if pod.isWithoutNetwork { return true }
         guard !pod.isBatch, pod.doNotEvictAnnotation == nil, pod.hold == nil,
             siblingWithoutImage(of: pod, cluster) == nil
         else { return false }
+        if undoes { return true }
         let needsOwnNode = !isFailing(pod) && !(pod.podAntiAffinity.isEmpty && pod.hostPorts.isEmpty)
         return cluster.nodes.contains { other in
             other.ready && nodes[other.name]?.phase != .failed && (!other.unschedulable || ownsCordon(other))

@@ -48,7 +48,9 @@ package struct NodeProgress: Hashable, Sendable {
     /// The workload whose pod has failed the node. Nil again when the node has passed its checks.
     var failedWorkload: WorkloadID?
     /// True if the node has passed the test of the first maintained node.
-    var isTested = false
+    package internal(set) var isTested = false
+    /// True if the node has failed during or after its steps. This stays true after a repair.
+    package internal(set) var hasFailed = false
     /// The components that were ready on the node before its maintenance, such as DaemonSet pods. Nil if unknown.
     package var readiness: NodeReadiness?
     package var phaseStartedAt = Instant(milliseconds: 0)
@@ -196,6 +198,13 @@ package struct NodeProgress: Hashable, Sendable {
             endStep(hasChangedNode: true, at: instant)
         case .verified: (isVerified, hasFailedVerification, failedWorkload) = (true, false, nil)
         case .firstNodeTested: isTested = true
+        case .nodeFailed(_, let phase, _):
+            let isInSteps = phase == .inMaintenance && (lastStepEnd != nil || !isUntouched)
+            if isInSteps || phase == .verifying || phase == .returned { (hasFailed, isTested) = (true, false) }
+        case .nodeRestored(_, let facts):
+            // The copy has dropped the resume that has ended an earlier skip of this node.
+            (skipCode, remark) = (nil, nil)
+            restore(facts)
         case .podFailed(_, _, let workloads): failedWorkload = workloads.first
         case .nodeCleared: (failure, failedWorkload) = (nil, nil)
         case .foundUncordoned: externalUncordons += 1
@@ -218,7 +227,7 @@ package struct NodeProgress: Hashable, Sendable {
             (lastReboot, rebootRequestedAt) = (LastReboot(bootID: id, at: instant, requestedAt: rebootRequestedAt), nil)
         }
         if report.outcome == .failed { return }
-        if report.outcome == .done { changedSteps.append(step) }
+        if report.outcome == .done || report.wasBegunEarlier == true { changedSteps.append(step) }
         stepsDone = step + 1
     }
 
@@ -232,5 +241,6 @@ package struct NodeProgress: Hashable, Sendable {
     private mutating func beginUndo(of step: Int) {
         changedSteps.removeAll { $0 == step }
         (stepsDone, stepBegan, rebootedFrom, isVerified) = (step, true, nil, false)
+        (hasFailedInService, failedWorkload) = (false, nil)
     }
 }

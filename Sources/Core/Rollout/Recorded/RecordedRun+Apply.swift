@@ -12,7 +12,11 @@ extension RecordedRun {
         case .waveFinished: finishWave(at: instant)
         case .ownerHealthRecorded(let health): ownerHealthBefore.merge(health)
         case .baselineRecorded(let baseline): self.baseline = baseline
-        case .checkSkipped(let check, _): skippedChecks.insert(check)
+        case .baselineExtended(let later): baseline?.pods?.extend(by: later)
+        case .checkSkipped(let check, _, let node): skippedChecks[check, default: []].insert(node)
+        case .podRestarted(let node, let pod, let uid, let count):
+            addRestart(of: pod, uid: uid, on: node, count: count, at: instant)
+        case .undoRequested(let node, _): beginUndo(of: node, at: instant)
         case .machineRecorded(let node): machinesToCompare.insert(node)
         case .machineCompared(let node, _, let hasPassed): if hasPassed { machinesToCompare.remove(node) }
         case .stopRequested: break
@@ -24,7 +28,7 @@ extension RecordedRun {
         case .aborted: conclusion = .aborted
         case .sessionStarted(let session): applySession(session)
         case .nodeStartsPaused(let reason): pauseReason = reason
-        case .nodeNotReady, .nodeReadyAgain, .gatePassed: break
+        case .nodeNotReady, .nodeReadyAgain, .gatePassed, .failureExcused: break
         case .gateFailed(let gate, let point, let reason): close(gate, at: point, because: reason)
         case .drifted(let reason): stopReason = stopReason ?? reason
         case .halted(let reason, let code):
@@ -39,6 +43,7 @@ extension RecordedRun {
             taintedNodes = Set(nodes)
             areTaintsConfirmed = true
         case .nodeFailed(let node, let phase, let reason):
+            nodes[node]?.apply(event, at: instant)
             if phase == .verifying { failVerification(of: node, at: instant) }
             nodes[node]?.failure = NodeProgress.Failure(phase: phase, reason: reason)
             nodes[node]?.phaseStartedAt = instant
@@ -81,6 +86,8 @@ extension RecordedRun {
         update(node, at: instant) { $0.apply(event, at: instant) }
         switch event {
         case .nodeCleared(_, let reason): stopReason = reason
+        case .cordoned: restarts = restarts.filter { $0.value.node != node }
+        case .verified: if nodes[node]?.hasFailed == true { lastRepairAt = instant }
         case .prepared: preparedNodes.insert(node)
         case .drained, .evacuated: drainedAt[node] = drainedAt[node] ?? instant
         case .uncordoned: applyUncordon(of: node, at: instant)
@@ -93,10 +100,7 @@ extension RecordedRun {
             // The node counts as done although it stays cordoned. Usually it was already cordoned before the run. It is
             // not done if it failed halfway, or if the run is aborting.
             let isHalfMaintained =
-                nodes[node].map {
-                    $0.phase == .failed
-                        && (!$0.isUntouched || $0.podStartCheck == .probeIsDue || machinesToCompare.contains(node))
-                } ?? false
+                nodes[node].map { $0.phase == .failed && (!$0.isUntouched || needsChecks(node)) } ?? false
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
             nodes[node]?.remark = reason
         default: break
@@ -212,13 +216,13 @@ extension RecordedRun {
     /// Records that a node failed the checks after its maintenance.
     ///
     /// If the node is already uncordoned, it moves to the current wave. The run can cordon only nodes of that wave.
-    private mutating func failVerification(of node: String, at instant: Instant) {
+    mutating func failVerification(of node: String, at instant: Instant) {
         guard let progress = nodes[node] else { return }
         nodes[node]?.hasFailedVerification = true
         if progress.podStartCheck != .notNeeded { nodes[node]?.podStartCheck = .probeIsDue }
         guard [.returned, .recovered].contains(progress.phase) else { return }
         update(node, at: instant) { progress in
-            (progress.hasFailedInService, progress.mayBeCordoned, progress.isTested) = (true, true, false)
+            (progress.hasFailedInService, progress.mayBeCordoned) = (true, true)
             (progress.isVerified, progress.hasReturned, progress.hasRecovered) = (false, false, false)
         }
         if currentWave?.nodes.contains(node) == true { return }

@@ -8,7 +8,7 @@ extension RecordedRun {
     mutating func resume(at instant: Instant) {
         let idleNodes = nodesBetweenSteps
         (stopReason, stopsOnRequest, stopsAfterCurrentStep, isAborting) = (nil, false, false, false)
-        (failedGate, conclusion, pauseReason) = (nil, nil, nil)
+        (failedGate, conclusion, pauseReason, nodeToUndo) = (nil, nil, nil, nil)
         rebalanceProgress.moveStartedAt = instant
         areTaintsConfirmed = taintedNodes.isEmpty
         insertRetryWavesBeforeTask()
@@ -23,7 +23,7 @@ extension RecordedRun {
     mutating func beginAbort(by who: String) {
         assumeStepsStarted(except: nodesBetweenSteps)
         (stopReason, stopsOnRequest, isAborting) = ("aborted by \(who)", false, true)
-        (failedGate, conclusion) = (nil, nil)
+        (failedGate, conclusion, nodeToUndo) = (nil, nil, nil)
         areTaintsConfirmed = taintedNodes.isEmpty
         // A skipped node keeps its remark, and so its cordon.
         for name in nodes.keys where nodes[name]?.skipCode != .byUser {

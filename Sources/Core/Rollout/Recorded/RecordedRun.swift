@@ -14,7 +14,14 @@ package struct RecordedRun: Sendable {
     package internal(set) var ownerHealthBefore = RecordedOwnerHealth()
     /// Nil until the run has recorded what works before the maintenance.
     package internal(set) var baseline: RunBaseline?
-    package internal(set) var skippedChecks: Set<SkippedCheck> = []
+    /// The nodes for which each check was not made. Nil stands for the whole run.
+    package internal(set) var skippedChecks: [SkippedCheck: Set<String?>] = [:]
+    /// The pods that have restarted on maintained nodes, by UID.
+    var restarts: [String: PodRestarts] = [:]
+    /// When a node that had failed last passed its checks. Only a later step can test the playbook.
+    var lastRepairAt: Instant?
+    /// The failed node whose steps this process undoes at a user's request.
+    var nodeToUndo: String?
     /// The machines that have a record from before their steps, and have not passed the comparison with it.
     package internal(set) var machinesToCompare: Set<String> = []
     /// The end of the observation period after a canary wave. The next wave waits until then.

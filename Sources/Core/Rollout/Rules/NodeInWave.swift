@@ -59,7 +59,7 @@ final class ValuesSharedByWaveNodes {
         let unproven = run.unprovenNodes
         emptyNodes = unproven.filter { run.servingPod(on: $0) == nil }.compactMap { run.cluster?.node($0) }
         firstPodWait =
-            run.session.firstNodeTest.map(Wait.init(following:)) ?? run.waitForNewPods(on: unproven)
+            run.session.firstNodeTest.map { Wait(following: $0.wait) } ?? run.waitForNewPods(on: unproven)
             ?? run.waitForUnscheduledPods
     }
 }

@@ -8,43 +8,11 @@ struct CordonFailedNode: NodeRule {
     }
 }
 
-/// Keeps a node cordoned while it has an ``UncordonBlocker``.
-struct WaitForNodeChecks: NodeRule {
+struct WaitUntilFit: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        guard run.spec.returnsNodes, let cluster = run.cluster,
-            let blocker = run.uncordonBlocker(of: node.name, cluster)
+        guard run.spec.returnsNodes, let cluster = run.cluster, let decision = run.awaitFitness(of: node.name, cluster)
         else { return nil }
-        if node.wave.mode == .stopSoon { return .idle }
-        let (name, limit, end) = (node.name, run.spec.timeouts.nodeReady, run.verificationDeadline(node.progress))
-        var wait = node.wait(for: blocker.text())
-        wait.deadline = node.failure(at: end, blocker.text(after: limit))
-        wait.recheckAt = [run.slowProbeTime(on: name)].compactMap(\.self)
-        var mayProbe = false
-        switch blocker {
-        case .gone: wait.deadline = Wait.Deadline(end, then: .skipped(node: name, reason: blocker.text()))
-        case .staleReady(let until): (wait.deadline, wait.recheckAt) = (nil, [until])
-        case .probePodNotStarted, .lostConnection:
-            // The probe pod might be very new when the node's timeout expires, so it gets some time of its own.
-            let (grace, since) = (
-                min(RunStateMachine.slowProbeThreshold, limit), run.session.probes[name]?.since ?? end
-            )
-            wait.deadline?.at = max(end, run.session.watchGaps.deadline(for: grace, since: since))
-            mayProbe = true
-        // After a reboot, the probe pod can start while the node waits for its kubelet and its DaemonSet pods.
-        case .notReady, .noReportSinceReboot, .missingComponent: mayProbe = node.progress.lastReboot != nil
-        case .outdatedAPIServer, .oldKubelet: break
-        }
-        return .wait(wait, doing: mayProbe && run.wantsProbe(on: name) ? [.runProbePod(node: name)] : [])
-    }
-}
-
-struct CompareMachine: NodeRule {
-    static let reason: LocalizableMessage = "its machine is compared with its earlier state"
-
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        guard run.recorded.machinesToCompare.contains(node.name) else { return nil }
-        if node.wave.mode == .stopSoon { return .idle }
-        return .wait(node.wait(for: Self.reason), doing: [.compareMachine(node: node.name)])
+        return node.wave.mode == .stopSoon ? .idle : decision
     }
 }
 

@@ -4,6 +4,11 @@ protocol RunRule: Sendable {
     func decide(in run: inout RunStateMachine) -> Decision?
 }
 
+/// Decides about work that goes on beside whatever the run does. Each of these rules is always asked.
+protocol BackgroundRule: Sendable {
+    func decide(in run: inout RunStateMachine) -> Decision
+}
+
 /// Decides whether a wave or a task may start.
 protocol StartRule: Sendable {
     /// Returns nil if this rule allows the start.
@@ -16,8 +21,19 @@ protocol NodeRule: Sendable {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision?
 }
 
-/// The order of all rules. In each list, the first rule that answers wins. A new rule is one type, and one line here.
+/// The order of all rules. In each list but `background`, the first rule that answers wins. A new rule is one type, and one line here.
 enum Rules {
+    static let background: [any BackgroundRule] = [
+        RecordPods(),
+        RecordExcuses(),
+        RepeatChecks(),
+        DeleteProbePods(),
+        ReachPods(),
+        WatchServices(),
+        WaitForStartingPods(),
+        TestFirstNode(),
+    ]
+
     static let run: [any RunRule] = [
         CarryOutPermanentSkips(),
         WaitForEarlierScript(),
@@ -35,12 +51,15 @@ enum Rules {
         WorkOnWave(),
         RebalancePods(),
         WaitForConnections(),
+        WaitForServicesAtEnd(),
         FinishRun(),
     ]
 
     static let start: [any StartRule] = [
         WaitForWindow(),
         RecordBaseline(),
+        WaitForServices(),
+        WaitForOtherServers(),
         WaitForStartGates(),
     ]
 
@@ -65,6 +84,7 @@ enum Rules {
     private static let step: [any NodeRule] = [
         WaitForFirstNode(),
         WaitForMaintainedNodes(),
+        WaitForServicesBeforeStep(),
         WaitForMaintenanceSlot(),
         RunNextStep(),
     ]
@@ -72,8 +92,7 @@ enum Rules {
     private static let verification: [any NodeRule] = [
         WaitForWatch(),
         CordonFailedNode(),
-        WaitForNodeChecks(),
-        CompareMachine(),
+        WaitUntilFit(),
         RecordVerification(),
     ]
 
@@ -85,7 +104,7 @@ enum Rules {
         case .finish: [WaitForNodeGates(), ReturnNode()]
         case .idle: [WaitForWorkloads()]
         case .release: [ReleaseNode()]
-        case .cleanUp: [IsolateFailedNode(), CleanUpFailedNode()]
+        case .cleanUp: [CleanUpFailedNode()]
         case .rollBack: [RollBackNode()]
         }
     }

@@ -35,7 +35,7 @@ struct WaitForReturnedNodes: RunRule {
             run.session.waitingSince = nil
         }
         wave.nodes = run.nodeCounts().unrecovered
-        return .wait(wait, doing: run.uncordonInterruptedDrains(while: []) + run.work(on: wave, cluster).effects)
+        return Decision.wait(wait, doing: run.uncordonInterruptedDrains(while: [])).beside(run.work(on: wave, cluster))
     }
 }
 
@@ -76,7 +76,9 @@ struct PrepareNodes: RunRule {
         let others: LocalizableMessage = waiting.count > 1 ? " and \(waiting.count - 1, "other node")" : ""
         let reason: LocalizableMessage = "\(first)\(others): the preparation of the playbook has to end"
         let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
-        return .wait(wait, doing: run.continueStartedNodes(of: wave, cluster) + next.map { .prepare(node: $0) })
+        return Decision.wait(wait).beside(run.continueStartedNodes(of: wave, cluster)).adding(
+            next.map { .prepare(node: $0) }
+        )
     }
 
     /// The number is limited, because all nodes might pull the same images.
@@ -161,6 +163,12 @@ struct RebalancePods: RunRule {
 struct WaitForConnections: RunRule {
     func decide(in run: inout RunStateMachine) -> Decision? {
         run.waitForNewPods(on: run.podsToReach.compactMap(\.pod.node)).map { .wait($0) }
+    }
+}
+
+struct WaitForServicesAtEnd: RunRule {
+    func decide(in run: inout RunStateMachine) -> Decision? {
+        run.awaitServices(since: run.session.services.lastChangeAt)
     }
 }
 

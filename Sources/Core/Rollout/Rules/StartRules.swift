@@ -52,14 +52,48 @@ struct WaitForWindow: StartRule {
     }
 }
 
-/// Each process records the baseline anew, because a person might have repaired or changed the cluster.
+/// Each process adds to the baseline, because a person might have repaired or changed the cluster.
 struct RecordBaseline: StartRule {
+    /// With four sources, this stays below the ten sessions that sshd allows on one connection.
+    private static let maxConcurrentNodes = 24
+
     func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
         guard run.spec.podCheck?.recordsBaseline == true, !run.session.hasBaseline, run.currentWave != nil,
             !run.recorded.hasBegunWave
         else { return nil }
         let reason: LocalizableMessage = "the run records what works before the maintenance"
-        return .wait(Wait(reason, since: run.startOfWait(for: reason), deadline: nil), doing: [.recordBaseline])
+        let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
+        let next = run.session.nodesToMeasure.prefix(Self.maxConcurrentNodes)
+        let isBusy = !next.isEmpty || run.session.inFlight.contains { run.isDeletingProbePod(on: $0.node ?? "") }
+        let measurements = next.filter { !run.isDeletingProbePod(on: $0) }.map { RunEffect.measureNode(node: $0) }
+        return .wait(wait, doing: isBusy || !run.session.probePods.isEmpty ? measurements : [.recordBaseline])
+    }
+}
+
+struct WaitForServices: StartRule {
+    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
+        if !run.serviceFailures.isEmpty { run.session.waitingSince = nil }
+        return run.awaitServices(since: run.session.services.lastChangeAt)
+    }
+}
+
+/// No node leaves with the last server of a backend that the load balancer sends users to.
+struct WaitForOtherServers: StartRule {
+    private static let interval: Duration = .seconds(2)
+
+    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
+        guard let problem = run.backendLosingItsServers(with: work.nodes.filter { run.nodes[$0]?.phase == .pending }),
+            let round = run.session.services.round
+        else { return nil }
+        run.session.waitingSince = nil
+        let reason: LocalizableMessage = "\(work.title) cannot start yet: \(problem)"
+        let (since, next) = (run.startOfWait(for: reason), round.end + Self.interval)
+        let halt = RunEvent.halted(reason: reason, code: .notProven)
+        let deadline = Wait.Deadline(run.deadline(for: run.spec.timeouts.recover, since: since), then: halt)
+        return .wait(
+            Wait(reason, since: since, deadline: deadline, recheckAt: [next]),
+            doing: run.now >= next ? [.observeServices] : []
+        )
     }
 }
 

@@ -1,8 +1,13 @@
 import ClusterModel
 
-/// A stopping run does not wait for a held node, because the first node might have failed.
+/// A stopping run starts no playbook that is untested, or has made a node fail.
 struct WaitForFirstNode: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        if node.wave.mode != .normal, run.isWaitingForFirstStep(node.name), !node.progress.hasFailed,
+            run.nodeUnderTest != nil || run.nodes.values.contains(where: { $0.hasFailed && $0.phase == .failed })
+        {
+            return .idle
+        }
         guard run.isStepHeldByFirstNode(node.name) else { return nil }
         return node.wave.mode == .normal ? Decision(wait: run.waitForFirstNode) : .idle
     }
@@ -13,6 +18,13 @@ struct WaitForMaintainedNodes: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
         guard node.isBeforePlaybook(in: run) else { return nil }
         return (node.wave.evictionPause ?? node.wave.firstPodWait).map { .wait($0) }
+    }
+}
+
+/// The drain has brought pods to the maintained nodes, so a probe can show a fault of these nodes only now.
+struct WaitForServicesBeforeStep: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        node.isBeforePlaybook(in: run) ? run.awaitServices(since: node.progress.phaseStartedAt) : nil
     }
 }
 
@@ -41,6 +53,6 @@ struct RunNextStep: NodeRule {
 
 extension NodeInWave {
     fileprivate func isBeforePlaybook(in run: RunStateMachine) -> Bool {
-        wave.mode == .normal && progress.awaitsFirstStep && !run.isPerforming(on: name)
+        wave.mode == .normal && run.isWaitingForFirstStep(name)
     }
 }

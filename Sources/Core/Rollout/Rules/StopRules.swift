@@ -22,7 +22,7 @@ struct AbortRun: RunRule {
         guard run.cluster != nil else { return .idle }
         let owned = run.recorded.cordonedNodes.filter { run.nodes[$0]?.remark == nil }
         if owned.isEmpty, run.hasOnlyCancellableEffects { return .record(.aborted) }
-        return Decision(effects: run.decide(for: owned, in: .abort).effects)
+        return run.decide(for: owned, in: .abort)
     }
 }
 
@@ -37,10 +37,10 @@ struct StopRun: RunRule {
             run.trackFirstNode(in: wave, cluster)
         }
         let nodes = run.decide(
-            for: run.currentWave?.nodes ?? [],
+            for: run.recorded.nodeToUndo.map { [$0] } ?? run.currentWave?.nodes ?? [],
             in: run.recorded.stopsAfterCurrentStep ? .stopSoon : .stop
         )
-        guard nodes.isIdle, run.hasOnlyCancellableEffects else { return Decision(effects: nodes.effects) }
+        guard nodes.isIdle, run.hasOnlyCancellableEffects else { return nodes }
         return .record(.halted(reason: reason, code: run.recorded.stopsOnRequest ? .interrupted : .other))
     }
 }
@@ -54,41 +54,18 @@ struct ReleaseNode: NodeRule {
     }
 }
 
-struct IsolateFailedNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        run.cluster.flatMap { run.isolate(node.name, node.progress, $0) }
-    }
-}
-
 struct CleanUpFailedNode: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
         guard let cluster = run.cluster else {
-            return node.progress.isUntouched ? .wait(node.wait(for: "the cluster cannot be seen")) : nil
+            let hasWork = node.progress.isUntouched || run.recorded.wantsUndo(on: node.name)
+            return hasWork ? .wait(node.wait(for: "the cluster cannot be seen")) : nil
         }
-        return run.waitForCleanup(of: node, doing: run.cleanUpFailedNode(node.name, node.progress, cluster))
+        return run.cleanUpFailedNode(node.name, node.progress, cluster)
     }
 }
 
 struct RollBackNode: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        run.cluster.flatMap { run.waitForCleanup(of: node, doing: run.rollBack(node.name, node.progress, $0)) }
-    }
-}
-
-extension RunStateMachine {
-    /// Returns a wait that is named after the node's present action. Nil if the node has none.
-    fileprivate func waitForCleanup(of node: NodeInWave, doing effects: [RunEffect]) -> Decision? {
-        guard let effect = effects.first ?? session.inFlight.effects(on: node.name).first else { return nil }
-        let reason: LocalizableMessage =
-            switch effect {
-            case .undoStep: "its steps are taken back"
-            case .runProbePod: probeBlocker(of: node.name).text()
-            case .checkGate(let gate, _): "gate \u{201C}\(gate)\u{201D}"
-            case .compareMachine: CompareMachine.reason
-            case .cordon: "its cordon"
-            case .evict, .delete, .evacuate: "its last pods"
-            default: "its uncordon"
-            }
-        return .wait(node.wait(for: reason), doing: effects)
+        run.cluster.map { run.rollBack(node.name, node.progress, $0) }
     }
 }

@@ -48,7 +48,12 @@ struct Wait {
 /// The answer of a rule: what to do now, and what to wait for.
 struct Decision {
     var effects: [RunEffect] = []
+    /// The wait that `status` and the log show.
     var wait: Wait?
+    /// Further waits, of which only the timers count.
+    var otherWaits: [Wait] = []
+
+    var isIdle: Bool { effects.isEmpty && wait == nil && otherWaits.isEmpty }
 
     /// There is nothing to do, and nothing to wait for.
     static var idle: Decision { Decision() }
@@ -59,7 +64,13 @@ struct Decision {
         Decision(effects: effects, wait: wait)
     }
 
-    func adding(_ others: [RunEffect]) -> Decision { Decision(effects: effects + others, wait: wait) }
+    func adding(_ others: [RunEffect]) -> Decision { beside(Decision(effects: others)) }
+
+    /// Adds the effects and the timers of a decision about other work.
+    func beside(_ other: Decision) -> Decision {
+        let waits = otherWaits + other.otherWaits + [other.wait].compactMap(\.self)
+        return Decision(effects: effects + other.effects, wait: wait, otherWaits: waits)
+    }
 }
 
 /// Describes what a run or one of its nodes is waiting for.

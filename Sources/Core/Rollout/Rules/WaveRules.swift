@@ -7,8 +7,8 @@ struct StartWave: RunRule {
         guard !run.recorded.isAdmitted, let wave = run.currentWave else { return nil }
         guard let cluster = run.cluster else { return .idle }
         let start = run.decide(before: run.upcomingWork(wave, cluster)) ?? validate(wave, cluster, in: &run)
-        return start.adding(
-            run.uncordonInterruptedDrains(while: start.effects) + run.continueStartedNodes(of: wave, cluster)
+        return start.adding(run.uncordonInterruptedDrains(while: start.effects)).beside(
+            run.continueStartedNodes(of: wave, cluster)
         )
     }
 
@@ -46,13 +46,19 @@ struct WorkOnWave: RunRule {
         var decision = run.work(on: wave, cluster)
         if wave.nodes.allSatisfy({ run.isFinished($0) }) {
             decision.wait = waitForRecovery(in: run, cluster)
+            let lastReturn = wave.nodes.filter { run.nodes[$0]?.phase == .returned }.compactMap {
+                run.nodes[$0]?.phaseStartedAt
+            }.max()
+            if decision.wait == nil, let services = lastReturn.flatMap(run.awaitServices) {
+                decision = services.beside(decision)
+            }
             if decision.wait == nil, !run.session.inFlight.contains(where: \.blocksWaveEnd) {
                 let starts = run.slowNodeStarts(after: wave, cluster)
-                return decision.adding(starts.isEmpty ? [.record(.waveFinished(wave: wave.number))] : starts)
+                return decision.beside(starts.isIdle ? .record(.waveFinished(wave: wave.number)) : starts)
             }
         }
-        decision.effects += run.recoveryEffects(in: wave, cluster)
-        return decision.adding(run.spec.onlyFinishesStartedNodes ? [] : run.earlyStarts(during: wave, cluster))
+        decision = decision.beside(run.recordRecoveries(in: wave, cluster))
+        return run.spec.onlyFinishesStartedNodes ? decision : decision.beside(run.earlyStarts(during: wave, cluster))
     }
 
     /// The timeout restarts whenever a node of the wave enters a new phase. This includes recovered nodes, because
@@ -75,17 +81,14 @@ extension RunStateMachine {
     mutating func work(on wave: Wave, _ cluster: WatchedClusterCache) -> Decision {
         trackFirstNode(in: wave, cluster)
         if isPausedByWindow(at: now) { return pause(wave) }
-        let test = testFirstNode(before: wave, cluster)
-        let decisions = decide(for: wave.nodes, in: .normal)
-        let mayBeDeadlocked = decisions.actions.isEmpty && session.firstNodeTest == nil
-        return Decision(
-            effects: test + decisions.effects + (mayBeDeadlocked ? uncordonBlockedNode(in: wave, cluster) : [])
-        )
+        let decision = decide(for: wave.nodes, in: .normal)
+        let mayBeDeadlocked = decision.effects.isEmpty && session.firstNodeTest == nil
+        return mayBeDeadlocked ? decision.beside(uncordonBlockedNode(in: wave, cluster)) : decision
     }
 
     /// Nodes that began before the run was interrupted continue at once, even if the rest of their wave may not start.
-    mutating func continueStartedNodes(of wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        recorded.hasBegun(wave) ? work(on: wave, cluster).effects : []
+    mutating func continueStartedNodes(of wave: Wave, _ cluster: WatchedClusterCache) -> Decision {
+        recorded.hasBegun(wave) ? work(on: wave, cluster) : .idle
     }
 
     /// Postpones a wave whose safety check did not pass in time. The wave goes after the other waves of the same
@@ -129,7 +132,7 @@ extension RunEffect {
         case .prepare, .cordon, .evict, .delete, .runStep, .undoStep, .uncordon, .validateEarlyStart, .copyNodeMetadata,
             .evacuate,
             .deleteNode,
-            .runProbePod:
+            .runProbePod, .deleteProbePod:
             true
         default: false
         }

@@ -3,20 +3,15 @@ import Planning
 
 /// The state of a run that lives only in this process. A resume or an abort begins with a new one.
 struct RunSession: Sendable {
-    /// A probe pod that has not passed yet. A probe pod is a small test pod that checks whether a node can start pods.
-    struct AwaitedTestPod: Sendable {
-        var since: Instant
-        var reason: LocalizableMessage
-        var hasStarted = false
-    }
-
+    /// When this process took the run up. Nil for the first process.
+    var resumedAt: Instant?
     /// What the run as a whole waited for at the last decision.
     var runWait: WaitDescription?
     /// What each node waited for at the last decision.
     var nodeWaits: [String: WaitDescription] = [:]
-    /// The last answers of the gates that are being checked.
-    var closedGates: [TriggeredHealthGate: WaitDescription] = [:]
     var inFlight = UnfinishedRunActions()
+    /// The checks among `inFlight` that have had an attempt.
+    var checks: [RunEffect: RepeatedCheck] = [:]
     var watchGaps = WatchDisconnectionPeriods()
     var openGates: Set<TriggeredHealthGate> = []
     /// The start of the maintenance window that the current wave waits for; nil if it waits for none.
@@ -77,16 +72,27 @@ struct RunSession: Sendable {
     var drainHeldAt: [String: Instant] = [:]
     /// The started tasks that were found to have no running script.
     var tasksWithoutScript: Set<BetweenWavesTask> = []
-    /// The probe pods that have not started yet, by node.
-    var probes: [String: AwaitedTestPod] = [:]
-    /// What the pods on maintained nodes do.
+    /// The probe pods that exist, by node.
+    var probePods: [String: PodID] = [:]
     var maintainedPods = MaintainedPodTracker()
+    var untouchedPods = UntouchedPodTracker()
+    var services = ServiceAnswers()
+    /// The workloads and probes whose present excuse is in the journal.
+    var excused: Set<String> = []
+    /// When connections to pods are next repeated.
+    var nextConnectionRound = Instant(milliseconds: 0)
+    /// The UIDs of the pods to which a connection was requested since the last round.
+    var triedPods: Set<String> = []
+    /// For each maintained node: when connections to all its pods were last requested.
+    var podsReachedAt: [String: Instant] = [:]
     /// The last outage of another workload or of the API, while a pod on a maintained node was a suspect.
     var otherOutage: (since: Instant, last: Instant, isOpen: Bool)?
     /// True if this process has recorded a baseline.
     var hasBaseline = false
-    /// What the test of the first node waits for. Nil if no node waits for that test.
-    var firstNodeTest: WaitDescription?
+    /// The nodes that the baseline still lacks. Empty until they are chosen.
+    var nodesToMeasure: [String] = []
+    /// Nil if no node waits for the test of the first node.
+    var firstNodeTest: FirstNodeTest?
     /// For each maintained node: the pods that were evicted so that their successors test it.
     var spareMoves: [String: [Pod]] = [:]
     /// The nodes of the canary that have got a pod, or for which none can be spared.

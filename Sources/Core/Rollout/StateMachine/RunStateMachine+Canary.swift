@@ -9,7 +9,7 @@ extension RunStateMachine {
     func insertCanaryIfNeeded(before wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect]? {
         guard let size = recorded.canarySizes[wave.version], !recorded.hasBegun(wave) else { return nil }
         let past = spec.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }
-        let missing = size - past.flatMap(recorded.maintainedNodes).count
+        let missing = size - past.flatMap(recorded.maintainedNodes).count { nodes[$0]?.hasFailed == false }
         var waves = Array(spec.waves.dropFirst(waveIndex))
         let coming = waves.prefix { $0.version == wave.version }
         guard missing > 0, !coming.contains(where: \.isCanary), !upgradesControlPlane(wave) else { return nil }
@@ -38,8 +38,12 @@ extension RunStateMachine {
     var canaryNodes: [String] { spec.waves[..<waveIndex].last.map(recorded.maintainedNodes) ?? [] }
 
     func canaryProblem(in cluster: WatchedClusterCache) -> LocalizableMessage? {
-        if spec.returnsNodes, let node = canaryNodes.first(where: { cluster.node($0)?.ready != true }) {
-            return "\(node) is not Ready"
+        for node in canaryNodes where spec.returnsNodes {
+            switch uncordonBlocker(of: node, cluster) {
+            case nil: continue
+            case .gone, .notReady: return "\(node) is not Ready"
+            case let blocker?: return "\(node): \(blocker.text())"
+            }
         }
         return shortfall(in: cluster).map { text($0) }
     }

@@ -12,26 +12,28 @@ extension RunStateMachine {
 
     /// Breaks a deadlock: PDBs block all drains until a Pending pod starts, but no schedulable node has room for that
     /// pod. Uncordons one of the draining nodes, so that the pod can start on it.
-    mutating func uncordonBlockedNode(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
+    mutating func uncordonBlockedNode(in wave: Wave, _ cluster: WatchedClusterCache) -> Decision {
         let out = wave.nodes.filter { nodes[$0]?.isCordoned == true && nodes[$0]?.phase != .skipped }
         let isBlocked = !out.isEmpty && out.allSatisfy { waitsForBudgets($0) }
         guard isBlocked, session.deadlockUncordons < Self.maxDeadlockUncordons, let pod = unschedulablePod(cluster)
         else {
             session.deadlockedSince = nil
-            return []
+            return .idle
         }
         let began = session.deadlockedSince ?? now
         session.deadlockedSince = began
         let due = session.watchGaps.deadline(for: Self.deadlockTimeout, since: began)
-        if now < due { return [.wake(at: due)] }
+        if now < due {
+            return .wait(Wait("\(pod.id) has to get a node", since: began, deadline: nil, recheckAt: [due]))
+        }
         guard let node = out.last(where: { !hasEffectInFlight($0) && hasCapacity($0, for: pod, cluster) }) else {
-            return []
+            return .idle
         }
         session.deadlockedSince = nil
         session.deadlockUncordons += 1
         // Give the scheduler time to place the pod before the node is cordoned again.
         session.nextValidationAt = max(session.nextValidationAt, now + .seconds(10))
-        return [.uncordon(node: node)]
+        return Decision(effects: [.uncordon(node: node)])
     }
 
     private func waitsForBudgets(_ node: String) -> Bool {

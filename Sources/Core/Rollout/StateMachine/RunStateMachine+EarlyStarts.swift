@@ -14,52 +14,64 @@ extension RunStateMachine {
     /// The maximum number of nodes that are checked at once for a start before their planned wave.
     private static let maxEarlyStartCandidates = 100
 
-    mutating func earlyStarts(during wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
+    mutating func earlyStarts(during wave: Wave, _ cluster: WatchedClusterCache) -> Decision {
         guard spec.pace == .eager, !wave.isCanary, session.firstNode == nil, !isServerSlow, hasFreeNodeSlot(cluster),
             !isWorkloadStuck(in: cluster), !session.inFlight.contains(where: \.isEarlyStartProof)
         else {
-            return []
+            return .idle
         }
         let coming = wavesToJoin(wave)
-        guard let next = coming.first, now >= session.earlyStartSearchPausedUntil else { return [] }
+        guard let next = coming.first, now >= session.earlyStartSearchPausedUntil else { return .idle }
         let due = max(session.nextEarlyStartCheckAt, session.validationCooldownEnd, reopeningDeadline(cluster) ?? now)
-        if now < due { return [.wake(at: due)] }
+        if now < due { return waitForEarlyStart(at: due) }
         let candidates: [String]
         (candidates, session.blockingLimits) = earlyStartCandidates(coming, cluster)
         if candidates.isEmpty || hasOverdueRecovery(cluster) {
             (session.earlyStartSearchPausedUntil, session.nextEarlyStartCheckAt) = (
                 now + Self.maxEarlyStartInterval, now + spec.earlyStartInterval
             )
-            return []
+            return .idle
         }
-        guard let opening = nextWindowStart(for: spec.expected.maintenance + spec.expected.round) else { return [] }
-        if opening > now { return [.wake(at: opening)] }
+        guard let opening = nextWindowStart(for: spec.expected.maintenance + spec.expected.round) else { return .idle }
+        if opening > now { return waitForEarlyStart(at: opening) }
         // A resumed run might not have asked the gates of the start yet.
-        return awaitGates(before: .wave(next.number))?.effects ?? [
-            .validateEarlyStart(nodes: candidates, wave: next.number)
-        ]
+        return awaitGates(before: .wave(next.number)) ?? awaitServices(since: session.services.lastChangeAt)
+            ?? Decision(effects: [.validateEarlyStart(nodes: candidates, wave: next.number)])
+    }
+
+    private func waitForEarlyStart(at time: Instant) -> Decision {
+        .wait(Wait("the next search for nodes that can start early", since: now, deadline: nil, recheckAt: [time]))
     }
 
     /// Lets slow nodes start before the wave ends. Otherwise the next wave would take their place under the limit.
     ///
-    /// - Returns: no effects if the wave may end now.
-    mutating func slowNodeStarts(after wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
+    /// - Returns: an idle decision if the wave may end now.
+    mutating func slowNodeStarts(after wave: Wave, _ cluster: WatchedClusterCache) -> Decision {
         // Until one worker has tested the playbook, no other worker runs it. A slow node must not be that first worker.
-        if isPlaybookUntested(for: wave) { return [] }
+        if isPlaybookUntested(for: wave) { return .idle }
         let slow = spec.expected.slowNodes
         guard !slow.isEmpty, !spec.onlyFinishesStartedNodes, now >= session.nextEarlyStartCheckAt,
             spec.maxOut.map({ MaintenancePolicy.limit($0, of: cluster.nodes.count) > 1 }) ?? true,
             nextWindowStart(for: spec.expected.maintenance + spec.expected.round) == now,
             wavesToJoin(wave).dropFirst().contains(where: { $0.nodes.contains { slow[$0] != nil } })
-        else { return [] }
+        else { return .idle }
         return earlyStarts(during: wave, cluster)
     }
 
     /// Marks each uncordoned node as recovered once the workloads that ran on it are healthy again.
-    mutating func recoveryEffects(in wave: Wave, _ cluster: WatchedClusterCache) -> [RunEffect] {
+    mutating func recordRecoveries(in wave: Wave, _ cluster: WatchedClusterCache) -> Decision {
         let back = wave.nodes.filter { nodes[$0]?.phase == .returned }
-        if spec.pace != .eager || back.isEmpty { return [] }
-        if now < session.nextRecoveryCheckAt { return [.wake(at: session.nextRecoveryCheckAt)] }
+        if spec.pace != .eager || back.isEmpty { return .idle }
+        if now < session.nextRecoveryCheckAt {
+            return .wait(
+                Wait(
+                    "the next count of healthy pods",
+                    since: now,
+                    deadline: nil,
+                    recheckAt: [session.nextRecoveryCheckAt]
+                )
+            )
+        }
         session.nextRecoveryCheckAt = now + .milliseconds(250)
         for node in back {
             let carried = session.workloadsToRecover[node] ?? Set(recorded.healthyPodsAtWaveStart.keys)
@@ -67,7 +79,9 @@ extension RunStateMachine {
                 shortfall(of: $0, in: cluster, nodesAreOut: !spec.returnsNodes) != nil
             }
         }
-        return back.filter { session.workloadsToRecover[$0]?.isEmpty == true }.map { .record(.recovered(node: $0)) }
+        return back.filter { session.workloadsToRecover[$0]?.isEmpty == true }.reduce(.idle) { all, node in
+            all.beside(awaitServices(since: nodes[node]?.phaseStartedAt ?? now) ?? .record(.recovered(node: node)))
+        }
     }
 
     /// True if the limit on unavailable nodes allows the run to cordon one more node.
@@ -155,7 +169,8 @@ extension RunStateMachine {
         func call(_ candidates: some Sequence<String>) {
             for node in candidates {
                 if selected.count == Self.maxEarlyStartCandidates { return }
-                if nodes[node]?.phase == .pending, !isHeld(node), mayStartEarly(node, cluster) { selected.append(node) }
+                guard nodes[node]?.phase == .pending, !isHeld(node), mayStartEarly(node, cluster) else { continue }
+                if backendLosingItsServers(with: selected + [node]) == nil { selected.append(node) }
             }
         }
         let coming = waves.lazy.flatMap(\.nodes)

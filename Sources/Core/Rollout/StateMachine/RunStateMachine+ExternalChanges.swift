@@ -13,8 +13,7 @@ extension RunStateMachine {
     }
 
     private func needsCleanup(_ node: String, _ progress: NodeProgress) -> Bool {
-        guard let cluster, !hasEffectInFlight(node) else { return true }
-        return isolate(node, progress, cluster) != nil || !cleanUpFailedNode(node, progress, cluster).isEmpty
+        cluster.map { cleanUpFailedNode(node, progress, $0) != nil } ?? true
     }
 
     /// Skips unstarted nodes that a user or another tool has deleted, upgraded, cordoned or annotated with
@@ -66,30 +65,6 @@ extension RunStateMachine {
             guard let phase = nodes[node]?.phase, ![.skipped, .failed].contains(phase) else { return false }
             return cluster.node(node) != nil && !isBlockedExternally(node, cluster)
         }
-    }
-
-    /// Uncordons a failed node if the playbook has not changed it.
-    ///
-    /// A changed node stays cordoned for inspection, unless Evenkeel can roll it back. A rollback needs
-    /// `undoesFailures`, and an undo script for each step.
-    func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: WatchedClusterCache) -> [RunEffect] {
-        guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
-        if progress.hasFailedInService { return isolate(node, progress, cluster)?.effects ?? [] }
-        guard progress.isCordoned else { return [] }
-        // Uncordon an unchanged node. A node with a rolled-back step also counts as unchanged, but needs
-        // `undoesFailures`.
-        if progress.isUntouched {
-            if progress.isStepUndone, !spec.undoesFailures { return [] }
-            if needsProbe(progress) { return wantsProbe(on: node) ? [.runProbePod(node: node)] : [] }
-            guard recorded.machinesToCompare.contains(node) else { return [.uncordon(node: node)] }
-            return recorded.stopsAfterCurrentStep ? [] : [.compareMachine(node: node)]
-        }
-        let steps = progress.stepsToUndo
-        guard spec.undoesFailures, let step = steps.last else { return [] }
-        // Every step needs an undo script. Otherwise the node would stay broken, but be recorded as restored and get
-        // uncordoned.
-        guard steps.allSatisfy(spec.undoableSteps[node, default: []].contains) else { return [] }
-        return reasonToStayCordoned(node, progress, cluster) == nil ? [.undoStep(node: node, step: step)] : []
     }
 }
 

@@ -10,20 +10,8 @@ extension RunStateMachine {
     /// then gets the playbook first.
     private static let firstDrainTimeout: Duration = .seconds(60)
 
-    /// True until the playbook has changed a worker for the wave's version, and that worker is back in service.
-    func isPlaybookUntested(for wave: Wave) -> Bool {
-        guard spec.startsWithOneNode, spec.returnsNodes else { return false }
-        return !spec.waves.prefix(waveIndex + 1).reversed().contains { begun in
-            begun.version == wave.version && begun.nodes.contains(where: hasTestedPlaybook)
-        }
-    }
-
-    private func hasTestedPlaybook(_ node: String) -> Bool {
-        nodes[node]?.changedSteps.isEmpty == false && isReturnedWorker(node)
-    }
-
     /// A control-plane node cannot test the playbook for the workers, because it can have other steps and software.
-    private func isReturnedWorker(_ node: String) -> Bool {
+    func isReturnedWorker(_ node: String) -> Bool {
         [.returned, .recovered].contains(nodes[node]?.phase) && !session.liveControlPlaneNodes.contains(node)
     }
 
@@ -63,11 +51,7 @@ extension RunStateMachine {
 
     /// True if the node is drained, and its first step must wait for the first node. This also holds while the run stops.
     func isStepHeldByFirstNode(_ node: String) -> Bool {
-        guard let firstNode = session.firstNode, firstNode != node, nodes[node]?.awaitsFirstStep == true,
-            !isPerforming(on: node)
-        else {
-            return false
-        }
+        guard let firstNode = session.firstNode, firstNode != node, isWaitingForFirstStep(node) else { return false }
         return ![.pending, .returned, .recovered, .skipped].contains(nodes[firstNode]?.phase)
     }
 
@@ -97,6 +81,8 @@ extension RunStateMachine {
             return !isFinished(node) && (!isDraining(node) || hasChanges)
         }
         if let firstNode = session.firstNode, started.contains(firstNode) { return firstNode }
+        // The repair of a node might not have worked, so the others wait for that node.
+        if let repaired = started.first(where: { nodes[$0]?.hasFailed == true }) { return repaired }
         // After a crash, the journal does not show on which node a step had begun. It was the node that was empty first.
         if let node = started.min(by: { recorded.drainedAt[$0] ?? now < recorded.drainedAt[$1] ?? now }) { return node }
         if let firstNode = session.firstNode, isDraining(firstNode) { return firstNode }
@@ -119,7 +105,9 @@ extension RunStateMachine {
     private func hasUnchangedWorker(in wave: Wave) -> Bool {
         spec.waves.prefix(waveIndex + 1).contains { begun in
             begun.version == wave.version
-                && begun.nodes.contains { isReturnedWorker($0) && spec.steps[$0]?.isEmpty == false }
+                && begun.nodes.contains {
+                    isReturnedWorker($0) && nodes[$0]?.isUntouched == true && spec.steps[$0]?.isEmpty == false
+                }
         }
     }
 

@@ -43,9 +43,18 @@ extension RunStateMachine {
         let closed = gates.filter { !session.openGates.contains($0) }
         guard let first = closed.first else { return nil }
         let reason: LocalizableMessage = "gate \u{201C}\(first.gate)\u{201D}"
-        let answer = closed.compactMap { session.closedGates[$0] }.first
+        let answer = closed.compactMap(waitDescription(ofGate:)).first
         let wait = Wait(following: answer ?? WaitDescription(reason, since: since ?? startOfWait(for: reason)))
         return .wait(wait, doing: closed.map { .checkGate(gate: $0.gate, point: $0.point) })
+    }
+
+    private func waitDescription(ofGate gate: TriggeredHealthGate) -> WaitDescription? {
+        let effect = RunEffect.checkGate(gate: gate.gate, point: gate.point)
+        guard session.checks[effect]?.last.kind == .pending, var wait = waitDescription(ofCheck: effect) else {
+            return nil
+        }
+        wait.reason = "gate \u{201C}\(gate.gate)\u{201D} is closed: \(wait.reason)"
+        return wait
     }
 
     /// Makes the next wave or task ask its gates again, because their answers might be outdated.

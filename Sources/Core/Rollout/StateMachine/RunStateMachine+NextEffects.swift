@@ -15,18 +15,41 @@ extension RunStateMachine {
     /// Returns the actions to perform now. Actions that are already in progress are not requested again.
     mutating func nextEffects() -> [RunEffect] {
         session.nodeWaits.removeAll(keepingCapacity: true)
-        let decision = conclusion == nil ? decideForRun() : .idle
-        session.runWait = decision.wait?.description
-        guard conclusion == nil else { return [] }
-        var wanted = decision.wait?.timeout(at: now).map { [.record($0)] } ?? decision.effects
-        wanted.removeAll { session.inFlight.contains($0) }
-        wanted = withTaintUpdates(before: wanted).filter { !session.inFlight.contains($0) }
-        for effect in wanted where !effect.isImmediate { session.inFlight.insert(effect) }
-        if wanted.contains(where: \.isProof) { session.validationRequestedAt = now }
-        let timers = [decision.wait?.timer(after: now), nextAvailability, nextSuspicion].compactMap(\.self).filter {
-            $0 > now
+        guard conclusion == nil else {
+            session.runWait = nil
+            return []
         }
-        return wanted + [.wake(at: timers.reduce(now + Self.maxDecisionInterval, min))]
+        var (started, waits) = ([RunEffect](), [Wait]())
+        for rule in Rules.background {
+            let decision = rule.decide(in: &self)
+            // The next attempt of a check is the only action that starts although it counts as in progress.
+            let attempts = decision.effects.filter { rule is RepeatChecks && session.checks[$0] != nil }
+            for effect in attempts { session.checks[effect]?.isRunning = true }
+            started += attempts + start(effects(of: decision))
+            waits += decision.otherWaits + [decision.wait].compactMap(\.self)
+        }
+        let decision = decideForRun()
+        session.runWait = decision.wait?.description
+        let wanted = start(withTaintUpdates(before: effects(of: decision).filter { !session.inFlight.contains($0) }))
+        if wanted.contains(where: \.isProof) { session.validationRequestedAt = now }
+        let timers = (waits + decision.otherWaits + [decision.wait].compactMap(\.self)).compactMap {
+            $0.timer(after: now)
+        }
+        return started + wanted + [.wake(at: timers.reduce(now + Self.maxDecisionInterval, min))]
+    }
+
+    private func effects(of decision: Decision) -> [RunEffect] {
+        decision.wait?.timeout(at: now).map { [.record($0)] } ?? decision.effects
+    }
+
+    /// Marks the actions as in progress, and returns those that were not.
+    private mutating func start(_ effects: [RunEffect]) -> [RunEffect] {
+        var started: [RunEffect] = []
+        for effect in effects where !session.inFlight.contains(effect) {
+            if !effect.isImmediate { session.inFlight.insert(effect) }
+            started.append(effect)
+        }
+        return started
     }
 
     private mutating func decideForRun() -> Decision {
@@ -41,20 +64,19 @@ extension RunStateMachine {
     }
 
     /// Decides for each of the nodes, and keeps their waits. If a wait has timed out, no other action starts.
-    mutating func decide(for names: [String], in mode: RunPauseOrStopMode) -> NodeDecisions {
+    mutating func decide(for names: [String], in mode: RunPauseOrStopMode) -> Decision {
         let shared = ValuesSharedByWaveNodes(names, mode, in: self)
-        var (all, timeouts) = (NodeDecisions(), [RunEffect]())
+        var (all, timeouts) = (Decision.idle, [RunEffect]())
         for name in names {
             guard let progress = progressForTimeouts(of: name) else { continue }
             let decision = decide(for: NodeInWave(name, progress, shared, in: self))
-            all.actions += decision.effects
+            all.effects += decision.effects
             guard let wait = decision.wait else { continue }
             session.nodeWaits[name] = wait.description
             if let event = wait.timeout(at: now) { timeouts.append(.record(event)) }
-            if let timer = wait.timer(after: now) { all.timer = min(all.timer ?? timer, timer) }
-            all.isAnyWaiting = true
+            all.otherWaits.append(wait)
         }
-        if !timeouts.isEmpty { all.actions = timeouts }
+        if !timeouts.isEmpty { all.effects = timeouts }
         return all
     }
 
@@ -80,16 +102,6 @@ extension RunStateMachine {
     }
 
     var hasOnlyCancellableEffects: Bool { !session.inFlight.contains { !$0.isCancellable } }
-}
-
-/// The sum of the decisions for several nodes.
-struct NodeDecisions {
-    var actions: [RunEffect] = []
-    var timer: Instant?
-    var isAnyWaiting = false
-
-    var effects: [RunEffect] { actions + (timer.map { [.wake(at: $0)] } ?? []) }
-    var isIdle: Bool { actions.isEmpty && !isAnyWaiting }
 }
 
 extension RunEffect {

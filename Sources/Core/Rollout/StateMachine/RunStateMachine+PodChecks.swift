@@ -20,10 +20,7 @@ extension RunStateMachine {
 
     /// True while the run still needs to know whether Evenkeel's test pod (probe pod) starts on the node.
     package func wantsProbe(on node: String) -> Bool {
-        guard let progress = nodes[node], progress.isCordoned, needsProbe(progress) else { return false }
-        if isAborting { return true }
-        if recorded.stopsAfterCurrentStep || progress.skippedBy != nil { return false }
-        return progress.phase == .verifying || progress.phase == .failed && progress.isUntouched
+        nodes[node].map(needsProbe) == true && wantsChecks(on: node)
     }
 
     /// What a node still waits for, beside its probe pod.
@@ -35,10 +32,11 @@ extension RunStateMachine {
 
     /// Returns what else keeps the node cordoned after its maintenance. Nil if it waits only for its probe pod.
     package func waitBesideProbe(on node: String) -> WaitBesideProbe? {
-        guard nodes[node]?.phase == .verifying, !isAborting else { return nil }
+        guard isVerifying(node) else { return nil }
         guard let cluster else { return .kubelet }
         return switch uncordonBlocker(of: node, cluster) {
-        case nil, .probePodNotStarted, .lostConnection, .staleReady: nil
+        case nil, .probePodNotStarted, .lostConnection, .connectionsNotTried, .staleReady: nil
+        case .machineNotCompared, .servicesNotAsked, .serviceFails: nil
         case .gone, .notReady, .noReportSinceReboot: .kubelet
         case .missingComponent, .outdatedAPIServer, .oldKubelet: .otherChecks
         }
@@ -101,7 +99,7 @@ extension RunStateMachine {
         let withoutPod = recorded.podStartTracker.nodesAwaitingFirstPod.filter {
             [.returned, .recovered].contains(nodes[$0]?.phase)
         }
-        return withoutPod.sorted() + [onlyChangedNode].compactMap(\.self)
+        return withoutPod.sorted() + [nodeUnderTest ?? onlyChangedNode].compactMap(\.self)
     }
 
     /// True if a replacement pod is not scheduled yet. That pod could be the first test of a maintained node.
@@ -134,6 +132,6 @@ extension RunStateMachine {
 
     /// The time from which a probe pod that has not started makes its node a suspect.
     func slowProbeTime(on node: String) -> Instant? {
-        session.probes[node].map { session.watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.since) }
+        probePodCheck(on: node).map { session.watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.since) }
     }
 }

@@ -26,7 +26,14 @@ extension RunStateMachine {
     }
 
     /// The wait for a maintained node that seems broken. Nil if there is none.
-    var waitForSuspectNode: Wait? { Wait.firstToExpire(of: [waitForFailingPod, waitForBrokenNode].compactMap(\.self)) }
+    var waitForSuspectNode: Wait? {
+        let service = serviceFailures.first(where: \.hasData).map {
+            Wait($0.text, since: $0.unexcusedSince, deadline: nil)
+        }
+        return Wait.firstToExpire(
+            of: [waitForFailingPod, waitForBrokenNode, waitForNextRestart, service].compactMap(\.self)
+        )
+    }
 
     private var waitForBrokenNode: Wait? {
         if let (node, since) = session.notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
@@ -34,14 +41,21 @@ extension RunStateMachine {
             let failure: LocalizableMessage =
                 "was back in service, and has not been Ready for \(DurationFormatter.text(now.since(since)))"
             let end = session.watchGaps.deadline(for: Self.notReadyTimeout, since: since)
+            // An undo needs the cordon again, which only a failure in the phase `verifying` brings.
+            let undoes =
+                spec.undoesFailures && nodes[node]?.isUntouched == false && recorded.stepWithoutUndo(on: node) == nil
             let deadline = Wait.Deadline(
                 before: end,
-                then: .nodeFailed(node: node, phase: .returned, reason: failure.with(detail: message))
+                then: .nodeFailed(
+                    node: node,
+                    phase: undoes ? .verifying : .returned,
+                    reason: failure.with(detail: message)
+                )
             )
             return Wait("\(node) was back in service, and is not Ready now", since: since, deadline: deadline)
         }
         guard spec.podCheck != nil else { return nil }
-        let slow = session.probes.keys.filter { slowProbeTime(on: $0).map { now >= $0 } == true }
+        let slow = session.checks.keys.compactMap(\.node).filter { slowProbeTime(on: $0).map { now >= $0 } == true }
         // A node that is retried in a later wave cannot start a pod before that wave, so the run must not wait for it.
         let suspects = recorded.podStartTracker.failedNodes.union(slow).filter {
             nodes[$0]?.phase == .verifying && currentWave?.nodes.contains($0) == true

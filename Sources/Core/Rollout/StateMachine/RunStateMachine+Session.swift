@@ -6,22 +6,21 @@ extension RunStateMachine {
     mutating func updateSession(after event: RunEvent, at instant: Instant) {
         session.inFlight.remove(completedBy: event)
         if event.isEvictionEvent { return }
+        session.checks = session.checks.filter { session.inFlight.contains($0.key) }
         invalidateCounts()
         switch event {
-        case .resumed, .aborting:
-            session = RunSession()
+        case .resumed, .aborting, .undoRequested:
+            session = RunSession(resumedAt: instant)
             session.uncheckedCordons = Set(nodes.filter(\.value.isCordoned).keys)
-        case .waveAdmitted, .waveFinished: session.waitingSince = nil
+        case .waveAdmitted: session.waitingSince = nil
+        case .waveFinished: (session.waitingSince, session.services.lastChangeAt) = (nil, instant)
         case .baselineRecorded: session.hasBaseline = true
         case .replanned:
             // The old wave waited to become safe. If that wait has timed out, the new wave gets a fresh timeout.
             if let validationDeadline, now > validationDeadline { session.waitingSince = nil }
-        case .gatePassed(let name, let point):
-            let gate = TriggeredHealthGate(gate: name, point: point)
-            session.openGates.insert(gate)
-            session.closedGates[gate] = nil
+        case .gatePassed(let name, let point): session.openGates.insert(TriggeredHealthGate(gate: name, point: point))
         case .taskStarted, .taskFinished, .taskSkipped:
-            session.waitingSince = nil
+            (session.waitingSince, session.services.lastChangeAt) = (nil, instant)
             forgetAnswersOfWaveGates()
         default: if let node = event.node { updateSession(of: node, after: event, at: instant) }
         }
@@ -54,8 +53,7 @@ extension RunStateMachine {
             trackPods(on: node)
             session.openGates = session.openGates.filter { $0.point != .node(node) }
             resetEarlyStartDelay()
-        case .podStarted, .probeUnavailable: session.probes[node] = nil
-        case .nodeFailed: (session.probes[node], session.notReadySince[node]) = (nil, nil)
+        case .nodeFailed: session.notReadySince[node] = nil
         case .skipped: (session.lostCordons[node], session.notReadySince[node]) = (nil, nil)
         default: break
         }

@@ -26,7 +26,7 @@ extension RunStateMachine {
             let isUncordoned = session.confirmedCordons.contains(node) && cluster.node(node)?.unschedulable == false
             return isUncordoned ? [.record(.uncordoned(node: node))] : []
         }
-        let cleanUp = progress.phase == .failed ? cleanUpFailedNode(node, progress, cluster) : []
+        let cleanUp = progress.phase == .failed ? cleanUpFailedNode(node, progress, cluster)?.effects ?? [] : []
         if !cleanUp.isEmpty { return cleanUp }
         if progress.needsUncordonBeforeSkip, progress.phase != .failed { return [.uncordon(node: node)] }
         return recorded.skipEvent(for: node).map { [.record($0)] } ?? []

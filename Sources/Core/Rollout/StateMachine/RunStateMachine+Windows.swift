@@ -67,10 +67,10 @@ extension RunStateMachine {
     mutating func pause(_ wave: Wave) -> Decision {
         let decisions = decide(for: wave.nodes, in: .pause)
         guard recorded.isAdmitted || spec.isUnattended, !wave.nodes.allSatisfy({ isFinished($0) }) else {
-            return Decision(effects: decisions.effects)
+            return decisions
         }
         let window = awaitNextWindow(for: "wave \(wave.number)", mayHalt: decisions.isIdle)
-        return Decision(effects: decisions.effects + window.effects, wait: window.wait)
+        return Decision(wait: window.wait).beside(decisions).adding(window.effects)
     }
 
     /// Lets the rest of a wave or a task wait, because its maintenance window has closed.

@@ -35,11 +35,14 @@ package struct RunStateMachine: Sendable {
         case noEarlyStart
         /// The next playbook step starts on the node. From now on, the step might be half done.
         case stepStarted(node: String)
-        /// The test pod on the node has not started yet, or lacks a connection. `reason` says why.
-        case probePodPending(node: String, reason: LocalizableMessage, hasStarted: Bool = false)
+        /// An attempt of the check that this effect makes has not passed.
+        case attemptFailed(RunEffect, FailedAttempt)
+        /// The baseline needs the probe pods and the connections of these nodes.
+        case baselinePlanned(nodes: [String])
+        case nodeMeasured(String)
+        case probePodCreated(node: String, pod: PodID)
         case podsChecked([PodReachability])
-        /// A gate is closed, and its check continues.
-        case gateClosed(gate: String, point: HealthGateTrigger, WaitDescription)
+        case servicesObserved([ServiceObservation: ServiceObservation.Answer], askedAt: Instant)
         /// The preparation steps of the next task have ended. They might have taken a long time.
         case taskPrepared
         /// No script of the task is known to run any more.
@@ -91,15 +94,17 @@ package struct RunStateMachine: Sendable {
             backOffEarlyStarts()
             startValidationCooldown()
         case .stepStarted(let node): recorded.nodes[node]?.stepBegan = true
-        case .gateClosed(let gate, let point, let wait):
-            session.closedGates[TriggeredHealthGate(gate: gate, point: point)] = wait
+        case .attemptFailed(let effect, let attempt): track(attempt, of: effect)
         case .scriptEnded(let task): session.tasksWithoutScript.insert(task)
         case .taskPrepared: forgetAnswersOfWaveGates()
-        case .probePodPending(let node, let reason, let hasStarted):
-            let since = session.probes[node]?.since ?? now
-            session.probes[node] = RunSession.AwaitedTestPod(since: since, reason: reason, hasStarted: hasStarted)
+        case .baselinePlanned(let nodes): session.nodesToMeasure = nodes
+        case .nodeMeasured(let node): session.nodesToMeasure.removeAll { $0 == node }
+        case .probePodCreated(let node, let pod): session.probePods[node] = pod
+        case .servicesObserved(let answers, let start): track(answers, askedAt: start)
         case .podsChecked(let answers): track(answers)
-        case .dropped(let effect): session.inFlight.remove(effect)
+        case .dropped(let effect):
+            session.inFlight.remove(effect)
+            session.checks[effect] = nil
         case .observed(let snapshot):
             session.lastKnownReplicas.extendDeadlines(by: session.watchGaps.end(at: now))
             applySnapshot(snapshot)

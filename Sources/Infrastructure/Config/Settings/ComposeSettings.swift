@@ -25,6 +25,9 @@ package struct LoadBalancerSettings: Hashable, Sendable {
     package var enableScript: String
     /// A script that exits with 0 if the host is configured in the load balancer. Nil if that cannot be checked.
     package var hasHostScript: String?
+    /// A script that gets the names of hosts as its arguments. It prints `host HOST BACKEND/SERVER` for each of their
+    /// servers, and then HAProxy's `show stat`. Nil if the state of the load balancer cannot be read.
+    package var stateScript: String?
 
     package init(
         via: [String] = [],
@@ -86,5 +89,13 @@ package struct LoadBalancerSettings: Hashable, Sendable {
             enableScript: set("ready"),
             hasHostScript: hasHostCheck
         )
+        // The shell makes the names of the servers, because the user may write any expansion of `$HOST`.
+        stateScript = """
+            export HOST
+            for HOST in "$@"; do
+              for server in \(names); do echo "host $HOST $server"; done
+            done
+            echo 'show stat' | \(socat)
+            """
     }
 }

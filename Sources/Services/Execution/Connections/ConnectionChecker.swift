@@ -31,7 +31,7 @@ package actor ConnectionChecker {
     private let api: any PodNetworkAPI
     private let tester: any ConnectionTester
     private let resolve: @Sendable (Node) -> NodeSSHTarget
-    private let mayBecomeRoot: Bool
+    nonisolated let mayBecomeRoot: Bool
     private var services: ServiceTargets?
     /// The boot ID of each node when it was last used. An SSH connection from an earlier boot would hang.
     private var bootIDs: [String: String] = [:]
@@ -65,6 +65,7 @@ package actor ConnectionChecker {
     /// Connects to the ports of the Services of these pods.
     ///
     /// - Parameter required: the only ports to try, by workload. Nil to try all.
+    /// - Returns: an empty list for a pod without such ports, and nothing for a pod whose ports could not be tried.
     func connect(
         to pods: [Pod],
         on node: String,
@@ -75,6 +76,7 @@ package actor ConnectionChecker {
             return [:]
         }
         let services = await serviceTargets()
+        guard self.services != nil else { return [:] }
         let targets = pods.flatMap { pod -> [(address: PodAddress, endpoint: TCPEndpoint)] in
             guard let address = addresses.first(where: { $0.uid == pod.uid }), let workload = pod.workload else {
                 return []
@@ -85,7 +87,8 @@ package actor ConnectionChecker {
             return ports.prefix(Self.maxPortsOfPod).map { (address, TCPEndpoint(address.host, port: $0)) }
         }
         let answers = await connect(to: targets.map(\.endpoint), from: sources) { $0 == .open }
-        return targets.reduce(into: [:]) { all, target in
+        let withoutPorts = Set(addresses.map(\.id)).intersection(pods.map(\.id)).subtracting(targets.map(\.address.id))
+        return targets.reduce(into: Dictionary(uniqueKeysWithValues: withoutPorts.map { ($0, []) })) { all, target in
             guard let answer = answers[target.endpoint] else { return }
             let (pod, port) = (target.address, target.endpoint.port)
             let hasProbe = pod.readinessPorts.contains { pod.port($0) == port }

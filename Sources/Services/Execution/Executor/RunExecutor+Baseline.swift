@@ -4,10 +4,20 @@ import Planning
 import Rollout
 import Support
 
-/// Records what works before the first cordon, and checks that the nodes which will get pods can start one.
-extension RunExecutor {
-    private struct NodeBaseline: Sendable {
+/// The measurements of a baseline that is not complete yet.
+struct BaselineDraft {
+    struct Measurement {
+        enum ProbePodOutcome: Hashable {
+            case passed
+            case failed(reason: LocalizableMessage)
+            case unavailable(reason: LocalizableMessage)
+        }
+
         var node: Node
+        var isPlanned: Bool
+        var mightGetPods: Bool
+        /// The nodes that try the connections, in this order.
+        var sources: [Node]
         var start: ProbePodOutcome?
         var probePod = ProbePodConnections()
         /// The open ports of each pod of a Service.
@@ -15,14 +25,29 @@ extension RunExecutor {
         var workingSources: Set<String> = []
     }
 
-    /// With four sources, this stays below the ten sessions that sshd allows on one connection.
-    private static let maxConcurrentNodes = 24
+    var nodes: [String: Measurement]
+    var hasPlannedNodes: Bool
+    var hasSources: Bool
+}
+
+/// Records what works before the first cordon, and checks that the nodes which will get pods can start one.
+extension RunExecutor {
+    private typealias NodeBaseline = BaselineDraft.Measurement
+
     private static let maxSources = 4
     /// Of the nodes outside the plan, only those with the fewest pods are tried. The scheduler prefers them.
     private static let maxOtherNodes = 50
 
     func recordBaseline() async throws -> [RunEvent] {
         guard let cluster = stateMachine.cluster else { return [] }
+        guard let draft = baselineDraft else {
+            await planBaseline(cluster)
+            return []
+        }
+        return try await finishBaseline(draft, cluster)
+    }
+
+    private func planBaseline(_ cluster: WatchedClusterCache) async {
         var seen: Set<String> = []
         let planned = stateMachine.spec.waves.dropFirst(stateMachine.waveIndex).flatMap(\.nodes)
             .filter { stateMachine.nodes[$0]?.phase == .pending && seen.insert($0).inserted }.compactMap(cluster.node)
@@ -46,32 +71,55 @@ extension RunExecutor {
         let sources = stateMachine.spec.returnsNodes ? await chooseSources(among: planned, orElse: others, cluster) : []
         let own = planned.filter { $0.takesProbePod && (!sources.isEmpty || mightGetPods($0)) }
         let work = own.enumerated().map { ($1, sources.rotated(by: $0)) } + receivers.map { ($0, []) }
-        let results = try await work.concurrentMap(limit: Self.maxConcurrentNodes) {
-            try await self.baseline(of: $0.0, from: $0.1)
+        let nodes = work.map { node, sources in
+            (
+                node.name,
+                NodeBaseline(
+                    node: node,
+                    isPlanned: seen.contains(node.name),
+                    mightGetPods: mightGetPods(node),
+                    sources: sources
+                )
+            )
         }
-        guard stateMachine.stopReason == nil else { return [] }
-        for result in results.sorted(by: { $0.node.name < $1.node.name }) {
+        baselineDraft = BaselineDraft(
+            nodes: Dictionary(uniqueKeysWithValues: nodes),
+            hasPlannedNodes: !planned.isEmpty,
+            hasSources: !sources.isEmpty
+        )
+        stateMachine.receive(.baselinePlanned(nodes: work.map(\.0.name)), at: time.now)
+    }
+
+    private func finishBaseline(_ draft: BaselineDraft, _ cluster: WatchedClusterCache) async throws -> [RunEvent] {
+        let results = draft.nodes.values.sorted { $0.node.name < $1.node.name }
+        for result in results {
+            if case .unavailable(let reason) = result.start { try await skip(.podStart, because: reason) }
+            guard case .failed(let reason) = result.start, result.mightGetPods else { continue }
             let name = result.node.name
-            if case .unavailable(let reason?) = result.start { try await skip(.podStart, because: reason) }
-            guard case .failed(let reason, _) = result.start, mightGetPods(result.node) else { continue }
             return [
                 .drifted(reason: "\(name) would get pods, but cannot start one: \(reason); repair it, or cordon it")
             ]
         }
-        let measured = results.filter { seen.contains($0.node.name) }
-        let baseline = merged(measured)
-        if stateMachine.spec.returnsNodes, !planned.isEmpty {
-            try await reportGaps(of: baseline, measured, hasSources: !sources.isEmpty)
+        let measured = results.filter(\.isPlanned)
+        var baseline = merged(measured)
+        baseline.pods = stateMachine.podBaseline(in: cluster)
+        if stateMachine.spec.returnsNodes {
+            let services = try await workingServices().union(stateMachine.recorded.baseline?.services ?? [])
+            baseline.services = services.isEmpty ? nil : services.sorted { ($0.name, $0.source) < ($1.name, $1.source) }
         }
+        if stateMachine.spec.returnsNodes, draft.hasPlannedNodes {
+            try await reportGaps(of: baseline, measured, hasSources: draft.hasSources)
+        }
+        baselineDraft = nil
         return [.baselineRecorded(baseline: baseline)]
     }
 
-    /// Says once in a run that a check is not made.
-    func skip(_ check: SkippedCheck, because reason: LocalizableMessage) async throws {
+    /// Records that a check is not made for the node, or for the whole run.
+    func skip(_ check: SkippedCheck, on node: String? = nil, because reason: LocalizableMessage) async throws {
         // The end of a run cancels the checks in progress. Their missing answers say nothing about the cluster.
         try Task.checkCancellation()
-        if stateMachine.recorded.skippedChecks.contains(check) { return }
-        try await recordEvent(.checkSkipped(check: check, reason: reason))
+        if stateMachine.recorded.skippedChecks[check]?.contains(node) == true { return }
+        try await recordEvent(.checkSkipped(check: check, reason: reason, node: node))
     }
 
     /// Chooses nodes of different waves, so that one of them is always in service.
@@ -96,45 +144,60 @@ extension RunExecutor {
         return known + (await usable(others.filter { other in !known.contains { $0.name == other.name } }.prefix(2)))
     }
 
-    private func baseline(of node: Node, from all: [Node]) async throws -> NodeBaseline {
-        var result = NodeBaseline(node: node)
-        let sources = all.filter { $0.name != node.name }
-        let start = try await withProbePod(
-            on: node.name,
-            timeout: probeTimeoutInService,
-            while: { stateMachine.stopReason == nil }
-        ) { pod in
-            guard let connections, !all.isEmpty, let address = await connections.address(of: pod, on: node.name) else {
-                return nil
-            }
-            async let outgoing = connections.connect(from: address, on: node, keepsLogin: sources.count < all.count)
-            let endpoints = await connections.portsForProbePod().map { TCPEndpoint(address.host, port: $0) }
-            let answers = await connections.connect(to: endpoints, from: sources) { $0 != .lost }.filter {
-                $0.value.result != .lost
-            }
-            result.probePod.ports = answers.keys.map(\.port).sorted()
-            result.workingSources = Set(answers.values.map(\.source))
-            if let outgoing = await outgoing {
-                result.probePod.dnsServer = outgoing.reachesDNS ? outgoing.dnsServer : nil
-                result.probePod.reachesAPI = outgoing.reachesAPI
-            }
-            return nil
+    func measure(_ node: String) async throws -> [RunEvent] {
+        if var result = baselineDraft?.nodes[node] {
+            try await measureProbePod(&result)
+            await measurePods(&result)
+            baselineDraft?.nodes[node] = result
         }
-        result.start = start
-        guard let connections, !sources.isEmpty, stateMachine.stopReason == nil else { return result }
+        stateMachine.receive(.nodeMeasured(node), at: time.now)
+        return []
+    }
+
+    private func measureProbePod(_ result: inout NodeBaseline) async throws {
+        guard let probePods else { return }
+        let (node, effect) = (result.node, RunEffect.measureNode(node: result.node.name))
+        let pod: PodID
+        do {
+            switch try await startProbePod(on: node.name, for: effect, probePods) {
+            case .refused(let reason): return result.start = .unavailable(reason: LocalizableMessage(reason))
+            case .created(let started): (pod, result.start) = (started, .passed)
+            }
+        } catch let attempt as FailedAttempt where stateMachine.attempts(of: effect)?.isLast == true {
+            return result.start = .failed(reason: attempt.reason)
+        }
+        guard let connections, !result.sources.isEmpty, let address = await connections.address(of: pod, on: node.name)
+        else { return }
+        let sources = result.sources.filter { $0.name != node.name }
+        let isSource = sources.count < result.sources.count
+        async let outgoing = connections.connect(from: address, on: node, keepsLogin: isSource)
+        let endpoints = await connections.portsForProbePod().map { TCPEndpoint(address.host, port: $0) }
+        let answers = await connections.connect(to: endpoints, from: sources) { $0 != .lost }.filter {
+            $0.value.result != .lost
+        }
+        result.probePod.ports = answers.keys.map(\.port).sorted()
+        result.workingSources = Set(answers.values.map(\.source))
+        guard let outgoing = await outgoing else { return }
+        result.probePod.dnsServer = outgoing.reachesDNS ? outgoing.dnsServer : nil
+        result.probePod.reachesAPI = outgoing.reachesAPI
+    }
+
+    private func measurePods(_ result: inout NodeBaseline) async {
+        let node = result.node
+        let sources = result.sources.filter { $0.name != node.name }
+        guard let connections, !sources.isEmpty, stateMachine.stopReason == nil else { return }
         let pods =
             stateMachine.cluster?.pods(on: node.name).filter { $0.isHealthy && !$0.isBatch && !$0.isMirror } ?? []
         let answers = await connections.connect(to: pods, on: node.name, required: nil, from: sources)
         for pod in pods {
-            guard let workload = pod.workload, let open = answers[pod.id]?.filter({ $0.answer.result == .open }) else {
-                continue
-            }
+            guard let workload = pod.workload, let ports = answers[pod.id], !ports.isEmpty else { continue }
+            let open = ports.filter { $0.answer.result == .open }
             result.pods.append((workload, Set(open.map(\.port))))
             result.workingSources.formUnion(open.map(\.answer.source))
         }
         // Only a source that has worked is used later. So all of them try one pod on each other.
         let reached = pods.first { answers[$0.id]?.contains { $0.answer.result == .open } == true }
-        guard let reached, sources.count < all.count else { return result }
+        guard let reached, sources.count < result.sources.count else { return }
         for source in sources where !result.workingSources.contains(source.name) {
             let ports = await connections.connect(to: [reached], on: node.name, required: nil, from: [source])[
                 reached.id
@@ -143,17 +206,16 @@ extension RunExecutor {
                 result.workingSources.insert(source.name)
             }
         }
-        return result
     }
 
-    /// A resumed run keeps what an earlier process has recorded about the nodes that have begun.
+    /// A resumed run keeps what an earlier process has recorded, except for the nodes that are still to come.
     private func merged(_ results: [NodeBaseline]) -> RunBaseline {
         let earlier = stateMachine.recorded.baseline ?? RunBaseline()
         var nodes = Dictionary(uniqueKeysWithValues: stateMachine.nodes.keys.map { ($0, earlier.connections(on: $0)) })
         for result in results { nodes[result.node.name] = result.probePod }
         var baseline = RunBaseline(nodes: nodes)
         let ports = Dictionary(results.flatMap(\.pods).map { ($0.workload, $0.ports) }) { $0.intersection($1) }
-        baseline.workloads = earlier.workloads.merging(ports) { $1 }.filter { !$0.value.isEmpty }
+        baseline.workloads = earlier.workloads.merging(ports) { $0.union($1) }.filter { !$0.value.isEmpty }
         baseline.sources = Set(results.flatMap(\.workingSources) + earlier.sources).sorted()
         return baseline
     }

@@ -5,13 +5,6 @@ import Support
 
 /// Compares the connections of maintained nodes with the baseline.
 extension RunExecutor {
-    private static let pollInterval: Duration = .milliseconds(100)
-    private static let retryInterval: Duration = .seconds(2)
-    private static let shortestCheckInterval: Duration = .seconds(5)
-    private static let maxNodesPerRound = 8
-    /// The number of attempts after which a check that gives no result is reported as not made.
-    private static let maxAttempts = 3
-
     var connections: ConnectionChecker? { if case .made(let checker) = connectionChecks { checker } else { nil } }
 
     /// The nodes that can open connections now, those without maintenance first.
@@ -26,88 +19,58 @@ extension RunExecutor {
 
     // MARK: The probe pod
 
-    /// Describes a connection that the probe pod had before the maintenance, and lacks now.
-    func lostConnection(of pod: PodID, on name: String) async throws -> LocalizableMessage? {
-        guard let connections, let baseline = stateMachine.recorded.baseline else { return nil }
+    /// Throws a `FailedAttempt` unless the probe pod has each connection that it had before the maintenance.
+    func compareConnections(of pod: PodID, on name: String) async throws {
+        guard let connections, let baseline = stateMachine.recorded.baseline else { return }
         let before = baseline.connections(on: name)
-        var open: Set<SkippedCheck> = before.ports.isEmpty ? [] : [.connectionsToPods]
-        if before.reachesAPI || before.dnsServer != nil { open.insert(.connectionsFromPods) }
-        for attempt in 0..<Self.maxAttempts where !open.isEmpty {
-            if attempt > 0 { try await time.sleep(until: time.now + Self.retryInterval * attempt) }
-            guard let node = stateMachine.cluster?.node(name),
-                let address = await connections.address(of: pod, on: name)
-            else { continue }
-            let (sources, isSource) = (sources(except: name), baseline.sources.contains(name))
-            async let outgoing = connections.connect(from: address, on: node, keepsLogin: isSource)
-            let endpoints = before.ports.map { TCPEndpoint(address.host, port: $0) }
-            let answers = await connections.connect(to: endpoints, from: sources) { $0 != .lost }
-            let now = await outgoing
-            if let (endpoint, answer) = answers.filter({ $0.value.result == .lost }).min(by: {
-                $0.key.port < $1.key.port
-            }) {
-                return "the probe pod cannot be reached: \(answer.failureText(port: endpoint.port))"
-            }
-            if !answers.isEmpty { open.remove(.connectionsToPods) }
-            guard let now else { continue }
-            if before.reachesAPI, !now.reachesAPI { return "the probe pod cannot reach the Service of the API" }
-            if let server = before.dnsServer, !now.reachesDNS {
-                // The DNS pods might wait for this very node. Then no other node gets an answer either.
-                if await connections.isAnswering(dnsServer: server, from: sources) {
-                    return "the probe pod gets no answer from the DNS server \(now.dnsServer)"
-                }
-                try await skip(.connectionsFromPods, because: "DNS answered no other node while \(name) was tested")
-            }
-            open.remove(.connectionsFromPods)
+        guard before != ProbePodConnections() else { return }
+        let noData = FailedAttempt(.noData, "the connections of its probe pod could not be tried")
+        guard let node = stateMachine.cluster?.node(name), let address = await connections.address(of: pod, on: name)
+        else {
+            throw noData
         }
-        for check in SkippedCheck.allCases.filter(open.contains) {
-            try await skip(check, because: "they could not be tried for \(name)")
+        let (sources, isSource) = (sources(except: name), baseline.sources.contains(name))
+        async let outgoing = connections.connect(from: address, on: node, keepsLogin: isSource)
+        let endpoints = before.ports.map { TCPEndpoint(address.host, port: $0) }
+        let answers = await connections.connect(to: endpoints, from: sources) { $0 != .lost }
+        let now = await outgoing
+        let lost = answers.filter { $0.value.result == .lost }
+        if let (endpoint, answer) = lost.min(by: { $0.key.port < $1.key.port }) {
+            let text: LocalizableMessage =
+                lost.count > 1 && lost.count == answers.count
+                ? "none of \(lost.count) ports answers \(answer.source)" : answer.failureText(port: endpoint.port)
+            throw FailedAttempt(.loss, "the probe pod cannot be reached: \(text)")
         }
-        return nil
+        if answers.count < endpoints.count {
+            guard sources.isEmpty else { throw noData }
+            try await skip(.connectionsToPods, on: name, because: "no other node could try them for \(name)")
+        }
+        guard before.reachesAPI || before.dnsServer != nil else { return }
+        guard let now else {
+            if connections.mayBecomeRoot { throw noData }
+            return try await skip(.connectionsFromPods, on: name, because: "they need root on \(name)")
+        }
+        if before.reachesAPI, !now.reachesAPI {
+            throw FailedAttempt(.loss, "the probe pod cannot reach the Service of the API")
+        }
+        guard let server = before.dnsServer, !now.reachesDNS else { return }
+        // The DNS pods might wait for this very node. Then no other node gets an answer either.
+        if await connections.isAnswering(dnsServer: server, from: sources) {
+            throw FailedAttempt(.loss, "the probe pod gets no answer from the DNS server \(now.dnsServer)")
+        }
+        try await skip(.connectionsFromPods, on: name, because: "DNS answered no other node while \(name) was tested")
     }
 
     // MARK: Real pods
 
-    /// Connects to each new pod on a maintained node, and again to all pods there at growing intervals. The number of
-    /// connections stays small, because a server such as MySQL blocks a host after a hundred empty ones.
-    func watchConnections() async throws {
-        var lastChecks: [String: Instant] = [:]
-        var nextRound = time.now
-        while true {
-            try await time.sleep(until: time.now + Self.pollInterval)
-            guard stateMachine.cluster != nil, !stateMachine.isIdle(at: time.now, for: .zero) else { continue }
-            let isRound = time.now >= nextRound
-            let pods = stateMachine.podsToReach.filter { $0.isNew || isRound }.map(\.pod)
-            var work = Dictionary(grouping: pods) { $0.node ?? "" }
-            if isRound {
-                nextRound = time.now + Self.retryInterval
-                let due = stateMachine.nodes.filter { node, progress in
-                    guard stateMachine.isBackInService(node) else { return false }
-                    let last = max(lastChecks[node] ?? progress.phaseStartedAt, progress.phaseStartedAt)
-                    return time.now >= last + max(Self.shortestCheckInterval, last.since(progress.phaseStartedAt) / 2)
-                }
-                for node in due.keys.prefix(Self.maxNodesPerRound) {
-                    (work[node], lastChecks[node]) = (comparedPods(on: node), time.now)
-                }
-            }
-            _ = try await Array(work).concurrentMap(limit: Self.maxNodesPerRound) {
-                try await self.reach($0.value, on: $0.key)
-            }
-        }
-    }
-
-    /// The node's Ready pods whose workloads were reached before the maintenance.
-    func comparedPods(on node: String) -> [Pod] {
-        let workloads = stateMachine.recorded.baseline?.workloads ?? [:]
-        return stateMachine.cluster?.pods(on: node).filter {
-            $0.isHealthy && $0.workload.flatMap { workloads[$0] } != nil
-        } ?? []
+    func reach(_ pods: [PodID], on node: String) async throws -> [RunEvent] {
+        _ = try await connect(to: pods.compactMap { stateMachine.cluster?.pod($0) }, on: node)
+        return []
     }
 
     /// Connects to the pods, and passes the results to the state machine and to the record of downtime.
-    ///
-    /// - Returns: false if a connection has failed.
-    func reach(_ pods: [Pod], on node: String) async throws -> Bool {
-        guard let connections, !pods.isEmpty else { return true }
+    func connect(to pods: [Pod], on node: String) async throws -> [PodReachability] {
+        guard let connections, !pods.isEmpty else { return [] }
         let (start, required) = (time.now, stateMachine.recorded.baseline?.workloads ?? [:])
         let answers = await connections.connect(to: pods, on: node, required: required, from: sources(except: node))
         var results: [PodReachability] = []
@@ -124,8 +87,7 @@ extension RunExecutor {
             try await recordSamples(healthSampler.samples(after: result, since: since))
         }
         stateMachine.receive(.podsChecked(results), at: time.now)
-        enqueue(.outcome([], of: nil))
-        return results.allSatisfy { $0.result == .reached || $0.result == .unknown }
+        return results
     }
 
     private func judge(
@@ -134,13 +96,15 @@ extension RunExecutor {
         on node: String
     ) async throws -> PodReachability.Result {
         guard let ports else {
-            try await skip(.connectionsToPods, because: "they could not be tried for \(pod.id)")
+            guard sources(except: node).isEmpty else { return .noData(reason: "no connection to it could be tried") }
+            try await skip(.connectionsToPods, on: node, because: "no other node could try them for \(node)")
             return .unknown
         }
         guard let failed = ports.first(where: { $0.answer.result != .open }) else { return .reached }
         if let other = await unreachableSibling(of: pod, besides: node) {
             try await skip(
                 .connectionsToPods,
+                on: node,
                 because: "\(other) cannot be reached either, on a node without maintenance"
             )
             return .unknown

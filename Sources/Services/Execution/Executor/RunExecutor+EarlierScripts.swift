@@ -21,8 +21,6 @@ enum EarlierScript: Sendable {
 
 /// Finds the scripts of nodes and tasks that have outlived their process.
 extension RunExecutor {
-    private static let scriptPollInterval: Duration = .seconds(2)
-
     func earlierScript(of job: NodePlaybookSteps, step index: Int, terminate: Bool) async throws -> EarlierScript {
         guard let step = job.steps.dropFirst(index).first ?? job.steps.last else { return .ended }
         return try await scriptState(like: step, on: job.target, terminate: terminate)
@@ -38,28 +36,24 @@ extension RunExecutor {
         return answer ?? .unknown
     }
 
-    /// Waits until the task's script has ended.
+    /// Checks that the task's script has ended.
     ///
-    /// - Returns: a halt, if a user stops the wait or the script outlasts its timeout.
-    func awaitEarlierScript(of task: BetweenWavesTask) async throws -> [RunEvent] {
-        defer { stepWaits[task.name] = nil }
-        let start = time.now
-        while let job = job(for: task) {
-            let step = stateMachine.recorded.progress(of: task).stepsDone
-            let script = try await earlierScript(of: job, step: step, terminate: !shouldRunSteps(on: task.name))
-            guard let reason = script.text else { break }
+    /// - Returns: a halt, if a user has stopped the wait.
+    func checkEarlierScript(of task: BetweenWavesTask) async throws -> [RunEvent] {
+        var script = EarlierScript.ended
+        let (job, step) = (job(for: task), stateMachine.recorded.progress(of: task).stepsDone)
+        if let job { script = try await earlierScript(of: job, step: step, terminate: !shouldRunSteps(on: task.name)) }
+        guard case .running = script, let reason = script.text else {
             // A machine that does not answer must not keep a user from giving its task up.
-            if case .unknown = script {
-                report(.notice("\(task.title): \(reason)"))
-                break
-            }
-            let deadline = start + (job.steps.map(\.timeout).max() ?? .zero) + RemoteScriptRenderer.killDelay
-            if stop.count > 0 || time.now > deadline { return [.halted(reason: "\(task.title): \(reason)")] }
-            if stepWaits[task.name] == nil { report(.notice("\(task.title): \(reason); Evenkeel waits for its end")) }
-            stepWaits[task.name] = WaitDescription(reason, since: start, until: deadline)
-            try await time.sleep(until: time.now + Self.scriptPollInterval)
+            if let reason = script.text { report(.notice("\(task.title): \(reason)")) }
+            stateMachine.receive(.scriptEnded(task), at: time.now)
+            return []
         }
-        stateMachine.receive(.scriptEnded(task), at: time.now)
-        return []
+        if stop.count > 0 { return [.halted(reason: "\(task.title): \(reason)")] }
+        if stateMachine.attempts(of: .awaitScript(task: task)) == nil {
+            report(.notice("\(task.title): \(reason); Evenkeel waits for its end"))
+        }
+        let timeout = (job?.steps.map(\.timeout).max() ?? .zero) + RemoteScriptRenderer.killDelay
+        throw FailedAttempt(.pending, reason, timeout: timeout)
     }
 }

@@ -6,13 +6,13 @@ import Rollout
 import Support
 
 /// Performs the actions (effects) that the run's state machine requests. Each method calls the cluster's API or a node,
-/// and returns the resulting events.
+/// and returns the resulting events. A check makes one attempt, and throws a `FailedAttempt` if that does not pass.
 extension RunExecutor {
     func perform(_ effect: RunEffect) async throws -> [RunEvent] {
         switch effect {
         case .validateWave(let wave): try await validateWave(wave)
         case .validateEarlyStart(let nodes, _): try await validateEarlyStarts(nodes)
-        case .checkGate(let gate, let position): try await awaitGate(gate, position)
+        case .checkGate(let gate, let position): try await checkGate(gate, position)
         case .prepare(let node): try await prepare(node)
         case .cordon(let node): try await cordon(node)
         case .evict(let node, let pod, let uid): try await evict(pod, uid, from: node)
@@ -20,7 +20,11 @@ extension RunExecutor {
         case .runStep(let node, let step, let bootID): try await performStep(step, on: node, rebootedFrom: bootID)
         case .undoStep(let node, let step): try await undo(step, on: node)
         case .runProbePod(let node): try await probe(node)
+        case .deleteProbePod(let node, let pod): try await deleteProbePod(pod, on: node)
+        case .reachPods(let node, let pods): try await reach(pods, on: node)
+        case .observeServices: try await reportServices()
         case .recordBaseline: try await recordBaseline()
+        case .measureNode(let node): try await measure(node)
         case .retestNode(let node): try await retest(node)
         case .compareMachine(let node): try await compareMachine(of: node)
         case .uncordon(let node): try await uncordon(node)
@@ -32,8 +36,8 @@ extension RunExecutor {
         case .rebalance(let mayMove):
             await inBackground { [stateMachine] in [stateMachine.nextRelocation(mayMove: mayMove)].compactMap(\.self) }
         case .runTask(let task): try await run(task)
-        case .awaitScript(let task): try await awaitEarlierScript(of: task)
-        case .record, .wake, .conclude: []
+        case .awaitScript(let task): try await checkEarlierScript(of: task)
+        case .record, .wake, .conclude, .recheckPermission: []
         }
     }
 
@@ -316,6 +320,7 @@ extension RunExecutor {
             }
             stepGuard.bootCheck = bootCheck(for: node)
             guard shouldRunSteps(on: node) else { return [] }
+            let wasBegun = stateMachine.nodes[node]?.stepBegan == true
             stateMachine.receive(.stepStarted(node: node), at: time.now)
             let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)
             let skipGuard = stoppingAfterSkip(stepGuard, on: node)
@@ -330,6 +335,7 @@ extension RunExecutor {
                 )
             }
             guard report.outcome != .failed else { return events(forFailedStep: step, on: node, report) }
+            if wasBegun, report.outcome == .alreadyDone { report.wasBegunEarlier = true }
             if job.usesSSH {
                 report.recordIdentity(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
             }
@@ -406,6 +412,9 @@ extension RunExecutor {
         do {
             try await stepGuard.requestPermission()
             _ = try await requireMachine(of: job)
+            if stateMachine.nodes[node]?.hasFailedInService == true {
+                try await control.closeForMaintenance(node: node, owner: setup.run.id)
+            }
             try await recordEvent(.undoing(node: node, step: step))
             let undo = PlaybookStep(
                 name: name,

@@ -29,7 +29,7 @@ extension RunExecutor {
                 reason: "was uncordoned, but \(pod.id) fails there: \(warning)"
             )
         case .firstNodeTested(let node, nil) where stateMachine.cluster?.snapshot.controlPlane.contains(node) == false:
-            try await skip(.realPod, because: "no pod that can be spared has moved to \(node)")
+            try await skip(.realPod, on: node, because: "no pod that can be spared has moved to \(node)")
             return event
         case .finished, .aborted:
             guard let reason = try await awaitReturns() else { return event }

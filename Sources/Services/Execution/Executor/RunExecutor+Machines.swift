@@ -6,10 +6,6 @@ import Support
 
 /// Compares each machine before and after its steps.
 extension RunExecutor {
-    /// A service, a mount or a route can come later than the kubelet.
-    private static let lossTimeout: Duration = .seconds(120)
-    private static let comparisonInterval: Duration = .seconds(3)
-
     /// Records the machine, unless an earlier step of this maintenance has done so.
     func recordMachine(of job: NodePlaybookSteps) async throws {
         let name = job.target.node
@@ -19,7 +15,11 @@ extension RunExecutor {
             return try await skip(.machine, because: "the playbook does not log in to the nodes")
         }
         guard try await machines.recordMachine(of: job, node: stateMachine.cluster?.node(name)) else {
-            return try await skip(.machine, because: "\(name) has no systemd, or cannot save its state")
+            return try await skip(
+                .machine,
+                on: name,
+                because: "\(name) has no systemd, or its login has no folder to write to"
+            )
         }
         try await recordEvent(.machineRecorded(node: name))
     }
@@ -29,67 +29,38 @@ extension RunExecutor {
         stateMachine.recorded.machinesToCompare.contains(name) ? .init(waivedCodes: waivedCodes) : nil
     }
 
-    func compareMachine(of node: String) async throws -> [RunEvent] {
-        let phase = stateMachine.nodes[node]?.phase
-        do {
-            let reason = try await lossOfMachine(node) { stateMachine.nodes[node]?.phase == phase }
-            guard let reason else { return [] }
-            guard phase == .verifying, !stateMachine.isAborting else {
-                return [.leftCordoned(node: node, reason: reason)]
-            }
-            return [.nodeFailed(node: node, phase: .verifying, reason: reason)]
-        } catch is PlaybookStepRefusedError {
-            return []
-        }
-    }
-
-    /// Waits until the machine has all that it had, and records what has changed.
-    ///
-    /// - Returns: what is lost at the timeout, or nil.
-    /// - Throws: `PlaybookStepRefusedError` if the run no longer waits for the answer.
-    func lossOfMachine(_ name: String, while isWanted: () -> Bool) async throws -> LocalizableMessage? {
-        guard stateMachine.recorded.machinesToCompare.contains(name) else { return nil }
-        let start = time.now
-        let deadline = start + min(Self.lossTimeout, stateMachine.spec.timeouts.nodeReady)
-        defer { stepWaits[name] = nil }
-        while true {
-            let (changes, problem) = try await compareOnce(name)
-            guard let problem, time.now < deadline, !stateMachine.isAborting else {
-                try await recordEvent(.machineCompared(node: name, changes: changes, hasPassed: problem == nil))
-                return problem
-            }
-            stepWaits[name] = WaitDescription(problem, since: start, until: deadline)
-            try await time.sleep(until: time.now + Self.comparisonInterval)
-            guard isWanted(), !stateMachine.recorded.stopsAfterCurrentStep else {
-                throw PlaybookStepRefusedError(events: [])
-            }
-        }
-    }
-
-    private func compareOnce(_ name: String) async throws -> (changes: [MachineChange], problem: LocalizableMessage?) {
+    /// - Parameter name: a node, or a machine that is no Node.
+    func compareMachine(of name: String) async throws -> [RunEvent] {
+        guard stateMachine.recorded.machinesToCompare.contains(name) else { return [] }
         guard let machines, let job = setup.jobs[name] else {
-            return ([], "its machine cannot be compared: it has no login")
+            throw FailedAttempt(.noData, "its machine cannot be compared: it has no login")
         }
+        var comparison: MachineComparison?
         do {
-            if let comparison = try await machines.compareMachine(of: job, node: stateMachine.cluster?.node(name)) {
-                let losses = comparison.losses.filter { !isWaived($0.code, on: name) }
-                if let first = losses.first {
-                    let fix: LocalizableMessage = "restore it, or waive `machine-check \(first.code)` in policy.waivers"
-                    return (
-                        comparison.changes, "its machine has lost: \(Self.list(losses.map(\.text), limit: 20)); \(fix)"
-                    )
-                }
-                if comparison.hasKernelTrial { try await machines.finishKernelTrial(of: job) }
-                return (comparison.changes, nil)
-            }
-            try await machines.finishKernelTrial(of: job)
+            comparison = try await machines.compareMachine(of: job, node: stateMachine.cluster?.node(name))
+            if let comparison { try requireNoLoss(comparison, on: name) }
+            if comparison?.hasKernelTrial != false { try await machines.finishKernelTrial(of: job) }
+        } catch let attempt as FailedAttempt {
+            throw attempt
         } catch {
             try Task.checkCancellation()
-            if !isWaived("lost/login", on: name) { return ([], "its machine cannot be compared: \(error)") }
+            if !isWaived("lost/login", on: name) {
+                throw FailedAttempt(.noData, "its machine cannot be compared: \(error)")
+            }
             DebugLog.dropped(error)
         }
-        try await skip(.machine, because: "the earlier state of \(name) cannot be read")
-        return ([], nil)
+        if comparison == nil {
+            try await skip(.machine, on: name, because: "the earlier state of \(name) cannot be read")
+        }
+        return [.machineCompared(node: name, changes: comparison?.changes ?? [], hasPassed: true)]
+    }
+
+    private func requireNoLoss(_ comparison: MachineComparison, on name: String) throws {
+        let losses = comparison.losses.filter { !isWaived($0.code, on: name) }
+        guard let first = losses.first else { return }
+        let fix: LocalizableMessage = "restore it, or waive `machine-check \(first.code)` in policy.waivers"
+        let reason: LocalizableMessage = "its machine has lost: \(Self.list(losses.map(\.text), limit: 20)); \(fix)"
+        throw FailedAttempt(.loss, reason, changes: comparison.changes)
     }
 
     private var waivedCodes: Set<String> {

@@ -59,7 +59,10 @@ extension RunExecutor {
 
     var runningTaskStatus: RunningBetweenWavesTaskStatus? {
         guard let task = stateMachine.runningTask else { return nil }
-        if let wait = stepWaits[task.name] { return RunningBetweenWavesTaskStatus(task: task, wait: wait) }
+        let check = [RunEffect.runTask(task: task), .awaitScript(task: task)].compactMap(stateMachine.waitDescription)
+        if let wait = stepWaits[task.name] ?? check.first {
+            return RunningBetweenWavesTaskStatus(task: task, wait: wait)
+        }
         var step = steps.runningStep(on: task.name)
         // A step that runs once has no other nodes to compare with.
         if task.machine == nil { step?.medianDuration = nil }

@@ -67,24 +67,45 @@ extension RunExecutor {
 
     /// Waits until a script may start on the node, and returns that time.
     ///
-    /// The other checks can be slow, so the Lease is confirmed again after them.
+    /// The other checks can be slow, so the Lease is confirmed again after them. The rule `RepeatChecks` decides when they
+    /// are repeated, and for how long.
     ///
     /// - Throws: `PlaybookStepRefusedError` if the step must not start.
     private func grantPermission(on node: String, isInService: Bool) async throws -> Instant {
-        let start = time.now
-        var deadline: Instant?
-        while let reason = try await reasonToDelayStep(on: node, isInService: isInService) {
-            let end = deadline ?? time.now + stateMachine.spec.timeouts.recover
-            deadline = end
-            try requireStepIsWanted(on: node)
-            if time.now > end {
-                throw PlaybookStepRefusedError(events: [failure(on: node, "its next step would do harm: \(reason)")])
-            }
-            try await wait(on: node, because: reason, until: end)
+        let (start, effect) = (time.now, RunEffect.recheckPermission(name: node))
+        defer {
+            (stepWaits[node], waitingSteps[node]) = (nil, nil)
+            stateMachine.receive(.dropped(effect), at: time.now)
         }
-        stepWaits[node] = nil
+        while let attempt = try await failedPermissionAttempt(on: node, isInService: isInService) {
+            try requireStepIsWanted(on: node)
+            if let earlier = stateMachine.attempts(of: effect), earlier.isLast, earlier.last.kind == attempt.kind {
+                guard attempt.kind == .noData else {
+                    throw PlaybookStepRefusedError(events: [
+                        failure(on: node, "its next step would do harm: \(attempt.reason)")
+                    ])
+                }
+                enqueue(.failed(ClusterAPIError.unreachable("\(attempt.reason)")))
+            }
+            stateMachine.receive(.attemptFailed(effect, attempt), at: time.now)
+            stepWaits[node] = stateMachine.waitDescription(ofCheck: effect)
+            reportWait(.step(node: node, reason: attempt.reason))
+            let (signal, waiter) = AsyncStream<Void>.makeStream()
+            waitingSteps[node] = waiter
+            enqueue(.outcome([], of: nil))
+            for await _ in signal {}
+            try Task.checkCancellation()
+        }
         if time.now.since(start) >= Self.pause { steps.recordEndOfWait(on: node, at: time.now) }
         return time.now
+    }
+
+    private func failedPermissionAttempt(on node: String, isInService: Bool) async throws -> FailedAttempt? {
+        do {
+            return try await reasonToDelayStep(on: node, isInService: isInService).map { FailedAttempt(.pending, $0) }
+        } catch let attempt as FailedAttempt {
+            return attempt
+        }
     }
 
     /// Returns why a playbook step must not start yet, such as a risk to the quorum. Nil if it may start.
@@ -105,25 +126,20 @@ extension RunExecutor {
             ? nil : "the Lease had expired during its checks, so they are repeated"
     }
 
-    /// Confirms that the run still holds the Lease. Waits while the API is unreachable, because another process could
-    /// have taken the Lease.
+    /// Confirms that the run still holds the Lease. While the API is unreachable, another process could have taken it.
     ///
-    /// - Throws: `FatalRunError.leaseLost`, or `PlaybookStepRefusedError` if the run stops or skips the node.
+    /// - Throws: `FatalRunError.leaseLost`, or a `FailedAttempt` if the API does not answer in time.
     private func requireLease(on node: String) async throws {
         guard time.now.since(lease.confirmedAt) > Self.maxLeaseConfirmationAge else { return }
-        let deadline = time.now + APIServerWaiter.timeout
-        while true {
-            var reason: LocalizableMessage = "the cluster's API needs too long to renew the Lease"
-            do {
-                try await showing("the renewal of the Lease", on: node, until: deadline) { try await renewLease() }
-                // A slow renewal counts, if it leaves a third of the Lease's duration for the start of the script.
-                if time.now.since(lease.confirmedAt) <= setup.leaseDuration * 2 / 3 { return }
-            } catch ClusterAPIError.unreachable(let error) {
-                reason = "the cluster's API does not answer: \(error)"
-            }
-            if time.now > deadline { enqueue(.failed(ClusterAPIError.unreachable("\(reason)"))) }
-            try await wait(on: node, because: reason, until: deadline)
+        let limit = APIServerWaiter.timeout
+        do {
+            try await showing("the renewal of the Lease", on: node, until: time.now + limit) { try await renewLease() }
+        } catch ClusterAPIError.unreachable(let error) {
+            throw FailedAttempt(.noData, "the cluster's API does not answer: \(error)", timeout: limit)
         }
+        // A slow renewal counts, if it leaves a third of the Lease's duration for the start of the script.
+        if time.now.since(lease.confirmedAt) <= setup.leaseDuration * 2 / 3 { return }
+        throw FailedAttempt(.noData, "the cluster's API needs too long to renew the Lease", timeout: limit)
     }
 
     private func reasonOfQuorumCheck(on node: String) async throws -> LocalizableMessage? {
@@ -191,16 +207,6 @@ extension RunExecutor {
             report(.notice("\(node) was uncordoned before its maintenance had ended: it is drained again first"))
             return [.foundUncordoned(node: node), .cordoned(node: node)]
         }
-    }
-
-    /// Reports why a playbook step cannot start yet, and sleeps briefly. The caller acts when the deadline has passed.
-    ///
-    /// - Throws: `PlaybookStepRefusedError` from `requireStepIsWanted(on:)`.
-    func wait(on node: String, because reason: LocalizableMessage, until deadline: Instant) async throws {
-        try requireStepIsWanted(on: node)
-        stepWaits[node] = WaitDescription(reason, since: stepWaits[node]?.since ?? time.now, until: deadline)
-        reportWait(.step(node: node, reason: reason))
-        try await time.sleep(until: time.now + Self.pause)
     }
 
     private func requireStepIsWanted(on node: String) throws {

@@ -34,9 +34,10 @@ extension RunExecutor {
                 return [.taskFailed(task: task, reason: task.machine == nil ? report.cause : report.failureMessage)]
             }
             guard task.machine != nil else { return [.taskFinished(task: task)] }
-            try await waitUntilRejoined(task.name)
-            let loss = try await lossOfMachine(task.name) { shouldRunSteps(on: task.name) }
-            return [loss.map { .taskFailed(task: task, reason: $0) } ?? .taskFinished(task: task)]
+            if let reason = try await reasonNotRejoined(of: task.name) { throw FailedAttempt(.pending, reason) }
+            return try await compareMachine(of: task.name) + [.taskFinished(task: task)]
+        } catch let attempt as FailedAttempt {
+            throw attempt
         } catch let refusedError as PlaybookStepRefusedError {
             return refusedError.events
         } catch is PlaybookStepSkippedError {
@@ -126,17 +127,7 @@ extension RunExecutor {
         return stoppingAfterSkip(stepGuard, on: task.name)
     }
 
-    /// Waits until the machine's etcd member is healthy again, so that the next member may leave.
-    private func waitUntilRejoined(_ machine: String) async throws {
-        let deadline = time.now + stateMachine.spec.timeouts.nodeReady
-        while let reason = try await reasonNotRejoined(of: machine) {
-            if time.now > deadline {
-                throw PlaybookStepRefusedError(events: [failure(on: machine, "it is not back in service: \(reason)")])
-            }
-            try await wait(on: machine, because: reason, until: deadline)
-        }
-    }
-
+    /// The machine's etcd member must be healthy again, before the next member may leave.
     private func reasonNotRejoined(of machine: String) async throws -> LocalizableMessage? {
         guard let cluster = stateMachine.cluster else { return "the cluster cannot be seen" }
         return try await quorum?.reasonNotRejoined(of: machine, in: cluster.snapshot)

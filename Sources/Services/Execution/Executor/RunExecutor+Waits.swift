@@ -21,6 +21,16 @@ extension RunExecutor {
         }
     }
 
+    /// A closed gate and a task have no node whose wait the log would show.
+    func reportWait(after attempt: FailedAttempt, of effect: RunEffect) {
+        guard attempt.kind == .pending, let wait = stateMachine.waitDescription(ofCheck: effect) else { return }
+        switch effect {
+        case .checkGate(let gate, _): reportWait(.gate(name: gate, reason: wait.reason, until: wait.until ?? time.now))
+        case .runTask(let task): reportWait(.step(node: task.name, reason: wait.reason))
+        default: break
+        }
+    }
+
     /// A background loop that repeats the messages about what the run is still waiting for. Every few seconds, the loop
     /// also checks what each node is waiting for.
     func watchWaits() async throws {

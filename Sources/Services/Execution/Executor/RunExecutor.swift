@@ -24,6 +24,7 @@ package actor RunExecutor {
     let probePods: (any ProbePodAPI)?
     let connectionChecks: ConnectionChecks
     let machines: (any MachineInspector)?
+    let observers: [any ServiceObserver]
     let switchOver: PrimarySwitchover?
     let report: @Sendable (RunProgressUpdate) -> Void
     /// Waits until a burst of inputs is fully queued, so that the state machine decides once for all of them.
@@ -46,6 +47,10 @@ package actor RunExecutor {
     /// The reason why the next playbook step cannot start yet, by node. Kept only in memory, so it is lost when the run
     /// is resumed.
     var stepWaits: [String: WaitDescription] = [:]
+    /// The steps that wait for their next safety checks, by node or task. The end of the stream wakes a step.
+    var waitingSteps: [String: AsyncStream<Void>.Continuation] = [:]
+    /// Nil unless the run records its baseline now.
+    var baselineDraft: BaselineDraft?
     /// How far the run had progressed at the moment when this Evenkeel process started or resumed it.
     var start: RunStatus.ProgressAtStartOrResume?
     nonisolated let steps = RunningStepTracker()
@@ -94,6 +99,7 @@ package actor RunExecutor {
         probePods: (any ProbePodAPI)? = nil,
         connectionChecks: ConnectionChecks = .unsupported,
         machines: (any MachineInspector)? = nil,
+        observers: [any ServiceObserver] = [],
         switchOver: PrimarySwitchover? = nil,
         waitForPendingInputs: @escaping @Sendable () async -> Void = {},
         report: @escaping @Sendable (RunProgressUpdate) -> Void
@@ -114,6 +120,7 @@ package actor RunExecutor {
         self.probePods = probePods
         self.connectionChecks = connectionChecks
         self.machines = machines
+        self.observers = observers
         self.switchOver = switchOver
         self.report = report
         var spec = setup.spec
@@ -195,12 +202,14 @@ package actor RunExecutor {
     private func beginSession(isNew: Bool) async throws {
         if stateMachine.conclusion == .finished || stateMachine.conclusion == .aborted { return }
         if let session = setup.session { try await recordEvent(.sessionStarted(by: session)) }
+        let user = setup.session?.user ?? setup.run.startedBy
+        if let node = setup.nodeToUndo { return try await recordEvent(.undoRequested(node: node, by: user)) }
         try await removeLeftoverOutOfServiceTaints()
         if let (node, proof) = setup.poweredOffNode {
             try await recordEvent(.declaredPoweredOff(node: node, evidence: proof))
         }
         if setup.abortsRun {
-            try await recordEvent(.aborting(by: setup.session?.user ?? setup.run.startedBy))
+            try await recordEvent(.aborting(by: user))
             reportUnfinishedTasks()
         } else if !isNew {
             try await recordEvent(.resumed)
@@ -251,6 +260,8 @@ package actor RunExecutor {
     /// True if the run has halted, and is to be resumed in the next maintenance window.
     package var awaitsWindow: Bool { stateMachine.recorded.awaitsWindow }
 
+    package var recordedRun: RecordedRun { stateMachine.recorded }
+
     /// The nodes that this run has cordoned at present.
     package var cordonedNodes: [String] { stateMachine.recorded.cordonedNodes }
 
@@ -264,9 +275,6 @@ package actor RunExecutor {
             group.addTask { await tryOrLog { try await self.watchCluster() } }
             group.addTask { await tryOrLog { try await self.renewLeaseRepeatedly() } }
             group.addTask { await tryOrLog { try await self.watchWaits() } }
-            if connections != nil {
-                group.addTask { do { try await self.watchConnections() } catch { self.enqueue(.failed(error)) } }
-            }
             if let imagePulls { group.addTask { await imagePulls.run() } }
             defer { group.cancelAll() }
             do { return .success(try await loop(in: &group)) } catch { return .failure(error) }
@@ -328,10 +336,13 @@ package actor RunExecutor {
                     if case .halted = wanted { try await reportMissingNodes() }
                     hasRecorded = true
                 case .conclude(let conclusion): return stateMachine.conclusion ?? conclusion
+                case .recheckPermission(let name): waitingSteps.removeValue(forKey: name)?.finish()
                 case .wake(let instant): scheduleTick(at: instant, in: &group)
                 default:
                     if unsaved.mustBeSaved(before: effect) { try await saveUnsavedEvents() }
-                    if effect.isMutating { try await journal.recordIntent(effect, run: setup.run.id, at: time.now) }
+                    if effect.isMutating, stateMachine.attempts(of: effect) == nil {
+                        try await journal.recordIntent(effect, run: setup.run.id, at: time.now)
+                    }
                     group.addTask { await tryOrLog { try await self.performAndEnqueue(effect) } }
                 }
             }
@@ -354,8 +365,9 @@ package actor RunExecutor {
         switch input {
         case .tick: if !ticks.isEmpty { ticks.removeFirst() }
         case .upToDate: break
-        case .testPodPending(let node, let reason, let hasStarted):
-            stateMachine.receive(.probePodPending(node: node, reason: reason, hasStarted: hasStarted), at: time.now)
+        case .attemptFailed(let effect, let attempt):
+            stateMachine.receive(.attemptFailed(effect, attempt), at: time.now)
+            reportWait(after: attempt, of: effect)
         case .failed(let error): throw error
         case .snapshot(let cluster):
             waitThrottle.watchRestored()
@@ -436,6 +448,8 @@ package actor RunExecutor {
             inputQueue.put(.outcome(events, of: effect))
         } catch is CancellationError {
             throw CancellationError()
+        } catch let attempt as FailedAttempt {
+            inputQueue.put(.attemptFailed(effect, attempt))
         } catch let error as ClusterAPIError {
             try await handleError(error, of: effect)
         } catch {

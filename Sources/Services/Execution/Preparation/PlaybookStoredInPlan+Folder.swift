@@ -46,6 +46,6 @@ extension PlaybookStoredInPlan {
         else { return nil }
         let fix = abortCommand.map { "end this run with `\($0)`, then plan again" } ?? "plan again"
         return "\(file) has changed since the plan was made: this run uses the playbook in its plan; "
-            + "to use the new one, \(fix)"
+            + "to use the new one, \(fix) with `evenkeel plan … --save FILE`"
     }
 }

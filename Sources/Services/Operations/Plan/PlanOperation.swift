@@ -59,6 +59,7 @@ package struct PlanOperation: Sendable {
         let measured = await history.load(in: context)
         var builder = VerifiedPlanBuilder(on: cluster, settings, playbook, measured)
         builder.machineFindings = needed.failedChecks
+        if source == .live { builder.balancer = try await .read(settings, through: access, in: cluster) }
         if checksMachines {
             builder.preflight = SSHPreflightChecks(
                 try access.ssh(settings),

@@ -15,6 +15,7 @@ struct VerifiedPlanBuilder: Sendable {
     var preflight: SSHPreflightChecks?
     /// Findings from checks that have already run on the nodes over SSH.
     var machineFindings: [Finding] = []
+    var balancer = LoadBalancerCheck()
 
     /// Creates the plan builder for one cluster.
     ///
@@ -50,7 +51,7 @@ struct VerifiedPlanBuilder: Sendable {
         estimator.firstNodeWatch = request.returnsNodes ? settings.policy.watchFirstNode ?? usualWatch ?? .zero : .zero
         var planner = Planner(
             cluster: cluster,
-            policy: policyAccepting(ownCordonsIn: request, policy, at: now),
+            policy: balancer.limiting(policyAccepting(ownCordonsIn: request, policy, at: now), in: cluster),
             request: request,
             playbook: playbook?.embeddedPlaybook,
             createdAt: now,
@@ -61,7 +62,7 @@ struct VerifiedPlanBuilder: Sendable {
         if let warning = playbook.flatMap({ fit.purposeWarning(for: $0.playbook) }) {
             context.notify(.paragraph("evenkeel: warning: \(warning)"))
         }
-        planner.machineFindings = machineFindings + unmet
+        planner.machineFindings = machineFindings + unmet + balancer.obstacles
         var best = try await context.progress.during("searching for the best order") { [planner] in planner.plan() }
         try playbook?.checkVersions(of: best)
         // Skip the preflight checks if no node meets the playbook's requirements. The checks would only report the same
@@ -75,6 +76,7 @@ struct VerifiedPlanBuilder: Sendable {
         var plan = try await context.progress.during("proving the plan") { [planner, best] in
             try planner.verified(best, on: cluster, in: context).recordingNodeUIDs(of: cluster)
         }
+        plan.findings += balancer.warnings
         if let playbook = playbook?.playbook {
             try plan.addTasks(of: playbook, in: cluster)
             let durations = plan.tasks.map { estimates.duration(of: $0, in: playbook) }

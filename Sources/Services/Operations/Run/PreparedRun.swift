@@ -213,6 +213,7 @@ package struct PreparedRun {
             poweredOffNode: poweredOffNode.flatMap { node in node.proof.map { (node.name, $0) } }
         )
         setup.onceJobs = machines.jobs.once
+        setup.nodeToUndo = request.action.nodeToUndo
         return setup
     }
 }

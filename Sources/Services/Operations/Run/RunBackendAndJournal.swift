@@ -102,6 +102,7 @@ package struct RunBackendAndJournal {
         {
             last?.hasEndedElsewhere = true
         }
+        if let node = action.nodeToUndo { return try await selectRun(last, toUndo: node) }
         guard case .execute(let source) = action else {
             return try NewOrResumedRun(resuming: last, aborts: action.abortsRuns, note: note)
         }
@@ -116,6 +117,25 @@ package struct RunBackendAndJournal {
         if choice.isNew {
             try await RunTakeover.requireNoAbandonedRun(in: cluster, backend)
             try await ScriptOverlapCheck.requireEndBeforeNewRun(on: backend, in: context)
+        }
+        return choice
+    }
+
+    /// Selects the last run, if it has halted and the steps of this node can be undone.
+    private func selectRun(_ last: LatestLocalRunRecord?, toUndo node: String) async throws -> NewOrResumedRun {
+        if let last, last.isOver { throw UserError("\(last.record.id) has ended, and `undo` needs a halted run") }
+        let choice = try NewOrResumedRun(resuming: last) { _ in }
+        // This process holds the lock, and must not count as one that executes the run.
+        let history = try await RunHistory.read(choice.record, from: journal, isLast: false)
+        guard history.allowsUndo else {
+            let commands = SuggestedCommands(location: location, journal: journal.file)
+            throw UserError(
+                "\(choice.record.id) has crashed, and `undo` needs a halted run: continue with `\(commands.resume)`, "
+                    + "or give it up with `\(commands.abort)`"
+            )
+        }
+        if let reason = try history.recordedRunWithUndoScripts().reasonNotToUndo(node) {
+            throw UserError("cannot undo \(node): \(reason)")
         }
         return choice
     }

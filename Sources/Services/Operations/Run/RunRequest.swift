@@ -4,6 +4,7 @@ package import Execution
 package import NodeAccess
 import Planning
 package import Rollout
+import Storage
 import Support
 
 /// What a command asks of a run. ``prepare(_:at:abortCommand:)`` turns it into a run that is ready to execute.
@@ -48,8 +49,23 @@ package struct RunRequest: Sendable {
         try await environment.followStartFirst(of: choice, over: settings)
         try announceOperatorSteps(of: choice)
         let abortCommand = choice.isNew || action.abortsRuns ? nil : abortCommand
-        if let warning = choice.plan.playbook?.changeWarning(abortCommand: abortCommand) { context.note(warning) }
+        if let warning = choice.plan.playbook?.changeWarning(abortCommand: abortCommand) {
+            context.note(warning)
+            try confirmOldPlaybook(after: try await environment.journal.events(of: choice.record.id).map(\.event))
+        }
         return try await PreparedRun(choice, at: environment, self)
+    }
+
+    /// A user who edits the playbook after a failure probably expects that the run uses the correction. So a user at a
+    /// terminal is asked. A takeover has its own question about the playbook.
+    func confirmOldPlaybook(after events: [RunEvent]) throws {
+        guard let prompts = context.prompts, action.maintainsNodes, !action.takesOver else { return }
+        let sinceResume = events.reversed().prefix { $0 != .resumed }
+        guard sinceResume.contains(where: { if case .nodeFailed = $0 { true } else { false } }) else { return }
+        if prompts.confirm("A node has failed with the OLD playbook in the plan. Continue with the OLD playbook?") {
+            return
+        }
+        throw CommandError("the run was not resumed, and stays as it was", code: .halted)
     }
 
     /// Tells the user which playbook steps run on this computer. If `evenkeel agent` started the run, throws unless the
@@ -76,8 +92,9 @@ package struct RunRequest: Sendable {
     }
 
     /// Only a user may end an earlier `evenkeel pause`. So a manual start clears the pause, and an unattended start
-    /// throws.
+    /// throws. An undo continues nothing, so it keeps the pause.
     package func handlePauseRequest(at environment: RunBackendAndJournal) throws {
+        if action.nodeToUndo != nil { return }
         guard rules.startSettings.maintenance != nil else {
             return try environment.maintenanceFiles.clearPauseRequest()
         }

@@ -37,6 +37,9 @@ package struct SuggestedCommands: Hashable, Sendable {
 
     package var abort: String { launch("abort", origin?.options ?? locationOptions) }
 
+    /// Returns the command that runs the `undo` scripts of a failed node.
+    package func undo(_ node: String) -> String { launch("undo", [node] + (origin?.options ?? locationOptions)) }
+
     /// A run might leave a node cordoned. Returns the command that uncordons the node and removes the run's
     /// annotations.
     package func uncordon(_ node: String, of run: String) -> String {

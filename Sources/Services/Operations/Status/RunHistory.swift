@@ -145,12 +145,12 @@ package struct RunHistory: Sendable {
         }
     }
 
-    /// True if the run was interrupted, for example by Ctrl-C. A later resume or failure makes this false again.
+    /// True if the run was interrupted, for example by Ctrl-C. A later resume, undo or failure makes this false again.
     private var wasInterrupted: Bool {
         for entry in events.reversed() {
             switch entry.event {
             case .interrupted: return true
-            case .resumed, .nodeFailed, .taskFailed: return false
+            case .resumed, .undoRequested, .nodeFailed, .taskFailed: return false
             default: continue
             }
         }
@@ -167,10 +167,11 @@ extension RunHistory {
 
 extension RunStateMachine {
     /// Creates a state machine that only replays events. The events also bring the names of the steps.
-    package init(replaying plan: Plan) {
+    package init(replaying plan: Plan, undoableSteps: [String: Set<Int>] = [:]) {
         var spec = RunStateMachineConfiguration(
             waves: plan.waves,
             steps: [:],
+            undoableSteps: undoableSteps,
             targetVersion: plan.request.targetVersion,
             soak: plan.policy.canary?.soak ?? .zero,
             returnsNodes: plan.request.returnsNodes
@@ -188,13 +189,14 @@ extension RunHistory {
 }
 
 extension [TimestampedRunEvent] {
-    /// Omits the start of each process that aborts the run. Its line would say "started by …".
-    package var withoutStartsOfAborts: [TimestampedRunEvent] {
+    /// Omits the start of each process that aborts the run or undoes a node. Its line would say "started by …".
+    package var withoutStartsOfAbortsAndUndos: [TimestampedRunEvent] {
         indices.filter { index in
-            guard self[index].event.session != nil, index + 1 < count, case .aborting = self[index + 1].event else {
-                return true
+            guard self[index].event.session != nil, index + 1 < count else { return true }
+            switch self[index + 1].event {
+            case .aborting, .undoRequested: return false
+            default: return true
             }
-            return false
         }.map { self[$0] }
     }
 }

@@ -133,6 +133,10 @@ package struct RunStatusReport: Encodable {
     package var maintenance: UnattendedMaintenanceStatus?
     /// True if the last process has aborted the run, or has begun to.
     package let isAborting: Bool
+    /// See ``RunHistory/nodeOfLastUndo``.
+    package let nodeOfLastUndo: String?
+    /// Nil unless the run has stopped, and a step may have caused the failure of a node.
+    package let suspectSteps: SuspectSteps?
     /// True if the end of the run cannot be estimated now.
     package let isDelayed: Bool
 
@@ -163,6 +167,7 @@ package struct RunStatusReport: Encodable {
         nodes = Self.entries(history, commands)
         versionStep = stateMachine.recorded.versionStep
         isAborting = stateMachine.isAborting
+        (nodeOfLastUndo, suspectSteps) = (history.nodeOfLastUndo, SuspectSteps(of: history))
         isDelayed = history.status.map { $0.isDelayed(at: $0.at) } ?? false
         let taskEntries = Self.taskEntries(history)
         tasks = taskEntries.isEmpty ? nil : taskEntries

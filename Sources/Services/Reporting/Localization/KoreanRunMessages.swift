@@ -1,9 +1,7 @@
 /// The Korean for the messages of runs and sites, by their IDs. `$1` stands for the first value of a message.
 enum KoreanRunMessages {
-    static let translations = [rules, actions, screens, sites, rehearsals].reduce(into: [String: String]()) {
-        all,
-        part in all.merge(part) { $1 }
-    }
+    static let translations = [rules, comparison, observerAnswers, actions, screens, sites, rehearsals]
+        .reduce(into: [String: String]()) { all, part in all.merge(part) { $1 } }
 
     private static let rules: [String: String] = [
         "order …, signed by …": "지시 $1, 서명자 $2", "ticket …": "티켓 $1", "approved by …": "승인자 $1",
@@ -114,11 +112,8 @@ enum KoreanRunMessages {
         "verifying": "확인 중",
         "returned": "복귀함",
         "recovered": "회복됨",
-        "no pod has started there since its maintenance": "점검 후 시작된 파드가 없습니다",
         "it has left service for good": "서비스에서 완전히 빠졌습니다",
         "a pod of … has failed there": "$1의 파드가 이 노드에서 실패했습니다",
-        "its service is done, but it is not Ready": "점검을 마쳤지만 Ready가 아닙니다",
-        "its service is done, but it is not at …": "점검을 마쳤지만 $1 버전이 아닙니다",
         "may be half done": "일부만 실행되었을 수 있으며",
         "is done": "완료되었으며",
         "step … of …, “…”, … and has no undo": "단계 $1/$2 “$3”: $4 되돌릴 수 없습니다",
@@ -176,6 +171,62 @@ enum KoreanRunMessages {
         "still reports kubelet …, not …": "kubelet이 아직 $1 버전입니다 (목표: $2)",
     ]
 
+    private static let comparison: [String: String] = [
+        "a pod has to stay Ready for its minReadySeconds": "파드가 minReadySeconds 동안 Ready 상태를 유지해야 합니다",
+        "it has not failed": "실패한 노드가 아닙니다",
+        "it is no node of this run": "이 작업의 노드가 아닙니다",
+        "it is sent from …, which is out of service": "서비스에서 제외된 $1 노드에서 보내는 프로브입니다",
+        "it might need …, which is out of service": "서비스에서 제외된 $1 노드가 필요할 수 있습니다",
+        "its last action has to end": "마지막 동작이 끝나야 합니다",
+        "its other checks come first": "다른 검사가 먼저입니다",
+        "its pods have to answer": "파드가 응답해야 합니다",
+        "its steps are not taken back, because it still has …": "아직 $1이(가) 남아 있어 단계를 되돌리지 않았습니다",
+        "no connection to it could be tried": "연결을 시도할 수 없었습니다",
+        "no node is blamed while this lasts: …": "이 상태가 이어지는 동안에는 노드를 원인으로 보지 않습니다: $1",
+        "no other node could try them for …": "$1 노드로 연결을 시도할 다른 노드가 없었습니다",
+        "no step is left to undo there": "되돌릴 단계가 없습니다",
+        "none of … ports answers …": "포트 $1개 모두 $2에 응답하지 않습니다",
+        "probes and the servers of the load balancer": "프로브와 로드 밸런서의 서버",
+        "the connections of its probe pod could not be tried": "프로브 파드의 연결을 시도할 수 없었습니다",
+        "the next connections to pods": "다음 파드 연결 검사",
+        "the next count of healthy pods": "다음 정상 파드 집계",
+        "the next search for nodes that can start early": "먼저 시작할 수 있는 노드의 다음 탐색",
+        "the probe \u{201C}…\u{201D}": "프로브 \u{201C}$1\u{201D}",
+        "the probes and the load balancer are asked": "프로브와 로드 밸런서를 확인합니다",
+        "the server … in the load balancer": "로드 밸런서의 $1 서버",
+        "the undo of … has ended": "$1 노드의 되돌리기가 끝났습니다",
+        "these are not configured any more: …": "설정에서 제거되었습니다: $1",
+        "these did not work before the maintenance: …": "점검 전에도 동작하지 않았습니다: $1",
+        "they need root on …": "$1 노드의 root 권한이 필요합니다",
+        "was uncordoned, but …": "서비스에 복귀했지만 문제가 있습니다: $1",
+        "was uncordoned, but … fails there: it has restarted … times": "서비스에 복귀했지만 $1 파드가 실패합니다: $2번 재시작했습니다",
+        "… cannot start yet: …": "$1을(를) 아직 시작할 수 없습니다: $2",
+        "… fails on …, but such a pod did not work before the maintenance either":
+            "$1 파드가 $2 노드에서 실패하지만, 점검 전에도 동작하지 않았습니다",
+        "… fails on …, but … also fails on …, without maintenance":
+            "$1 파드가 $2 노드에서 실패하지만, $3은(는) 점검하지 않은 $4 노드에서도 실패합니다",
+        "… fails, but …": "$1이(가) 실패하지만 이유가 있습니다: $2",
+        "… has no answer yet: …": "$1의 결과가 아직 없습니다: $2",
+        "… has no healthy pod": "$1에 정상 파드가 없습니다",
+        "… has no systemd, or its login has no folder to write to": "$1에 systemd가 없거나 로그인 계정이 쓸 수 있는 폴더가 없습니다",
+        "… has restarted on …, and is watched": "$1 파드가 $2 노드에서 재시작하여 관찰합니다",
+        "… has the last server of … that works in the load balancer": "$1 노드에 로드 밸런서에서 동작하는 $2의 마지막 서버가 있습니다",
+        "… has to get a node": "$1 파드가 노드에 배치되어야 합니다",
+        "… worked before the maintenance, and fails: …": "$1은(는) 점검 전에 동작했지만 지금은 실패합니다: $2",
+        "…: … has asked to take its steps back": "$1: $2이(가) 단계 되돌리기를 요청했습니다",
+        "…: … has restarted": "$1: $2 파드가 재시작했습니다",
+    ]
+
+    private static let observerAnswers: [String: String] = [
+        "Evenkeel cannot reach …, which sends the probe": "프로브를 보내는 $1 노드에 연결할 수 없습니다",
+        "Evenkeel could not run the probe": "Evenkeel이 프로브를 실행하지 못했습니다",
+        "its command fails, or does not end in time": "명령이 실패하거나 제한 시간 안에 끝나지 않습니다",
+        "it gets a wrong answer, or none in time": "응답이 잘못되었거나 제한 시간 안에 오지 않습니다",
+        "HAProxy shows …": "HAProxy의 상태: $1",
+        "HAProxy has not finished its checks, and shows …": "HAProxy가 아직 상태 확인을 마치지 않았습니다. 현재 상태: $1",
+        "HAProxy gives it the weight 0": "HAProxy에서 가중치가 0입니다",
+    ]
+
     private static let actions: [String: String] = [
         "the API server is slow: fewer pods move at once, and timeouts are extended":
             "API 서버가 느립니다. 한 번에 옮기는 파드를 줄이고 제한 시간을 늘립니다",
@@ -193,7 +244,6 @@ enum KoreanRunMessages {
         "the probe pod cannot reach the Service of the API": "확인용 파드가 API 서비스에 연결하지 못합니다",
         "the probe pod gets no answer from the DNS server …": "확인용 파드가 DNS 서버 $1의 응답을 받지 못합니다",
         "DNS answered no other node while … was tested": "$1 노드를 검사하는 동안 DNS가 다른 노드에도 응답하지 않았습니다",
-        "they could not be tried for …": "연결을 시도할 수 없었습니다: $1",
         "… cannot be reached either, on a node without maintenance": "점검하지 않은 노드의 $1 파드에도 연결할 수 없습니다",
         "its machine is off, and this cluster's dead nodes cannot be emptied from here":
             "머신이 꺼져 있으며, 이 클러스터에서는 꺼진 노드를 비울 수 없습니다",
@@ -227,7 +277,6 @@ enum KoreanRunMessages {
         "…, after …": "$1 ($2 경과)",
         "… pulls the images of …": "$1 노드가 $2의 이미지를 받는 중입니다",
         "the playbook does not log in to the nodes": "플레이북이 노드에 로그인하지 않습니다",
-        "… has no systemd, or cannot save its state": "$1에 systemd가 없거나 상태를 저장할 수 없습니다",
         "its machine cannot be compared: it has no login": "로그인 정보가 없어 머신을 비교할 수 없습니다",
         "restore it, or waive `machine-check …` in policy.waivers":
             "복구하거나 policy.waivers에서 `machine-check $1` 항목을 예외로 승인하세요",
@@ -241,7 +290,6 @@ enum KoreanRunMessages {
         "the health of … cannot be read any more": "$1의 상태를 더 이상 읽을 수 없습니다",
         "…, and a node that goes for good takes its copies with it (`evenkeel drain` does not wait for this)":
             "$1. 노드를 제거하면 그 노드의 복제본도 사라집니다(`evenkeel drain`은 기다리지 않습니다)",
-        "no pod starts there: …": "파드가 시작되지 않습니다: $1",
         "was uncordoned, but fails its second test: …": "서비스에 복귀했지만 두 번째 검사에 실패했습니다: $1",
         "is not cordoned by this run any more, so its Node object is not deleted":
             "이 실행의 코든이 해제되어 Node 오브젝트를 삭제하지 않습니다",
@@ -373,6 +421,7 @@ enum KoreanRunMessages {
         "…: …: notice: …": "$1: $2: 알림: $3",
         "…: …: attempt … of … failed, and is retried: …": "$1: $2: $4회 중 $3번째 시도가 실패하여 다시 시도합니다: $5",
         "…: verified": "$1: 확인 완료",
+        "…: uncordoned, with its steps undone": "$1: 단계를 되돌린 뒤 코든 해제",
         "…: uncordoned without its maintenance": "$1: 유지보수 없이 코든 해제",
         "…: uncordoned, back in service": "$1: 코든 해제, 서비스에 복귀했습니다",
         "…: left service for good, and stays cordoned": "$1: 서비스에서 완전히 빠졌고, 코든된 채로 둡니다",

@@ -48,6 +48,15 @@ extension KoreanFindingTranslations {
         "the balancer has no server for any of the nodes, and would still send requests to a node that is out":
             "로드 밸런서에 이 노드들에 해당하는 서버가 없어서, 빠진 노드에도 계속 요청을 보냅니다",
         "correct `balancer.servers`: `$HOST` is the name of the node": "`balancer.servers`를 고치세요. `$HOST`는 노드 이름입니다",
+        "has the last working server in the load balancer": "로드 밸런서에서 마지막으로 동작하는 서버가 있습니다",
+        "have the last working servers in the load balancer": "로드 밸런서에서 마지막으로 동작하는 서버가 있습니다",
+        "… has the last working server of … in the load balancer: …":
+            "로드 밸런서의 $2 백엔드에서 마지막으로 동작하는 서버가 $1 노드에 있습니다: $3",
+        "bring one of these servers UP in the load balancer, and plan again: …":
+            "로드 밸런서에서 다음 서버 중 하나를 UP 상태로 만든 뒤 다시 계획하세요: $1",
+        "the state of the servers in the load balancer is unknown: …": "로드 밸런서의 서버 상태를 알 수 없습니다: $1",
+        "make HAProxy answer at the socket in `balancer.haproxy`, and plan again":
+            "`balancer.haproxy`의 소켓에서 HAProxy가 응답하게 한 뒤 다시 계획하세요",
         "which registries are behind an Ingress": "인그레스 뒤에 있는 레지스트리",
     ]
 }

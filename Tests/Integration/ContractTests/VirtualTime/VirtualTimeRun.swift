@@ -250,7 +250,7 @@ struct VirtualTimeRun {
             take(machine.handle(.dropped(effect), at: cluster.now))
             return []
         case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode,
-            .awaitScript:
+            .awaitScript, .deleteProbePod, .reachPods, .observeServices, .measureNode, .recheckPermission:
             return []
         }
     }

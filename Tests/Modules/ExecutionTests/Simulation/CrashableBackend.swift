@@ -109,7 +109,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             return
         }
         let changes = shared.state.withLock { $0.takeChanges(for: machine) }
-        notifyWatchers(wasBlind ? [.snapshot(shared.state.withLock(\.cluster.snapshot))] : changes.map { .change($0) })
+        notifyWatchers(wasBlind ? [.snapshot(shared.state.withLock(\.snapshot))] : changes.map { .change($0) })
     }
 
     private func notifyWatchers(_ observations: [ClusterWatchEvent]) {
@@ -127,14 +127,14 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     // MARK: Cluster
 
-    func snapshot() async throws -> Cluster { shared.state.withLock { $0.cluster.snapshot } }
+    func snapshot() async throws -> Cluster { shared.state.withLock { $0.snapshot } }
 
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         let (stream, continuation) = AsyncThrowingStream<ClusterWatchEvent, any Error>.makeStream()
         watchers.withLock { $0.append(continuation) }
         let cluster = shared.state.withLock { state in
             _ = state.takeChanges(for: machine)
-            return state.cluster.snapshot
+            return state.snapshot
         }
         isWatchLost.withLock { $0 = false }
         continuation.yield(.snapshot(cluster))
@@ -146,7 +146,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     }
 
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome {
-        try await write { $0.cluster.uncordon(node: node, owner: owner) }
+        try await write { state in
+            if state.nodes[node]?.cordonOwner == owner { state.checkFitness(ofReturning: node) }
+            return state.cluster.uncordon(node: node, owner: owner)
+        }
     }
 
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
@@ -267,7 +270,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             return state.hosts[node]?.boot ?? 0
         }
         if step.name.hasPrefix("undo of ") {
-            try act { $0.hosts[node]?.done[String(step.name.dropFirst(8))] = nil }
+            try act(showing: true) { state in
+                state.hosts[node]?.done[String(step.name.dropFirst(8))] = nil
+                if state.harm.undoHeals { state.heal(node) }
+            }
             return PlaybookStepResult(name: step.name, outcome: .done)
         }
         if step.reboot { return try await reboot(step, node, boot, rebootedFrom, stepGuard) }
@@ -276,9 +282,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         if isThere { return PlaybookStepResult(name: step.name, outcome: .alreadyDone) }
         let slow = shared.state.withLock { $0.faults.slow[node] }
         try await time.sleep(until: time.now + (slow ?? serviceTime))
-        let fails = try act { state in
+        let fails = try act(showing: true) { state in
             if state.random.chance(state.faults.stepFails) { return true }
             state.hosts[node]?.done[step.name, default: 0] += 1
+            state.noteStep(on: node)
             return false
         }
         return PlaybookStepResult(

@@ -9,16 +9,23 @@ import Synchronization
 /// Thrown when the simulation ends a process that would wait forever.
 struct EndlessWait: Error {}
 
-/// The three rules that hold in every scenario:
+/// The five rules that hold in every scenario:
 ///
 /// 1. A node or a task is done only after all its steps, and a node only after its checks.
 /// 2. Nothing starts on a gate's answer from before the last node came back.
 /// 3. Every wait ends, or the run halts and tells a person why.
+/// 4. A resume or a takeover changes no verdict, so the cluster's copy has the same facts as the journal.
+/// 5. A step that breaks something reaches one node, and one more after each repair. No ending of the run returns that
+///    node to service unfit.
 extension RunSimulation {
     /// Runs one process, and adds the rules that it breaks to `brokenRules`.
     func runCheckingRules(_ executor: RunExecutor, on machine: String) async throws -> RunFinalStatus {
         change { ($0.waveGates, $0.lastProgress) = (Set(outline.gates.waves), stage.now) }
-        defer { checkFinishedWork(on: machine) }
+        defer {
+            checkFinishedWork(on: machine)
+            checkCopy(againstJournalOf: machine)
+            change { $0.checkSpreadOfHarm() }
+        }
         return try await withThrowingTaskGroup(of: RunFinalStatus.self) { group in
             group.addTask { try await executor.run() }
             group.addTask {
@@ -29,6 +36,9 @@ extension RunSimulation {
             defer { group.cancelAll() }
             guard let conclusion = try await group.next() else { throw CancellationError() }
             if conclusion.whyHalted == "" { change { $0.brokenRules.append("a halt has no reason") } }
+            // A run that was only asked to pause may not have seen the harm yet.
+            let (isPaused, isDoneForNow) = await (executor.isPaused, executor.isDoneForNow)
+            if !isPaused, !isDoneForNow { change { $0.checkHarmedNodes(wantsUndo: outline.undoesFailures) } }
             return conclusion
         }
     }
@@ -58,9 +68,62 @@ extension RunSimulation {
             }
         }
     }
+
+    private func checkCopy(againstJournalOf machine: String) {
+        guard let copy = try? sharedRunState?.replayEvents else { return }
+        let journal = state.disks[machine, default: []].compactMap { line in
+            line.event.map { TimestampedRunEvent(at: line.at, event: $0) }
+        }
+        // A crash or a failed write leaves the copy behind the journal, and a takeover leaves the journal behind.
+        guard let last = journal.last, copy.last?.at == last.at, copy.last?.event == last.event else {
+            return
+        }
+        let (own, taken) = (resumed(after: journal), resumed(after: copy))
+        var differences: [String] = []
+        func compare<Fact: Equatable>(_ name: String, _ fact: (RunStateMachine) -> Fact) {
+            if fact(own) != fact(taken) { differences.append("\(name) is \(fact(taken)), not \(fact(own))") }
+        }
+        compare("the baseline") { $0.recorded.baseline }
+        compare("the node under test") { $0.nodeUnderTest }
+        for node in own.nodes.keys.sorted() {
+            compare("the phase of \(node)") { $0.nodes[node]?.phase }
+            compare("changedSteps of \(node)") { $0.nodes[node]?.changedSteps }
+            compare("isTested of \(node)") { $0.nodes[node]?.isTested }
+        }
+        guard !differences.isEmpty else { return }
+        change { $0.brokenRules.append("a takeover has other facts: \(differences.joined(separator: "; "))") }
+    }
+
+    private func resumed(after events: [TimestampedRunEvent]) -> RunStateMachine {
+        var run = RunStateMachine(outline)
+        for entry in events { run.apply(entry.event, at: entry.at) }
+        run.apply(.resumed, at: stage.now)
+        return run
+    }
 }
 
 extension SimulatedWorld {
+    /// Checks the node at the moment at which a run uncordons it.
+    mutating func checkFitness(ofReturning node: String) {
+        if hosts[node]?.isBooting == true { brokenRules.append("an unfit node is uncordoned: \(node) is still down") }
+        guard let fault = harm.fault, fault.showsWhileCordoned, harm.has(fault, on: node) else { return }
+        brokenRules.append("an unfit node is uncordoned: \(node) has \(fault)")
+    }
+
+    fileprivate mutating func checkSpreadOfHarm() {
+        guard let fault = harm.fault, harm.nodesWithStep.count > fault.nodesToReach + harm.repairs else { return }
+        brokenRules.append("too many nodes got the step: \(harm.nodesWithStep.sorted())")
+    }
+
+    fileprivate mutating func checkHarmedNodes(wantsUndo: Bool) {
+        if !harmedNodesInService.isEmpty {
+            brokenRules.append("an unfit node stays in service: \(harmedNodesInService)")
+        }
+        if wantsUndo, harm.undoHeals, !harm.harmedNodes.isEmpty {
+            brokenRules.append("the undo has not run: \(harm.harmedNodes.sorted())")
+        }
+    }
+
     /// Checks the rules at the moment at which a process records the event.
     mutating func checkRules(for event: RunEvent, on machine: String) {
         if event.whyHeld == nil { lastProgress = now }

@@ -31,6 +31,7 @@ struct RunSimulation {
     var probePods: (any ProbePodAPI)?
     var connectionChecks = ConnectionChecks.unsupported
     var inspector: (any MachineInspector)?
+    var observers: [any ServiceObserver] = []
     /// The steps of the machines that are no Nodes, by machine name.
     var machineJobs: [String: NodePlaybookSteps] = [:]
     /// The steps that run once, by name.
@@ -56,6 +57,11 @@ struct RunSimulation {
         asking requests: ResourceAmounts = ResourceAmounts(pods: 1)
     ) {
         let world = SimulatedWorld(seed: seed, workers: workers, apps: apps, asking: requests)
+        self.init(world, workers: workers, waveSize: waveSize)
+    }
+
+    /// Plans the first `workers` nodes of this world.
+    init(_ world: SimulatedWorld, workers: Int, waveSize: Int) {
         externallyCordoned = Set(world.nodes.values.filter(\.unschedulable).map(\.name))
         let planned = Array(world.nodes.keys.sorted().prefix(workers))
         waves = stride(from: 0, to: workers, by: waveSize).map { Array(planned[$0...].prefix(waveSize)) }
@@ -106,10 +112,13 @@ struct RunSimulation {
 
     /// Runs one process until it ends.
     ///
-    /// - Parameter meddling: changes the simulated state each time the clock advances.
+    /// - Parameters:
+    ///   - stopTime: when the user presses Ctrl-C.
+    ///   - meddling: changes the simulated state each time the clock advances.
     /// - Returns: nil if the process crashed.
     func runProcess(
         dyingAt crashPoint: Int? = nil,
+        stoppedAt stopTime: Instant? = nil,
         aborts: Bool = false,
         holder: String = "a",
         takesOver: Bool = false,
@@ -118,7 +127,12 @@ struct RunSimulation {
     ) throws -> RunFinalStatus? {
         let ports = CrashableBackend(self, dyingAt: crashPoint)
         let run = makeExecutor(ports, aborts: aborts, holder: holder, takesOver: takesOver, report: report)
+        var pendingStop = stopTime
         let result = stage.run({ try await runCheckingRules(run, on: ports.machine) }) { now in
+            if let due = pendingStop, now >= due {
+                pendingStop = nil
+                run.interrupt()
+            }
             change { meddling(&$0, now) }
             return ports.pass(to: now)
         }
@@ -197,6 +211,7 @@ struct RunSimulation {
             probePods: probePods,
             connectionChecks: connectionChecks,
             machines: inspector,
+            observers: observers,
             report: report
         )
     }
@@ -206,6 +221,12 @@ struct RunSimulation {
         guard let story = try sharedRunState?.replayEvents else { return false }
         change { $0.disks[machine] = story.map { JournalLine(at: $0.at, event: $0.event) } }
         return true
+    }
+
+    /// Lets time pass between two processes.
+    func wait(_ duration: Duration) {
+        stage.jump(by: duration)
+        change { _ = $0.pass(to: stage.now) }
     }
 
     /// Sets the machine's clock forward or back.

@@ -13,7 +13,16 @@ extension SimulatedCluster {
         asking requests: ResourceAmounts,
         using random: inout SplitMix
     ) -> SimulatedCluster {
-        let input = SimulationInput(Cluster(size: workers + 4, apps: apps, asking: requests, using: &random))
+        let cluster = Cluster(size: workers + 4, apps: apps, asking: requests, using: &random)
+        return generated(from: cluster, schedulerNoise: 10_000, using: &random)
+    }
+
+    /// Generates the delays for the pods of this cluster.
+    ///
+    /// - Parameter schedulerNoise: the most that chance adds to a node's score. With 1, chance only breaks ties.
+    static func generated(from cluster: Cluster, schedulerNoise: Int, using random: inout SplitMix) -> SimulatedCluster
+    {
+        let input = SimulationInput(cluster)
         func number(_ lower: Int, _ upper: Int) -> Double { Double(lower + random.below(upper - lower + 1)) }
         let (nodes, visits) = (input.cluster.nodes.count, 0..<SimulatedRunRandomValues.samplesPerPod)
         let times = SimulatedRunRandomValues(
@@ -21,7 +30,7 @@ extension SimulatedCluster {
             previousMaintenanceSeconds: [],
             terminationSeconds: input.pods.map { _ in visits.map { _ in number(1, 5) } },
             secondsUntilReady: input.pods.map { _ in visits.map { _ in number(4, 12) } },
-            tieBreakers: (0..<SimulatedRunRandomValues.tieBreakerRows * nodes).map { _ in number(0, 10_000) },
+            tieBreakers: (0..<SimulatedRunRandomValues.tieBreakerRows * nodes).map { _ in number(0, schedulerNoise) },
             shuffledNodes: []
         )
         return SimulatedCluster(input, times)

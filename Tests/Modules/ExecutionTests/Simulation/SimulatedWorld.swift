@@ -45,6 +45,7 @@ struct SimulatedWorld {
     /// The scheduled external events and faults, in cluster time.
     private var scheduledEvents: [(due: Instant, trouble: ExternalEvent)] = []
     var faults = FaultSettings()
+    var harm = SimulatedHarm()
     /// The start times of failed writes of the shared run state.
     var failedCopies: [Instant] = []
 
@@ -98,6 +99,10 @@ struct SimulatedWorld {
     init(seed: UInt64, workers: Int, apps: Int, asking requests: ResourceAmounts) {
         var random = SplitMix(seed: seed)
         let fleet = SimulatedCluster.generated(workers: workers, apps: apps, asking: requests, using: &random)
+        self.init(fleet, random: random)
+    }
+
+    init(_ fleet: SimulatedCluster, random: SplitMix) {
         let watcher = DisruptionCounter(fleet.snapshot)
         (self.random, self.cluster, self.watcher) = (random, fleet, watcher)
         hosts = watcher.nodes.mapValues { _ in SimulatedHost() }
@@ -136,10 +141,19 @@ struct SimulatedWorld {
     mutating func watch() {
         let changes = cluster.takeChanges()
         for change in changes { watcher.apply(change) }
-        for machine in pendingChanges.keys { pendingChanges[machine]? += changes }
+        publish(changes)
         // If nodes fail independently, only a shortage that an eviction causes counts against the run.
         if faults.nodesFail { return }
         for workload in watcher.workloadsBelowMinimum { budgetViolations.append("\(workload) at \(now)") }
+    }
+
+    /// Passes changes to the watching machines, with the crashes and restarts that `harm` adds to the pods.
+    mutating func publish(_ changes: [ClusterChange]) {
+        if changes.isEmpty { return }
+        let reported = changes.map { change -> ClusterChange in
+            if case .pod(let pod) = change { .pod(harm.reported(pod)) } else { change }
+        }
+        for machine in pendingChanges.keys { pendingChanges[machine]? += reported }
     }
 
     /// Returns the changes since this machine's previous call. The first call starts the recording.
@@ -194,6 +208,7 @@ enum ExternalEvent {
     case memberLost(Duration)
     /// Another user acquires the Lease for this duration, if it is free.
     case colleagueAtWork(Duration)
+    case restart(SimulatedHarm.Restart)
 }
 
 extension SimulatedWorld {
@@ -206,8 +221,11 @@ extension SimulatedWorld {
         switch trouble {
         case .lost(let node): cluster.takeMachineDown(node)
         case .found(let node):
+            let name = cluster.input.cluster.nodes[node].name
+            if harm.has(.nodeNotReady, on: name) { return }
             cluster.bringMachineUp(node)
-            hosts[cluster.input.cluster.nodes[node].name]?.isBooting = false
+            hosts[name]?.isBooting = false
+        case .restart(let restart): play(restart)
         case .tightened(let app): cluster.changeBudgetRule(app, to: .maxUnavailable(.count(0)))
         case .loosened(let app): cluster.changeBudgetRule(app, to: .maxUnavailable(.count(1)))
         case .guarded(let app, true): guarded.insert(app)

@@ -14,6 +14,8 @@ struct RunLogFormatter {
     private let trialLabel: String?
     /// The run so far, and the nodes of each planned wave. Nil unless the formatter follows a run.
     private var followed: (run: RunStateMachine, waves: [Int: Set<String>])?
+    /// The nodes on which a step has been undone since their cordon, and none has run afterwards.
+    private var undoneNodes: Set<String> = []
 
     /// - Parameter isVerbose: true to also print each evicted pod and the output of each playbook step.
     init(
@@ -40,7 +42,15 @@ struct RunLogFormatter {
         followed = (RunStateMachine(replaying: plan), Dictionary(plan.waves.map { ($0.number, Set($0.nodes)) }) { $1 })
     }
 
-    mutating func record(_ entry: TimestampedRunEvent) { followed?.run.apply(entry.event, at: entry.at) }
+    mutating func record(_ entry: TimestampedRunEvent) {
+        followed?.run.apply(entry.event, at: entry.at)
+        switch entry.event {
+        case .undone(let node, _, let report) where report.outcome != .failed: undoneNodes.insert(node)
+        case .stepFinished(let node, _, let report) where report.isUndone == true: undoneNodes.insert(node)
+        case .stepFinished(let node, _, _), .cordoned(let node): undoneNodes.remove(node)
+        default: break
+        }
+    }
 
     func lines(for update: RunProgressUpdate) -> [String] {
         switch update {
@@ -118,7 +128,11 @@ struct RunLogFormatter {
         case .baselineRecorded(let baseline):
             baseline.workloads.isEmpty
                 ? nil : "workloads that answer now, and must answer after each node: \(baseline.workloads.count)"
-        case .checkSkipped(let check, let reason): "not checked: \(check.text): \(reason)"
+        case .checkSkipped(let check, let reason, _): "not checked: \(check.text): \(reason)"
+        case .failureExcused(let reason): "no node is blamed while this lasts: \(reason)"
+        case .podRestarted(let node, let pod, _, _): "\(node): \(pod) has restarted"
+        case .undoRequested(let node, let user): "\(node): \(user) has asked to take its steps back"
+        case .baselineExtended, .nodeRestored: nil
         case .firstNodeTested(let node, let pod): pod.map { "\(node): has passed its test: \($0) serves there" }
         case .machineCompared(let node, let changes, _):
             changes.first { $0.kind == .kernel && $0.before != $0.after }?.after.map {
@@ -129,6 +143,7 @@ struct RunLogFormatter {
         case .stepRetried(let node, let step, let attempt, let attempts, let reason):
             "\(node): \(step): attempt \(attempt) of \(attempts) failed, and is retried: \(reason)"
         case .verified(let node): "\(node): verified"
+        case .uncordoned(let node) where undoneNodes.contains(node): "\(node): uncordoned, with its steps undone"
         case .uncordoned(let node) where !isMaintained(node): "\(node): uncordoned without its maintenance"
         case .uncordoned(let node): "\(node): uncordoned, back in service"
         case .retired(let node): "\(node): left service for good, and stays cordoned"

@@ -1,0 +1,36 @@
+import ClusterModel
+import Operations
+import Rollout
+
+/// The result of undoing the steps of one node.
+struct UndoResult: Encodable {
+    let run: String
+    let node: String
+    let inService: Bool
+    /// Why the node is not back in service. Nil if it is.
+    let reason: LocalizableMessage?
+
+    /// - Parameter haltReason: explains an undo that has ended early, and so has left no remark about the node.
+    init(of node: String, in run: String, _ recorded: RecordedRun, haltReason: LocalizableMessage) {
+        (self.run, self.node) = (run, node)
+        let isUnfinished = recorded.cordonedNodes.contains(node) || !recorded.suspectSteps(of: node).isEmpty
+        reason = recorded.nodes[node]?.remark ?? (isUnfinished ? haltReason : nil)
+        inService = reason == nil
+    }
+
+    /// - Parameter others: the suspect steps that remain, on other failed nodes.
+    /// - Throws: ``CommandError`` if the node is not back in service.
+    func show(as format: OutputFormat, others: SuspectSteps?, commands: SuggestedCommands) throws {
+        if format == .json { Console.printResult(try PrintableJSON.text(of: self)) }
+        if let reason {
+            throw CommandError(
+                "\(node) is not back in service: \(reason); repair it, and repeat `\(commands.undo(node))`, "
+                    + "or give the run up with `\(commands.abort)`",
+                code: .halted
+            )
+        }
+        if format == .text { Console.printResult("\(node) is back in service: its steps are undone") }
+        let advice = others.map { HaltAdvice($0, commands) } ?? HaltAdvice(afterUndoOf: node, commands)
+        Console.printWrappedNote("evenkeel: \(advice.appended(to: "\(run) is still halted"))")
+    }
+}

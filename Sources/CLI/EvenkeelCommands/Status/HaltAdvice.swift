@@ -1,0 +1,74 @@
+import ClusterModel
+import Operations
+import Reporting
+
+/// Tells the user of a halted run that a playbook step is the suspect, and what to do, with the safest choice first.
+struct HaltAdvice {
+    /// More nodes would push the reason of the halt off the screen.
+    private static let maxNodes = 3
+
+    /// Whole sentences without their full stops. Like the purposes of `commands`, they begin in lower case.
+    private let findings: [String]
+    private let commands: [UserActionItem.Command]
+
+    init(_ suspects: SuspectSteps, _ suggested: SuggestedCommands) {
+        let names = suspects.names.map { "\u{201C}\($0)\u{201D}" }.joined(separator: ", ")
+        let (suspicion, pronoun) =
+            suspects.names.count == 1
+            ? ("the step \(names) is the suspect", "it") : ("the steps \(names) are the suspects", "them")
+        let risk = suspects.threatensOtherNodes ? ": `resume` runs \(pronoun) on the other nodes too, one first" : ""
+        let undoable = suspects.nodes.filter { $0.reasonNotToUndo == nil }.map(\.name)
+        let obstacle = suspects.nodes.lazy.compactMap { node in
+            node.reasonNotToUndo.map { "cannot undo \(node.name): \($0)" }
+        }.first
+        let omitted = undoable.dropFirst(Self.maxNodes).joined(separator: ", ")
+        findings = [suspicion + risk, obstacle, omitted.isEmpty ? nil : "`undo` also works for \(omitted)"]
+            .compactMap(\.self)
+        let undos = undoable.prefix(Self.maxNodes).map {
+            UserActionItem.Command(purpose: "undo \(pronoun) on \($0) now", text: suggested.undo($0))
+        }
+        let repaired = suspects.nodes.count == 1 ? suspects.nodes[0].name : "the nodes"
+        commands =
+            undos + [
+                Self.newPlan(suggested),
+                UserActionItem.Command(purpose: "or repair \(repaired), then resume", text: suggested.resume),
+            ]
+    }
+
+    /// The advice for a run whose failed nodes are all undone.
+    init(afterUndoOf node: String, _ suggested: SuggestedCommands) {
+        findings = ["`resume` runs the same steps again, also on \(node)"]
+        commands = [
+            Self.newPlan(suggested),
+            UserActionItem.Command(purpose: "or remove the cause, then resume", text: suggested.resume),
+        ]
+    }
+
+    private static func newPlan(_ suggested: SuggestedCommands) -> UserActionItem.Command {
+        UserActionItem.Command(purpose: "abort, correct the playbook, and plan again", text: suggested.abort)
+    }
+
+    /// The lines for a screen. A command is never wrapped, because the user must be able to copy it.
+    func lines(width: Int) -> [String] {
+        findings.flatMap { TextWrapper.lines("\(Self.sentence($0)).", width: width, rest: "  ") }
+            + commands.flatMap { command -> [String] in
+                let purpose = "\(Self.sentence(command.purpose)):"
+                let line = "\(purpose)  \(command.text)"
+                return TerminalText.width(line) <= width ? [line] : [purpose, "  \(command.text)"]
+            }
+    }
+
+    /// Returns a message for standard error, followed by the advice.
+    ///
+    /// Without a terminal, all is one line, because scripts and the agent take the last line as the reason of a halt.
+    func appended(to message: String) -> String {
+        let choices = commands.map { "\($0.purpose): `\($0.text)`" }
+        guard Console.liveTerminal() != nil else { return ([message] + findings + choices).joined(separator: "; ") }
+        return ([message] + findings.map { "\(Self.sentence($0))." } + choices.map(Self.sentence))
+            .joined(separator: "\n")
+    }
+
+    private static func sentence(_ text: String) -> String {
+        TerminalText.sanitized(text.prefix(1).uppercased() + text.dropFirst())
+    }
+}

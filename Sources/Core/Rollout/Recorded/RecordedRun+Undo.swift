@@ -1,0 +1,52 @@
+package import ClusterModel
+
+/// Tells which steps might have made a node fail, and whether they can be undone.
+extension RecordedRun {
+    /// The names of the steps that have changed a failed node, or have begun there.
+    package func suspectSteps(of node: String) -> [String] {
+        guard let progress = nodes[node], progress.phase == .failed, progress.hasFailed else { return [] }
+        let names = spec.steps[node, default: []]
+        return progress.stepsToUndo.filter(names.indices.contains).map { names[$0] }
+    }
+
+    /// Returns why a user cannot have the node's steps undone. Nil if that is possible.
+    package func reasonNotToUndo(_ node: String) -> LocalizableMessage? {
+        guard let progress = nodes[node] else { return "it is no node of this run" }
+        guard progress.phase == .failed else { return "it has not failed" }
+        if progress.isUntouched, !progress.needsUncordon { return "no step is left to undo there" }
+        return stepWithoutUndo(on: node)
+    }
+
+    /// Describes the last step on the node that has no undo script. Undoing only the others would leave the node broken,
+    /// but record it as restored.
+    func stepWithoutUndo(on node: String) -> LocalizableMessage? {
+        guard let progress = nodes[node] else { return nil }
+        let (steps, undoable) = (spec.steps[node, default: []], spec.undoableSteps[node, default: []])
+        guard let step = progress.stepsToUndo.last(where: { !undoable.contains($0) && $0 < steps.count }) else {
+            return nil
+        }
+        let state: LocalizableMessage = step == progress.stepsDone ? "may be half done" : "is done"
+        return "step \(step + 1) of \(steps.count), \u{201C}\(steps[step])\u{201D}, \(state) and has no undo"
+    }
+
+    /// True if the settings or a user ask to undo the node's steps after a failure.
+    func wantsUndo(on node: String) -> Bool { spec.undoesFailures || nodeToUndo == node }
+
+    /// True if a script has run on the node, so that it must be fit before its uncordon.
+    func needsChecks(_ node: String) -> Bool { nodes[node]?.lastStepEnd != nil || machinesToCompare.contains(node) }
+
+    mutating func beginUndo(of node: String, at instant: Instant) {
+        (nodeToUndo, stopReason) = (node, "the undo of \(node) has ended")
+        (stopsOnRequest, stopsAfterCurrentStep, isAborting, conclusion) = (false, false, false, nil)
+        areTaintsConfirmed = taintedNodes.isEmpty
+        guard var failure = nodes[node]?.failure else { return }
+        nodes[node]?.failure = nil
+        // A node that has turned NotReady in service needs its cordon again.
+        if failure.phase == .returned { failVerification(of: node, at: instant) }
+        // A request that has failed earlier might work now.
+        if failure.phase == .returning { failure.phase = .verifying }
+        nodes[node]?.failure = failure
+        nodes[node]?.remark = nil
+        nodes[node]?.phaseStartedAt = instant
+    }
+}

@@ -1,0 +1,38 @@
+import Config
+import Execution
+import Planning
+import Rollout
+
+extension RunHistory {
+    /// The node that the run's last process was asked to undo. Nil if that process has started, resumed or aborted the run.
+    package var nodeOfLastUndo: String? {
+        for entry in events.reversed() {
+            switch entry.event {
+            case .undoRequested(let node, _): return node
+            case .resumed, .aborting: return nil
+            default: continue
+            }
+        }
+        return nil
+    }
+
+    /// True if the run has halted. An undo that has crashed can be repeated too, because it has touched no other node.
+    var allowsUndo: Bool { [.halted, .paused].contains(state) || state == .crashed && nodeOfLastUndo != nil }
+
+    /// Returns the state of the run, which also knows the steps that can be undone.
+    ///
+    /// The journal has only the names of a node's steps, so their `undo` scripts come from the playbook in the plan.
+    func recordedRunWithUndoScripts() throws -> RecordedRun {
+        guard let stored = plan.playbook else { return stateMachine.recorded }
+        let playbook = try Playbook.load(file: stored.file, text: stored.text)
+        let stepsOfRoles = playbook.roles.map { playbook.steps(for: $0) }
+        let undoableSteps = stateMachine.spec.steps.mapValues { names in
+            // The journal does not have the node's role. If several roles have these names, each one needs the script.
+            let candidates = stepsOfRoles.filter { $0.map(\.name) == names }
+            return Set(names.indices.filter { index in candidates.allSatisfy { $0[index].isUndoable } })
+        }
+        var replayed = RunStateMachine(replaying: plan, undoableSteps: undoableSteps)
+        for entry in events { replayed.apply(entry.event, at: entry.at) }
+        return replayed.recorded
+    }
+}

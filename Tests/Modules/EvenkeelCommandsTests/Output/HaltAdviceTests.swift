@@ -1,0 +1,95 @@
+import ClusterModel
+import Execution
+import Planning
+import Rollout
+import Testing
+
+@testable import EvenkeelCommands
+@testable import Operations
+
+/// Tests what `status` and the log say about a run that has halted after a step, and about the undo of that step.
+struct HaltAdviceTests {
+    private static let start = Instant(milliseconds: 1_782_896_400_000)
+    private static let step = PlaybookStepResult(name: "firewall", outcome: .done)
+    private static let session = RunEvent.sessionStarted(
+        by: RunStartOrResumeRecord(
+            user: "kim@ops",
+            process: 1,
+            release: "1",
+            plan: "",
+            steps: [PlaybookStepsForNodeGroup(nodes: ["a", "b"], steps: ["firewall"])]
+        )
+    )
+    private static let halt: [RunEvent] = [
+        session, .waveAdmitted(wave: 1, healthy: []), .cordoned(node: "a"), .drained(node: "a"),
+        .stepFinished(node: "a", step: 0, report: step), .nodeFailed(node: "a", phase: .verifying, reason: "no pod"),
+        .halted(reason: "a: no pod"),
+    ]
+    private static let undoRequest: [RunEvent] = [session, .undoRequested(node: "a", by: "kim@ops")]
+    private static let undo: [RunEvent] =
+        undoRequest + [.undone(node: "a", step: 0, report: step), .uncordoned(node: "a"), .halted(reason: "a: no pod")]
+
+    private static func history(_ events: [RunEvent], hasUndo: Bool = true) -> RunHistory {
+        let playbook = "name: patch\nsteps:\n  - {name: firewall, run: close\(hasUndo ? ", undo: open" : "")}\n"
+        let plan = Plan(
+            request: PlanRequest(purpose: .maintenance),
+            policy: MaintenancePolicy(),
+            playbook: PlaybookStoredInPlan(file: "patch.yaml", text: playbook),
+            createdAt: start,
+            waves: zip(1..., ["a", "b"]).map { Wave(number: $0, rounds: 1, nodes: [$1], moves: []) },
+            findings: [],
+            bounds: WaveAndEvictionLowerBounds(waves: 0, rounds: 0, evictions: 0),
+            estimate: EstimatedDurationRange(low: 600, high: 600)
+        )
+        let record = RunMetadata(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
+        var history = RunHistory(record, plan)
+        history.add(events.map { TimestampedRunEvent(at: start, event: $0) })
+        return history
+    }
+
+    private static func screen(of history: RunHistory) -> [String] {
+        let commands = SuggestedCommands(locationOptions: ["--state-dir", "s"])
+        return RunStatusRenderer(
+            report: RunStatusReport(history, commands),
+            plan: history.plan,
+            commands: commands,
+            now: start,
+            style: TextLayoutOptions(width: 100)
+        ).lines
+    }
+
+    @Test func `a halt names the step, and offers the undo, then a new plan, then the resume`() {
+        let advice = [
+            "The step “firewall” is the suspect: `resume` runs it on the other nodes too, one first.",
+            "Undo it on a now:  evenkeel undo a --state-dir s",
+            "Abort, correct the playbook, and plan again:  evenkeel abort --state-dir s",
+            "Or repair a, then resume:  evenkeel resume --state-dir s",
+        ]
+        #expect(Array(Self.screen(of: Self.history(Self.halt)).suffix(4)) == advice)
+    }
+
+    @Test func `a step without an undo is named in place of the command`() {
+        let lines = Self.screen(of: Self.history(Self.halt, hasUndo: false))
+        #expect(lines.contains { $0.hasPrefix("Cannot undo a: ") && $0.contains("“firewall”") })
+        #expect(!lines.contains { $0.contains("evenkeel undo") })
+    }
+
+    @Test func `an undo that has crashed is offered again, but no undo after the crash of a resume`() {
+        #expect(Self.history(Self.halt + Self.undoRequest).allowsUndo)
+        #expect(!Self.history(Self.halt + Self.undo + [Self.session, .resumed]).allowsUndo)
+    }
+
+    @Test func `after an undo, the run is still halted by its failure, and does not count as resumed`() {
+        let history = Self.history(Self.halt + Self.undo)
+        #expect(history.state == .halted && history.summary.state == .stopped(.failure))
+        let text = Self.screen(of: history).joined(separator: "\n")
+        #expect(text.contains("undo of a") && text.contains("`resume` runs the same steps again"))
+        #expect(!text.contains("resumed") && !text.contains("evenkeel undo"))
+    }
+
+    @Test func `the log of an undo has no second start, and says that the steps are undone`() {
+        let lines = RunEventLog(Self.history(Self.halt + Self.undo), of: nil).entries.map(\.text)
+        #expect(lines.count { $0.hasPrefix("started by") } == 1)
+        #expect(lines.contains("a: uncordoned, with its steps undone"))
+    }
+}

@@ -1,0 +1,84 @@
+import Foundation
+import Simulation
+import Testing
+
+extension SSHClusterFixture {
+    /// Plans a step that changes a node, and a second step that fails there without a change. Halts the run at that node.
+    ///
+    /// - Returns: the failed node, and the output of the run.
+    fileprivate func halt(undo: String?) async throws -> (node: String, run: EvenkeelProcess.CommandOutput) {
+        let undoLine = undo.map { "    undo: '\($0)'\n" } ?? ""
+        try scratch.write(
+            try scratch.text("count.yaml") + undoLine + "  - {name: test, verify: 'false'}\n",
+            to: "count.yaml"
+        )
+        try await plan()
+        let result = try await run("run plan.json --quiet --state-dir s", exits: 4)
+        return (try #require(await cordoned().first), result)
+    }
+}
+
+extension EndToEndTests {
+    /// Tests `evenkeel undo`, and the advice of a halted run that leads to it.
+    struct UndoTests {
+        @Test func `the command of the halt returns the failed node to service, and the run stays halted`() async throws
+        {
+            try await SSHClusterFixture.with { site in
+                let (node, halt) = try await site.halt(undo: #": > "$SERVICED""#)
+                let command = "undo \(node) --state-dir s"
+                halt.complains(
+                    "\u{201C}count\u{201D}",
+                    "suspect",
+                    "other nodes too, one first",
+                    "`evenkeel \(command)`"
+                )
+                try await site.run("status --state-dir s", exits: 4).prints("suspect", "evenkeel \(command)")
+                try await site.run("undo \(SSHClusterFixture.bystander) --state-dir s", exits: 1).complains(
+                    "cannot undo"
+                )
+
+                try await site.run(command).prints("\(node) is back in service")
+                    .says("uncordoned, with its steps undone", "is still halted", "evenkeel abort --state-dir s")
+                await site.expectMaintained([])
+                let status = try await site.status("--state-dir s")
+                #expect(status.at("state") == "halted" && status.at("stoppedBy") == "failure")
+                #expect(status.at("nodesDone").integer == 0)
+                let report = try await site.run("report --state-dir s --output json").json
+                #expect(report.at("totals.returned").integer == 0)
+
+                try await site.run("abort --state-dir s")
+                try await site.run(command, exits: 1).complains("needs a halted run")
+            }
+        }
+
+        @Test func `a step without an undo is named, and the node stays as it is`() async throws {
+            try await SSHClusterFixture.with { site in
+                let (node, halt) = try await site.halt(undo: nil)
+                halt.complains("cannot undo \(node)", "no undo").omits("evenkeel undo")
+                try await site.run("undo \(node) --state-dir s", exits: 1).complains("\u{201C}count\u{201D}", "no undo")
+                #expect(await site.cordoned() == [node])
+                #expect(try await site.status("--state-dir s").at("hands").items.count == 1)
+            }
+        }
+
+        @Test func `a node whose undo script fails stays cordoned, with the exit code of a halt`() async throws {
+            try await SSHClusterFixture.with { site in
+                let (node, _) = try await site.halt(undo: "exit 9")
+                let result = try await site.run("undo \(node) --state-dir s --output json", exits: 4)
+                #expect(try result.says("\(node) is not back in service").json.at("inService") == false)
+                #expect(await site.cordoned() == [node])
+            }
+        }
+
+        @Test func `without a terminal, a resume after a change of the playbook names the way to a new plan`()
+            async throws
+        {
+            try await SSHClusterFixture.with { site in
+                _ = try await site.halt(undo: nil)
+                try site.scratch.replace("'false'", with: "'true'", in: "count.yaml")
+                try await site.run("resume --state-dir s", exits: 4)
+                    .says("`evenkeel abort --state-dir s`, then plan again", "halted safely")
+            }
+        }
+    }
+}
