@@ -9,7 +9,12 @@ import Testing
 
 /// Plays runs whose step breaks one thing on its node. The rules in `RunSimulation+Rules.swift` judge each process.
 struct BadStepTests {
-    @Test(arguments: (1...UInt64(TestThoroughness.cases(39, of: 1000))).map(BadStepScenario.init))
+    /// These seeds reach rare states, such as a pod that restarts while the baseline is recorded.
+    private static let rareSeeds: Set<UInt64> = [56, 71, 83, 105, 278, 939]
+
+    @Test(
+        arguments: rareSeeds.union(1...UInt64(TestThoroughness.cases(26, of: 1000))).sorted().map(BadStepScenario.init)
+    )
     func `a bad step harms one node, however the run is interrupted and ended`(scenario: BadStepScenario) throws {
         let whole = scenario.makeSimulation()
         let verdict = Verdict(of: whole, try whole.runProcess())

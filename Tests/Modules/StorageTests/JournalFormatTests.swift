@@ -85,7 +85,7 @@ struct JournalFormatTests {
         .podStarted(node: "w-1", pod: pod),
         .probeUnavailable(node: "w-1", reason: "why"),
         .baselineRecorded(baseline: RunBaseline()),
-        .baselineExtended(by: PodBaseline.Extension(healthyOwners: [7], recoveredWorkloads: [])),
+        .baselineExtended(by: PodBaseline.Extension(healthyOwners: [7], recoveredPods: [])),
         .checkSkipped(check: .realPod, reason: "why", node: "w-1"),
         .failureExcused(reason: "why"),
         .podRestarted(node: "w-1", pod: pod, uid: "u", count: 2),
@@ -189,7 +189,7 @@ struct JournalFormatTests {
             #"{"baselineRecorded":{"baseline":{"exceptions":{},"sources":[],"#
                 + #""usual":{"ports":[],"reachesAPI":false},"workloads":[]}}}"#
         case .checkSkipped: #"{"checkSkipped":{"check":"realPod","node":"w-1","reason":"why"}}"#
-        case .baselineExtended: #"{"baselineExtended":{"by":{"healthyOwners":[7],"recoveredWorkloads":[]}}}"#
+        case .baselineExtended: #"{"baselineExtended":{"by":{"healthyOwners":[7],"recoveredPods":[]}}}"#
         case .failureExcused: #"{"failureExcused":{"reason":"why"}}"#
         case .podRestarted: #"{"podRestarted":{"count":2,"node":"w-1","pod":"shop/web-0","uid":"u"}}"#
         case .nodeRestored:

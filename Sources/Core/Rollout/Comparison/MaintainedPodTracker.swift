@@ -38,6 +38,8 @@ struct MaintainedPodTracker: Sendable {
     private var restartCounts: [String: Int] = [:]
     /// The pods whose last restart is not in the journal yet.
     var newRestarts: [Pod] = []
+    /// The broken pods of the baseline whose recovery is not in the journal yet.
+    var recoveredPods: Set<UInt32> = []
 
     /// When the kubelet first reported an error of the pod. Nil while its containers run, because a slow start after
     /// one crash is no crash loop.

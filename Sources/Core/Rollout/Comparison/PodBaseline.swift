@@ -5,18 +5,19 @@ package struct PodBaseline: Hashable, Sendable, Codable {
     /// What the run has learned later.
     package struct Extension: Hashable, Sendable, Codable {
         package var healthyOwners: [UInt32]
-        /// The workloads of `brokenPods` whose pods have all been healthy since.
-        package var recoveredWorkloads: [WorkloadID]
+        /// The entries of `brokenPods` that have become healthy, or whose workloads have.
+        package var recoveredPods: [UInt32]
 
-        package init(healthyOwners: [UInt32], recoveredWorkloads: [WorkloadID]) {
-            (self.healthyOwners, self.recoveredWorkloads) = (healthyOwners, recoveredWorkloads)
+        package init(healthyOwners: [UInt32], recoveredPods: [UInt32]) {
+            (self.healthyOwners, self.recoveredPods) = (healthyOwners, recoveredPods)
         }
     }
 
     /// The fingerprints of the controllers that have had a healthy pod. The ReplicaSet of a bad rollout is not among them.
     var healthyOwners: Set<UInt32> = []
-    /// For each workload: how many of its pods were not Ready. Nothing is required of their successors.
-    var brokenPods: [WorkloadID: Int] = [:]
+    /// For each workload: the fingerprints of the UIDs of its pods that were not Ready. Nothing is required of their
+    /// successors.
+    var brokenPods: [WorkloadID: Set<UInt32>] = [:]
     /// The workloads with a pod that restarted again and again.
     var restartingWorkloads: Set<WorkloadID> = []
 
@@ -24,16 +25,16 @@ package struct PodBaseline: Hashable, Sendable, Codable {
 
     package mutating func extend(by later: Extension) {
         healthyOwners.formUnion(later.healthyOwners)
-        for workload in later.recoveredWorkloads { brokenPods[workload] = nil }
+        brokenPods = brokenPods.mapValues { $0.subtracting(later.recoveredPods) }.filter { !$0.value.isEmpty }
     }
 
-    /// Returns the FNV-1a hash of the pod's controller. Thousands of names would not fit into the cluster's copy.
+    /// Returns the FNV-1a hash of the text. Thousands of names would not fit into the cluster's copy.
+    static func fingerprint(of text: String) -> UInt32 {
+        text.utf8.reduce(2_166_136_261) { ($0 ^ UInt32($1)) &* 16_777_619 }
+    }
+
     static func fingerprint(ofOwnerOf pod: Pod) -> UInt32? {
-        pod.owner.map { owner in
-            "\(pod.id.namespace)/\(owner.kind)/\(owner.name)".utf8.reduce(2_166_136_261 as UInt32) {
-                ($0 ^ UInt32($1)) &* 16_777_619
-            }
-        }
+        pod.owner.map { fingerprint(of: "\(pod.id.namespace)/\($0.kind)/\($0.name)") }
     }
 }
 
@@ -45,17 +46,17 @@ extension RunStateMachine {
     package func podBaseline(in cluster: WatchedClusterCache) -> PodBaseline {
         var baseline = recorded.baseline?.pods ?? PodBaseline()
         baseline.healthyOwners.formUnion(session.maintainedPods.healthyOwners)
-        var broken: [WorkloadID: Int] = [:]
         for pod in cluster.snapshot.pods where !pod.isBatch && !pod.terminating && !pod.isFinished {
             guard let workload = pod.workload, pod.node.map(hasHadSteps) != true else { continue }
             // After a resume, a pod that only starts might be the successor of one that this run has evicted.
             let isBroken = recorded.baseline == nil || pod.node != nil && pod.hasKubeletError
-            if pod.isEvictable, !pod.ready, isBroken { broken[workload, default: 0] += 1 }
+            if pod.isEvictable, !pod.ready, isBroken {
+                baseline.brokenPods[workload, default: []].insert(PodBaseline.fingerprint(of: pod.uid))
+            }
             if pod.restarts >= PodRestarts.limit, !pod.ready || hasBecomeReady(pod, within: Self.restartingPeriod) {
                 baseline.restartingWorkloads.insert(workload)
             }
         }
-        baseline.brokenPods.merge(broken, uniquingKeysWith: max)
         return baseline
     }
 }

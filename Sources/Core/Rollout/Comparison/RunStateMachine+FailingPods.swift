@@ -81,7 +81,7 @@ extension RunStateMachine {
 
     /// The pods that do not serve on maintained nodes, although they have no excuse.
     var podsExpectedToServe: [Entry] {
-        var broken = recorded.baseline?.pods?.brokenPods ?? [:]
+        var broken = recorded.baseline?.pods?.brokenPods.mapValues(\.count) ?? [:]
         return comparablePods.filter { entry in
             if entry.state != .notReady { return true }
             guard isExpectedToServe(entry) else { return false }

@@ -40,6 +40,9 @@ extension RunStateMachine {
     private mutating func track(_ pod: Pod, isInSnapshot: Bool = false) {
         guard let check = spec.podCheck, let node = pod.node, let workload = pod.workload, !pod.isBatch else { return }
         session.maintainedPods.rememberOwner(of: pod)
+        if pod.isHealthy, let broken = recorded.baseline?.pods?.brokenPods[workload] {
+            session.maintainedPods.recoveredPods.formUnion(broken.intersection([PodBaseline.fingerprint(of: pod.uid)]))
+        }
         if hasHadSteps(node) {
             let isCompared = check.checksConnections && recorded.baseline?.workloads[workload] != nil
             session.untouchedPods.forget(pod.id, of: workload, at: now)

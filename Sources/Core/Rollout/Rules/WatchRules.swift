@@ -13,12 +13,14 @@ struct RecordPods: BackgroundRule {
         }
         if let baseline = run.recorded.baseline?.pods, let cluster = run.cluster {
             let owners = run.session.maintainedPods.healthyOwners.subtracting(baseline.healthyOwners)
-            let recovered = baseline.brokenPods.keys.filter {
-                cluster.healthyPods[$0, default: 0] >= cluster.expectedPods(of: $0)
+            let complete = baseline.brokenPods.filter {
+                cluster.healthyPods[$0.key, default: 0] >= cluster.expectedPods(of: $0.key)
             }
+            let recovered = run.session.maintainedPods.recoveredPods.union(complete.values.joined())
+            run.session.maintainedPods.recoveredPods = []
             if !owners.isEmpty || !recovered.isEmpty {
                 events.append(
-                    .baselineExtended(by: .init(healthyOwners: owners.sorted(), recoveredWorkloads: recovered.sorted()))
+                    .baselineExtended(by: .init(healthyOwners: owners.sorted(), recoveredPods: recovered.sorted()))
                 )
             }
         }

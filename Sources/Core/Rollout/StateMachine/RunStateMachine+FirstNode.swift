@@ -27,7 +27,10 @@ extension RunStateMachine {
         session.firstNode = isPlaybookUntested(for: wave) ? chooseFirstNode(in: wave, cluster) : nil
         if let firstNode = session.firstNode {
             let others = wave.nodes.filter { $0 != firstNode && isDraining($0) && !hasBegunEvictions(on: $0) }
-            let keepsPods = !others.isEmpty && isWorthWaiting(for: firstNode) && !hasUnchangedWorker(in: wave)
+            // A repaired node is back already, and needs these pods for its test.
+            let keepsPods =
+                !others.isEmpty && isWorthWaiting(for: firstNode) && !hasUnchangedWorker(in: wave)
+                && nodeUnderTest == nil
             session.nodesKeepingPods = keepsPods ? Set(others) : []
         } else if reopeningDeadline(cluster) == nil {
             session.nodesKeepingPods = []

@@ -28,13 +28,10 @@ package struct ProbeObserver: ServiceObserver {
     ) async throws -> ProbeObserver? {
         let probes = settings.probes.filter(\.isSentByEvenkeel)
         if probes.isEmpty { return nil }
-        var access = access
-        let nodes = try access.targets(of: Set(probes.compactMap(\.via)), in: cluster, for: "probes")
-        var tunnels: AvailabilityProbeSSHTunnels?
-        if !nodes.isEmpty {
-            let shell = try await access.makeShell(forwardsPorts: true)
-            tunnels = AvailabilityProbeSSHTunnels(shell, nodes: nodes, authorities: settings.caFile)
-        }
+        let names = Set(probes.compactMap(\.via))
+        let tunnels =
+            names.isEmpty
+            ? nil : try await AvailabilityProbeMonitor.openTunnels(through: names, settings, access, cluster)
         let prober = DefaultWorkloadProber(tunnels: tunnels, authorities: settings.caFile)
         return ProbeObserver(probes, prober: prober, tunnels: tunnels, time: MonotonicWallClock())
     }

@@ -66,7 +66,7 @@ package struct AvailabilityProbeMonitor: Sendable {
         runner = AvailabilityProbeRunner(probes, prober: prober, log: file, time: MonotonicWallClock())
     }
 
-    private static func openTunnels(
+    static func openTunnels(
         through names: Set<String>,
         _ settings: Settings,
         _ access: SSHAccessResolver,
