@@ -96,7 +96,13 @@ extension RunExecutor {
         on node: String
     ) async throws -> PodReachability.Result {
         guard let ports else {
-            guard sources(except: node).isEmpty else { return .noData(reason: "no connection to it could be tried") }
+            let noData = PodReachability.Result.noData(reason: "no connection to it could be tried")
+            guard sources(except: node).isEmpty else { return noData }
+            // All other nodes are in maintenance. A pod that has an answer already keeps it.
+            guard let waiting = stateMachine.podsToReach.first(where: { $0.pod.uid == pod.uid }) else {
+                return .unknown
+            }
+            guard waiting.isNew else { return noData }
             try await skip(.connectionsToPods, on: node, because: "no other node could try them for \(node)")
             return .unknown
         }
