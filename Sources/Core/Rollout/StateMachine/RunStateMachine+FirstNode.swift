@@ -27,10 +27,12 @@ extension RunStateMachine {
         session.firstNode = isPlaybookUntested(for: wave) ? chooseFirstNode(in: wave, cluster) : nil
         if let firstNode = session.firstNode {
             let others = wave.nodes.filter { $0 != firstNode && isDraining($0) && !hasBegunEvictions(on: $0) }
-            // A repaired node is back already, and needs these pods for its test.
+            // A repaired node needs a pod for its test too. It gets one from the others only if the first node had none.
+            let needsPod =
+                !isDraining(firstNode)
+                && nodeUnderTest.map { !cluster.pods(on: $0).contains(where: \.isEvictable) } == true
             let keepsPods =
-                !others.isEmpty && isWorthWaiting(for: firstNode) && !hasUnchangedWorker(in: wave)
-                && nodeUnderTest == nil
+                !others.isEmpty && isWorthWaiting(for: firstNode) && !hasUnchangedWorker(in: wave) && !needsPod
             session.nodesKeepingPods = keepsPods ? Set(others) : []
         } else if reopeningDeadline(cluster) == nil {
             session.nodesKeepingPods = []
