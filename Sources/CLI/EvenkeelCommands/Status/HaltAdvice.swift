@@ -7,7 +7,7 @@ struct HaltAdvice {
     /// More nodes would push the reason of the halt off the screen.
     private static let maxNodes = 3
 
-    /// Whole sentences without their full stops. Like the purposes of `commands`, they begin in lower case.
+    /// What is known about the failure. Each text begins in lower case and has no full stop, so that texts can be joined.
     private let findings: [String]
     private let commands: [UserActionItem.Command]
 

@@ -80,7 +80,7 @@ extension RunStateMachine {
             }
     }
 
-    /// A pod can crash because its database or the API is away. This notes for how long that is so.
+    /// Records how long another workload or the API is down. A pod that crashes because of that gets more time.
     mutating func trackOtherOutages(_ cluster: WatchedClusterCache) {
         let suspects = Set(podsExpectedToServe.filter { now >= limits(of: $0).suspectFrom }.map(\.workload))
         guard !suspects.isEmpty else { return session.otherOutage = nil }

@@ -21,7 +21,8 @@ package struct FinishedNodeFacts: Hashable, Sendable, Codable {
 }
 
 extension NodeProgress {
-    /// A node that has failed after its wave is in two waves. The second one adds to the facts of the first.
+    /// Adds the facts to those that the node has. A node that fails after its wave has ended joins a later wave, so the
+    /// copy in the cluster has two entries for it.
     mutating func restore(_ facts: FinishedNodeFacts) {
         if !facts.changedSteps.isEmpty { changedSteps = facts.changedSteps }
         (lastStepEnd, readiness) = (facts.lastStepEnd ?? lastStepEnd, facts.readiness ?? readiness)

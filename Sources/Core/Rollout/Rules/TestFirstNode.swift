@@ -56,7 +56,7 @@ struct TestFirstNode: BackgroundRule {
     ) -> Decision? {
         let time = watchTime(in: run)
         guard let start = run.nodes[node]?.lastStepEnd else { return nil }
-        // During a pause or a repair, the node might have had no pods, and no process has watched it.
+        // The run watches the node again after a resume or a repair, because it has not seen the node in between.
         let restarts = [run.session.resumedAt, run.recorded.lastRepairAt].compactMap(\.self)
         let end = restarts.map { $0 + min(time, Self.maxRepeatedWatch) }.reduce(start + time, max)
         guard run.now < end else { return nil }

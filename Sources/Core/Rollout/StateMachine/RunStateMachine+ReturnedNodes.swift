@@ -41,7 +41,7 @@ extension RunStateMachine {
             let failure: LocalizableMessage =
                 "was back in service, and has not been Ready for \(DurationFormatter.text(now.since(since)))"
             let end = session.watchGaps.deadline(for: Self.notReadyTimeout, since: since)
-            // An undo needs the cordon again, which only a failure in the phase `verifying` brings.
+            // An undo needs a cordoned node. The run cordons a failed node again only if the failure's phase is `verifying`.
             let undoes =
                 spec.undoesFailures && nodes[node]?.isUntouched == false && recorded.stepWithoutUndo(on: node) == nil
             let deadline = Wait.Deadline(
