@@ -1,6 +1,6 @@
 #!/bin/bash
 # build.sh VERSION...: builds the root file system of the nodes, and the packages and images of each Kubernetes version.
-# The results are cached until this script or images.py changes.
+# The system is cached until its list of packages changes, and the rest until this script or images.py changes.
 set -euo pipefail
 # shellcheck source=Tests/Lab/kubeadm/folders.sh
 . "$(dirname "$0")/folders.sh"
@@ -20,6 +20,9 @@ debian_mirror() {
   apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p
 }
 
+system_packages="systemd systemd-sysv dbus libpam-systemd openssh-server sudo containerd runc containernetworking-plugins
+  iptables nftables netbase iproute2 conntrack ethtool socat procps kmod curl ca-certificates haproxy busybox-static"
+
 build_system() {
   mirror=$(debian_mirror)
   if [ -z "$mirror" ]; then
@@ -27,17 +30,15 @@ build_system() {
     mirror=$(debian_mirror)
   fi
   [ -n "$mirror" ] || { echo "apt knows no Debian mirror: the lab needs a Debian machine" >&2; exit 1; }
-  rm -rf root etcd containerd coredns
-  mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="systemd systemd-sysv dbus libpam-systemd
-    openssh-server sudo containerd runc containernetworking-plugins iptables iproute2 conntrack ethtool socat procps
-    kmod curl ca-certificates haproxy busybox-static" bookworm root "$mirror"
+  rm -rf system.done root etcd containerd coredns
+  mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$system_packages" bookworm root "$mirror"
   # Debian 12 has etcd 3.4, which is too old for kubeadm. The etcd of Debian 13 runs on Debian 12.
   "$here/../debian-download.sh" trixie "$lab/etcd" etcd-server etcd-client
   for package in etcd/*.deb; do dpkg-deb --extract "$package" etcd; done
   # updates.sh makes an update of this package.
   "$here/../debian-download.sh" bookworm "$lab/containerd" containerd
   micromamba create --yes --quiet --prefix "$lab/coredns" --override-channels --channel conda-forge coredns
-  touch system.done
+  echo "$system_packages" >system.done
 }
 
 # pack NAME VERSION [DEPENDS]: makes a package of the folder $work/NAME.
@@ -81,7 +82,10 @@ SCRIPT
   pack kubelet "$version-1.1" 'iptables, kubernetes-cni (>= 1.2.0), mount, util-linux'
 }
 
-[ -e system.done ] || { echo "lab: building the nodes' system in $lab"; build_system; }
+if [ ! -e system.done ] || [ "$(cat system.done)" != "$system_packages" ]; then
+  echo "lab: building the nodes' system in $lab"
+  build_system
+fi
 
 work=$(mktemp -d "$lab/work.XXXXXX")
 trap 'rm -rf "$work"' EXIT

@@ -96,22 +96,26 @@ class Registry:
         path.write_bytes(data)
 
 
-def base_layer(registry: Registry, root: Path) -> Descriptor:
-    """The layer of all images: BusyBox, the C library, and iptables for kube-proxy."""
+def system_files(root: Path, programs: Sequence[str], others: Sequence[str]) -> dict[str, Path]:
+    """Finds these programs, their libraries and the other files in the nodes' system."""
 
     def in_root(*command: str) -> str:
         return subprocess.check_output(["chroot", root, *command], text=True)
 
-    paths = ["/usr/sbin/xtables-nft-multi", "/usr/sbin/conntrack"]
-    paths += [f"/{path.relative_to(root)}" for path in root.glob("usr/lib/x86_64-linux-gnu/xtables/*")]
-    paths += re.findall(r"(/\S+) \(0x", in_root("ldd", *paths))
-    paths += [f"/lib/x86_64-linux-gnu/{name}" for name in ("libpthread.so.0", "libresolv.so.2", "libdl.so.2")]
-    paths += ["/bin/busybox"]
+    paths = [*programs, *re.findall(r"(/\S+) \(0x", in_root("ldd", *programs)), *others]
     targets = in_root("readlink", "-f", *paths).split()
+    return {path: root / target[1:] for path, target in zip(paths, targets, strict=True)}
+
+
+def base_layer(registry: Registry, root: Path) -> Descriptor:
+    """The layer of all images: BusyBox, the C library, and iptables for kube-proxy."""
+    programs = ["/usr/sbin/xtables-nft-multi", "/usr/sbin/conntrack"]
+    programs += [f"/{path.relative_to(root)}" for path in root.glob("usr/lib/x86_64-linux-gnu/xtables/*")]
+    libraries = [f"/lib/x86_64-linux-gnu/{name}" for name in ("libpthread.so.0", "libresolv.so.2", "libdl.so.2")]
     links = {f"/bin/{name}": "busybox" for name in BUSYBOX_COMMANDS}
     for name in ("iptables", "ip6tables"):
         links |= {f"/usr/sbin/{name}{ending}": "xtables-nft-multi" for ending in ("", "-save", "-restore")}
-    return registry.layer({path: root / target[1:] for path, target in zip(paths, targets, strict=True)}, links)
+    return registry.layer(system_files(root, programs, [*libraries, "/bin/busybox"]), links)
 
 
 def main(lab: Path, version: str, programs: Path) -> None:
@@ -133,6 +137,9 @@ def main(lab: Path, version: str, programs: Path) -> None:
         elif program == "coredns":
             files = {"/coredns": COREDNS, "/usr/local/bin/coredns": lab / "coredns/bin/coredns"}
             registry.image(name, [base, registry.layer(files)], ["/coredns"])
+        elif program == "kube-proxy":
+            nft = system_files(lab / "root", ["/usr/sbin/nft"], ["/etc/protocols"])
+            registry.image(name, [base, registry.layer({**nft, "/usr/local/bin/kube-proxy": programs / program})])
         elif program in ("pause", "busybox"):
             registry.image(name, [base], PAUSE)
         else:
