@@ -47,6 +47,8 @@ class Shape:
     has_kubespray_layout: bool = False
     # The API server records what audit-policy.yaml selects. This needs a cluster with one control-plane node.
     has_audit_log: bool = False
+    # The options of `lab.sh up` for the pod network.
+    network: tuple[str, ...] = ()
 
 
 class Cluster:
@@ -64,6 +66,7 @@ class Cluster:
     def start(self) -> None:
         flags = ["--audit-log"] if self.shape.has_audit_log else []
         flags += ["--kubespray-layout"] if self.shape.has_kubespray_layout else []
+        flags += self.shape.network
         command = [LAB, "up", *flags, str(self.shape.control_planes), str(self.shape.workers), *self.shape.versions]
         with (self.logs / "lab.log").open("w") as log:
             code = subprocess.call(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, timeout=900)

@@ -4,6 +4,7 @@
 #   lab.sh up CONTROL-PLANES WORKERS VERSION [LATER VERSIONS]   makes a new cluster, with the later versions' packages
 #   lab.sh up --kubespray-layout CONTROL-PLANES WORKERS VERSION the same with plain files, and etcd also on etcd-1
 #   lab.sh up --audit-log CONTROL-PLANES WORKERS VERSION        the same with /var/log/audit/audit.log on cp-1
+#   lab.sh up NETWORK-OPTION... CONTROL-PLANES WORKERS VERSION  the same with --vxlan, --dns-cache, --nftables, --dual-stack
 #   lab.sh down                                                 switches the cluster off and deletes its disks
 #   lab.sh run COMMAND...                                       runs on the operator's machine, as the cluster's admin
 #   lab.sh ssh NODE COMMAND...                                  runs on a node, as root
@@ -12,6 +13,8 @@ set -euo pipefail
 . "$(dirname "$0")/folders.sh"
 # shellcheck source=Tests/Lab/kubeadm/kubespray-layout.sh
 . "$here/kubespray-layout.sh"
+# shellcheck source=Tests/Lab/kubeadm/network.sh
+. "$here/network.sh"
 site=10.78.0.1 layout=packages has_audit_log=no
 operator=(ip netns exec evenkeel-lab-site env HOME="$cluster/home" KUBECONFIG="$cluster/admin.conf"
   PATH="$cluster/bin:$PATH")
@@ -48,12 +51,15 @@ start_site() {
   touch "$cluster/site/updates/Packages"
   ln -s "$lab"/site/{apt,registry} "$cluster/site"
   ip netns add evenkeel-lab-site
-  {
-    printf '%s\n' "link set lo up" "link add br0 address 02:78:00:00:00:01 type bridge" "link set br0 up" \
-      "addr add $site/24 dev br0" "route add 10.96.0.0/12 dev br0"
-    for number in $(seq 11 39); do echo "route add 10.89.$number.0/24 via 10.78.0.$number"; done
-  } | ip -n evenkeel-lab-site -batch -
-  run sysctl --quiet --ignore --write net.bridge.bridge-nf-call-iptables=0
+  printf '%s\n' "link set lo up" "link add br0 address 02:78:00:00:00:01 type bridge" "link set br0 up" \
+    "addr add $site/24 dev br0" "route add 10.96.0.0/12 dev br0" | ip -n evenkeel-lab-site -batch -
+  if has --dual-stack; then
+    add_ipv6 evenkeel-lab-site br0 1
+    ip -n evenkeel-lab-site route add fd00:96::/112 dev br0
+  fi
+  # The site is no end of a tunnel, so it reaches the pods directly also with --vxlan.
+  direct_routes '' | ip -n evenkeel-lab-site -batch -
+  run sysctl --quiet --ignore --write net.bridge.bridge-nf-call-{iptables,ip6tables}=0
   {
     printf '%s\n' global ' maxconn 1000' ' nbthread 1' defaults ' mode tcp' ' timeout connect 2s' \
       ' timeout client 1h' ' timeout server 1h' ' option redispatch' 'listen api' " bind $site:6443" \
@@ -103,21 +109,18 @@ options.SystemdCgroup = true
 TOML
   printf 'server = "http://%s"\n[host."http://%s"]\n' $site $site \
     >"$disk/etc/containerd/certs.d/registry.k8s.io/hosts.toml"
-  cat >"$disk/etc/cni/net.d/10-lab.conflist" <<JSON
-{"cniVersion": "1.0.0", "name": "lab", "plugins": [{
-  "type": "bridge", "bridge": "cni0", "isDefaultGateway": true, "hairpinMode": true,
-  "ipam": {"type": "host-local", "subnet": "10.89.$number.0/24", "dataDir": "/run/cni-addresses"}}]}
-JSON
+  cni_config "$number" >"$disk/etc/cni/net.d/10-lab.conflist"
   printf 'Host %s\n  HostName 10.78.0.%s\n' "$node" "$number" >>"$cluster/ssh_config"
 }
 
 # start_node NODE VERSION. The user `ops` logs in with the same key as root, and has sudo.
 start_node() {
-  local dir=$cluster/nodes/$1 packages=kubernetes-cni holds=kubernetes-cni
+  local dir=$cluster/nodes/$1 packages=kubernetes-cni holds=kubernetes-cni number
+  number=$(cat "$dir/number")
   if [ "$layout" = packages ]; then
     packages="/var/lib/evenkeel/packages/*_$2-1.1_amd64.deb" holds="kubeadm kubelet kubectl"
   fi
-  setsid --fork bash "$here/machine.sh" "$1" "$(cat "$dir/number")" </dev/null >"$dir/power.log" 2>&1
+  setsid --fork bash "$here/machine.sh" "$1" "$number" </dev/null >"$dir/power.log" 2>&1
   await 120 on_node "$1" true
   on_node "$1" sh -e >"$dir/install.log" 2>&1 <<SCRIPT
 useradd --create-home ops
@@ -128,6 +131,9 @@ apt-get --quiet update
 apt-get --quiet --yes install $packages </dev/null
 apt-mark hold $holds
 SCRIPT
+  # The kubelet reports an address of each family only if it is given both.
+  ! has --dual-stack ||
+    on_node "$1" "echo KUBELET_EXTRA_ARGS=--node-ip=10.78.0.$number,fd00:78::$number >/etc/default/kubelet"
 }
 
 kubelet_config() {
@@ -139,6 +145,7 @@ imageGCHighThresholdPercent: 100
 fileCheckFrequency: 2s
 syncFrequency: 5s
 YAML
+  ! has --dns-cache || echo "clusterDNS: [$dns_cache]"
 }
 
 # kubeadm_config CONTROL-PLANES VERSION. The short periods make the lab fast. The periods that decide when a node is
@@ -159,7 +166,9 @@ apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: v$2
 controlPlaneEndpoint: $site:6443
-networking: {podSubnet: 10.89.0.0/16}
+networking:
+  podSubnet: $(ranges 10.89.0.0/16 fd00:89::/48)
+  serviceSubnet: $(ranges 10.96.0.0/12 fd00:96::/112)
 encryptionAlgorithm: ECDSA-P256
 apiServer: {certSANs: [api.lab], extraArgs: [${api%,}], extraVolumes: [$volumes]}
 controllerManager: {extraArgs: $election}
@@ -172,18 +181,31 @@ apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 conntrack: {maxPerCore: 0}
 YAML
+  ! has --nftables || echo 'mode: nftables'
+}
+
+start_dns_cache() {
+  local kubectl=(run kubectl --namespace kube-system) image
+  image=$("${kubectl[@]}" get deployment coredns --output 'jsonpath={.spec.template.spec.containers[0].image}')
+  dns_cache_objects "$image" | "${kubectl[@]}" apply --filename -
+  "${kubectl[@]}" rollout status daemonset/nodelocaldns --timeout 3m
 }
 
 up() {
-  local ignored=
-  if [ "$1" = --audit-log ]; then
-    has_audit_log=yes
+  local ignored='' network_options=()
+  while [[ $1 == --* ]]; do
+    case $1 in
+    --audit-log) has_audit_log=yes ;;
+    # kubeadm refuses to make a cluster on the layout's etcd 3.4.
+    --kubespray-layout) layout=kubespray ignored=--ignore-preflight-errors=ExternalEtcdVersion ;;
+    --vxlan | --dns-cache | --nftables | --dual-stack) network_options+=("$1") ;;
+    *) echo "lab: there is no option $1" >&2; exit 2 ;;
+    esac
     shift
-  fi
-  # kubeadm refuses to make a cluster on the layout's etcd 3.4.
-  if [ "$1" = --kubespray-layout ]; then
-    layout=kubespray ignored=--ignore-preflight-errors=ExternalEtcdVersion
-    shift
+  done
+  if [ "$layout" = kubespray ] && [ ${#network_options[@]} != 0 ]; then
+    echo "lab: --kubespray-layout has only the default network" >&2
+    exit 2
   fi
   local control_planes=$1 workers=$2 version=$3 jobs=() join key packages=()
   [ "$layout" != packages ] || packages=("${@:3}")
@@ -191,6 +213,7 @@ up() {
   down
   umask 022
   mkdir -p "$cluster"/{nodes,bin,home}
+  printf '%s\n' "${network_options[@]}" >"$cluster/network-options"
   ln -s "$("$here/../kubernetes-programs.sh" "$version")"/{kubectl,kube-proxy} "$cluster/bin"
   ssh-keygen -q -t ed25519 -N '' -f "$cluster/id_ed25519"
   printf '%s\n' 'User root' 'BatchMode yes' 'ConnectTimeout 5' 'ServerAliveInterval 10' \
@@ -227,6 +250,7 @@ up() {
   for node in $(nodes | grep -v ^etcd-); do
     await 180 run kubectl wait --for condition=Ready --timeout 10s "node/$node"
   done
+  ! has --dns-cache || start_dns_cache
 }
 
 # A machine that is just booting has no process ID yet, so `down` repeats this until it succeeds.
@@ -264,5 +288,5 @@ up) check; up "${@:2}" ;;
 down) down ;;
 run) exec "${operator[@]}" "${@:2}" ;;
 ssh) exec "${operator[@]}" ssh -F "$cluster/ssh_config" "${@:2}" ;;
-*) sed -n '2,9s/^# \?//p' "$0" >&2; exit 2 ;;
+*) sed -n '2,10s/^# \?//p' "$0" >&2; exit 2 ;;
 esac

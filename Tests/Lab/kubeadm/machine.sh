@@ -4,6 +4,8 @@
 set -eu
 # shellcheck source=Tests/Lab/kubeadm/folders.sh
 . "$(dirname "$0")/folders.sh"
+# shellcheck source=Tests/Lab/kubeadm/network.sh
+. "$here/network.sh"
 name=$1 number=$2
 dir=$cluster/nodes/$name net=evenkeel-lab-$name
 # The time between the shutdown and the next boot.
@@ -23,14 +25,12 @@ connect() {
   {
     printf '%s\n' "link set lo up" "link set eth0 up" "addr add 10.78.0.$number/24 dev eth0" \
       "addr add 10.78.0.1$number/24 dev eth0" "route add default via 10.78.0.1"
-    for other in $(seq 11 39); do
-      [ "$other" = "$number" ] || echo "route add 10.89.$other.0/24 via 10.78.0.$other"
-    done
     # The control-plane nodes after the first advertise their second address, and etcd checks the source of its peers.
     if [ "$number" -gt 11 ] && [ "$number" -lt 20 ]; then
       for peers in 10.78.0.11 10.78.0.112/29; do echo "route add $peers dev eth0 src 10.78.0.1$number"; done
     fi
   } | ip -n "$net" -batch -
+  connect_pods "$net" "$number"
 }
 
 boot() (
