@@ -13,6 +13,8 @@ from evenkeel import Evenkeel
 MARK = "/root/got-the-step"
 TIMEOUTS = "timeouts: {nodeReady: 15s, recover: 30s}"
 KUBELET_CONFIG = "/var/lib/kubelet/config.yaml"
+SILENT_PROBE_POD = "of the probe pod does not answer"
+NO_REAL_ANSWER = "the probe pod gets no real answer from the DNS server"
 
 
 @dataclass(frozen=True)
@@ -33,8 +35,8 @@ def later(damage: Damage, cause: str) -> Damage:
     return Damage(f"{timer} {damage.script}", damage.repair, cause)
 
 
-NO_FORWARDING = Damage("iptables -P FORWARD DROP", "iptables -P FORWARD ACCEPT", "probe pod cannot be reached")
-NO_DNS = firewall("FORWARD -p udp --dport 53 -j DROP", "no answer from the DNS server")
+NO_FORWARDING = Damage("iptables -P FORWARD DROP", "iptables -P FORWARD ACCEPT", SILENT_PROBE_POD)
+NO_DNS = firewall("FORWARD -p udp --dport 53 -j DROP", f"{NO_REAL_ANSWER} 10.96.0.10")
 
 # The probe pod finds these while the node is still cordoned.
 BEFORE_UNCORDON = {
@@ -43,12 +45,12 @@ BEFORE_UNCORDON = {
     "dns": NO_DNS,
     "mounts": Damage("mv /usr/bin/mount /root", "mv /root/mount /usr/bin", "MountVolume"),
     "no-ip-forwarding": Damage(
-        "sysctl net.ipv4.conf.eth0.forwarding=0", "sysctl net.ipv4.conf.eth0.forwarding=1", "cannot be reached"
+        "sysctl net.ipv4.conf.eth0.forwarding=0", "sysctl net.ipv4.conf.eth0.forwarding=1", SILENT_PROBE_POD
     ),
     "wrong-cluster-dns": Damage(
         f"sed -i s/10.96.0.10$/10.96.0.99/ {KUBELET_CONFIG}; systemctl restart kubelet",
         f"sed -i s/10.96.0.99$/10.96.0.10/ {KUBELET_CONFIG}; systemctl restart kubelet",
-        "DNS server 10.96.0.99",
+        f"{NO_REAL_ANSWER} 10.96.0.99",
     ),
     "no-service-addresses": firewall("PREROUTING -d 10.96.0.0/12 -j NOTRACK", "Service of the API", table="raw"),
 }
@@ -61,12 +63,15 @@ AFTER_UNCORDON = {
         "systemctl stop scanner",
         "shop/cart-\\S+ fails there",
     ),
-    "late-network": later(NO_FORWARDING, "cannot be reached"),
+    # Either a real pod or the second test finds this first.
+    "late-network": later(NO_FORWARDING, f"(shop/\\S+ cannot be reached there|{SILENT_PROBE_POD})"),
     "rejected-port": firewall(
-        "FORWARD -p tcp --dport 8080 -j REJECT --reject-with tcp-reset", "port 8080 refuses", table="filter"
+        "FORWARD -p tcp --dport 8080 -j REJECT --reject-with tcp-reset",
+        "port 8080 (of the probe pod )?refuses connections from",
+        table="filter",
     ),
     "no-readiness-probes": firewall("OUTPUT -o cni0 -p tcp -j DROP", "fails there"),
-    "late-dns": later(NO_DNS, "second test: .*DNS server"),
+    "late-dns": later(NO_DNS, f"second test: .*{NO_REAL_ANSWER}"),
     "late-runtime": later(Damage("systemctl stop containerd", "systemctl restart containerd kubelet", ""), "second test"),
 }
 
