@@ -3,7 +3,7 @@
 import json
 import re
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from checks import expect, expect_equal, expect_in_service, expect_no_failed_request
@@ -24,10 +24,14 @@ class Damage:
     repair: str
     # What Evenkeel must say about the node, as a regular expression.
     cause: str
+    # What Evenkeel must name among the changes of the steps, if anything.
+    change: str = ""
+    # A reboot follows the script.
+    reboots: bool = False
 
 
-def firewall(rule: str, cause: str, table: str = "mangle") -> Damage:
-    return Damage(f"iptables -t {table} -I {rule}", f"iptables -t {table} -D {rule}", cause)
+def firewall(rule: str, cause: str, table: str = "mangle", program: str = "iptables") -> Damage:
+    return Damage(f"{program} -t {table} -I {rule}", f"{program} -t {table} -D {rule}", cause)
 
 
 def later(damage: Damage, cause: str) -> Damage:
@@ -76,9 +80,10 @@ AFTER_UNCORDON = {
 }
 
 
-def plan_step(evenkeel: Evenkeel, script: str, *arguments: str) -> None:
+def plan_step(evenkeel: Evenkeel, script: str, *arguments: str, reboots: bool = False) -> None:
     playbook = evenkeel.folder / "change.yaml"
-    playbook.write_text(f"name: change\nsteps:\n- name: change\n  run: |\n    touch {MARK}\n    {script}\n")
+    reboot = "- {name: reboot, reboot: true}\n" if reboots else ""
+    playbook.write_text(f"name: change\nsteps:\n- name: change\n  run: |\n    touch {MARK}\n    {script}\n{reboot}")
     evenkeel.plan("maintenance", *arguments, playbook=playbook)
 
 
@@ -89,9 +94,22 @@ def changed_nodes(cluster: Cluster) -> list[str]:
 
 def bad_steps(damages: dict[str, Damage], workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) -> str:
     evenkeel.add_settings(TIMEOUTS)
+    return try_damages(damages, workers, cluster, evenkeel)
+
+
+def try_damages(
+    damages: dict[str, Damage],
+    workers: Sequence[str],
+    cluster: Cluster,
+    evenkeel: Evenkeel,
+    prepare: Callable[[], None] = lambda: None,
+) -> str:
+    """Each damage gets a run of its own, after `prepare`. Every second run may take two nodes, if a third one stays."""
     results, are_right = [], True
     for index, (name, damage) in enumerate(damages.items()):
-        plan_step(evenkeel, damage.script, *workers, "--max-out", str(1 + index % 2))
+        prepare()
+        max_out = min(1 + index % 2, len(cluster.workers) - 1)
+        plan_step(evenkeel, damage.script, *workers, "--max-out", str(max_out), reboots=damage.reboots)
         try:
             results.append(f"{name}: {expect_one_harmed_node(damage, cluster, evenkeel)}")
         except CaseError as error:
@@ -114,6 +132,9 @@ def expect_one_harmed_node(damage: Damage, cluster: Cluster, evenkeel: Evenkeel)
     expect(len(changed) == 1, f"exactly one node must get the step, and these got it: {changed}")
     expect_equal("exit code", code, 4)
     expect(bool(re.search(f"{changed[0]}: FAILED .*{damage.cause}", log)), "the log does not name node and cause")
+    if damage.change:
+        is_named = re.search(f"{changed[0]}: FAILED .*the steps have changed: .*{re.escape(damage.change)}", log)
+        expect(bool(is_named), f"the log does not name the change: {damage.change}")
     expect_equal("cordoned nodes", [node for node in cluster.nodes if cluster.is_cordoned(node)], changed)
     cluster.wait_until_services_answer(times=10)
     failed = sum(counts["failed"] for counts in seen["services"].values())

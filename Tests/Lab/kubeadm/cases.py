@@ -16,6 +16,7 @@ from estimates import estimates
 from etcd_fix import etcd_fix
 from etcd_snapshots import etcd_snapshots
 from evenkeel import RIGHTS, Evenkeel
+from in_use import bad_steps_in_use, site_network
 from incidents import incidents
 from kept_settings import kept_settings
 from needed_pods import needed_pods
@@ -46,6 +47,7 @@ SMALL = Shape(1, 2, (OLD, NEW))
 THREE_WORKERS = Shape(1, 3, (OLD,))
 LARGE = Shape(3, 3, (OLD, NEW))
 BARE = Shape(1, 2, (OLD,), has_workloads=False)
+SITE_NETWORK = Shape(1, 2, (OLD,), network=("--vxlan", "--dns-cache", "--nftables", "--dual-stack"))
 WITHOUT_PROBE = (HERE / "rbac-without-probe.yaml",)
 
 CASES = [
@@ -71,6 +73,8 @@ CASES = [
     ),
     Case("bad-steps-cordoned", THREE_WORKERS, partial(bad_steps, BEFORE_UNCORDON, WORKERS)),
     Case("bad-steps-in-service", THREE_WORKERS, partial(bad_steps, AFTER_UNCORDON, WORKERS)),
+    Case("bad-steps-in-use", THREE_WORKERS, partial(bad_steps_in_use, WORKERS)),
+    Case("site-network", SITE_NETWORK, partial(site_network, WORKERS)),
     Case("healthy-rounds", THREE_WORKERS, partial(healthy_rounds, WORKERS)),
     Case("reboot-rounds", SMALL, partial(reboot_rounds, WORKERS)),
     Case("no-false-halt", SMALL, partial(no_false_halt, WORKERS)),
