@@ -82,6 +82,18 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/certificates.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/certificates.sh" suffix(, 0)
     }},
+    {"library/connect.pl", (const unsigned char[]){
+#embed "../../../playbooks/library/connect.pl" suffix(, 0)
+    }},
+    {"library/connect.py", (const unsigned char[]){
+#embed "../../../playbooks/library/connect.py" suffix(, 0)
+    }},
+    {"library/connections-in-use.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/connections-in-use.sh" suffix(, 0)
+    }},
+    {"library/connections.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/connections.sh" suffix(, 0)
+    }},
     {"library/control-plane-checks.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/control-plane-checks.sh" suffix(, 0)
     }},
