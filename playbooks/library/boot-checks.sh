@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # files.sh, trial-boot.sh and kubelet-checks.sh set $work, $trial and $program.
-# Checks the next start of what a node and its run need. Evenkeel calls this for each playbook that reboots.
+# Checks the next start of what a node and its run need. The plan calls check_next_boot for each playbook that reboots.
 
 check_next_boot() {
   next=$(next_kernel)
@@ -7,12 +7,76 @@ check_next_boot() {
   check_way_back
   check_return "$next"
   check_inhibitors
-  check_firewalls
-  check_selinux
-  check_runtime_start
+  check_next_services
   check_kubelet_at_boot
   report_manual_settings
 }
+
+check_next_services() {
+  check_reboot_allowed
+  check_firewalls
+  check_selinux
+  check_runtime_start
+}
+
+# Prints the problems of the next start as lines of the machine's state. Only a new one counts, so these checks may also
+# report what a site has made work in another way.
+next_start_findings() (
+  [ "$(id -u)" = 0 ] || exit 0
+  set +e
+  {
+    check_kubelet_at_boot &
+    { check_reboot; check_return "$(next_kernel)"; } &
+    check_next_services
+    check_programs
+    check_boot_settings
+    check_runtime_fit
+    wait
+  } | awk -F '\t' '$1 == "evenkeel-check" && $2 == "problem" { print "next-start/" $3 "\t" $4 }'
+) 2>/dev/null
+
+check_reboot_allowed() {
+  for unit in reboot.target systemd-reboot.service; do
+    [ "$(unit_property $unit LoadState)" != masked ] ||
+      report_problem reboot-masked "systemd refuses a reboot, because $unit is masked" "run \`systemctl unmask $unit\`"
+  done
+}
+
+# A running service does not notice that its program is gone.
+check_programs() {
+  systemctl list-units --type service --state running --plain --no-legend --full | awk '{ print $1 }' |
+    xargs -r -d '\n' systemctl show --property ExecStart -- | sed -n 's/^ExecStart={ path=\(\/[^ ]*\) .*/\1/p' |
+    while read -r file; do
+      [ -x "$file" ] || report_problem "program$file" "a running service starts $file, which is missing" "restore it"
+    done
+}
+
+# systemd reads these files in the order of their names, and the last value wins.
+check_boot_settings() {
+  values=$(find /usr/lib/sysctl.d /etc/sysctl.d -name '*.conf' | awk -F / '{ files[$NF] = $0 } END { for (name in files) print name, files[name] }' |
+    sort | cut -d ' ' -f 2 | xargs -r cat | tr -d ' \t' | tr / .)
+  sysctls_of_pods | while read -r name _; do
+    next=$(echo "$values" | sed -n "s/^-*$name=//p" | tail -n 1)
+    [ -n "$next" ] || continue
+    present=$(cat "/proc/sys/$(echo "$name" | tr . /)") || continue
+    [ "$next" -ge $((present - present / 10)) ] ||
+      report_problem "sysctl/$name" "the next boot lowers $name to $next" "correct the file in /etc/sysctl.d"
+  done
+}
+
+# containerd starts with these settings, but no pod would.
+check_runtime_fit() (
+  systemctl is-active --quiet containerd && systemctl is-active --quiet kubelet && containerd=$(unit_program containerd) || exit 0
+  file=$(containerd_settings_file)
+  settings=$("$containerd" ${file:+--config "$file"} config dump | tr "'" '"')
+  if grep -q '^cgroupDriver: systemd' /var/lib/kubelet/config.yaml && echo "$settings" | grep -q 'SystemdCgroup = false' &&
+    ! echo "$settings" | grep -q 'SystemdCgroup = true'; then
+    report_problem containerd/cgroup-driver "containerd would use another cgroup driver than the kubelet" "set SystemdCgroup = true"
+  fi
+  echo "$settings" | sed -n 's/^ *BinaryName = "\(..*\)"/\1/p' | while read -r name; do
+    command -v "$name" >/dev/null || report_problem "program/$name" "containerd needs $name, which is missing" "restore it"
+  done
+)
 
 # check_return VERSION: reports what would keep Evenkeel out after a reboot. It runs again after the steps before it.
 check_return() {
@@ -176,7 +240,7 @@ is_in_boot_files() {
 # These are warnings, because a script or a pod might make the thing at boot. The comparison after the reboot decides.
 report_manual_settings() {
   machine_parts "$(sysctls_in_containers)" | while IFS=$(printf '\t') read -r key value is_optional; do
-    [ -z "$is_optional" ] || continue
+    if [ -n "$is_optional" ] || [ "$value" = "done" ]; then continue; fi
     is_manual "${key%%/*}" "${key#*/}" "$value" || continue
     report_warning "lost/$key" "${key%%/*} ${key#*/} seems to be set up by hand, so a reboot would lose it" \
       "make it permanent; if it may be lost, or if a pod makes it, waive this finding"

@@ -29,7 +29,7 @@ record_machine() {
   (umask 022 && mkdir -p "$record")
   state=$(machine_state)
   # The last line of an error reaches the user, and only that of cat names the cause.
-  printf '%s\n' "$state" | cat >"$record/before"
+  printf '%s\n' "$state" | (umask 077 && cat >"$record/before")
   newest_kernel >"$record/newest"
   sync "$record/before" "$record/newest" 2>/dev/null || :
   echo recorded
@@ -45,23 +45,44 @@ compare_machine() {
     return 0
   fi
   [ -s "$record/before" ] || { echo "$record/before is empty" >&2; return 1; }
-  { machine_state; cat "$record/reboots" 2>/dev/null || :; } | awk -F '\t' '
+  differences=$({ machine_state; cat "$record/reboots" 2>/dev/null || :; } | awk -F '\t' '
     FILENAME != "-" { before[$0] = 1; next }
     $0 in before && $1 ~ /\// { delete before[$0]; next }
     { print "after\t" $0 }
-    END { for (line in before) print "before\t" line }' "$record/before" -
+    END { for (line in before) print "before\t" line }' "$record/before" -)
+  printf '%s\n' "$differences"
+  printf '%s\n' "$differences" | sed -n 's,^before\tservice/\([^\t]*\)\t[a-z]*$,\1,p' | while read -r name; do
+    printf 'stopped\tservice/%s\t%s\n' "$name" "$(state_of_stopped "$name.service")"
+  done
   if [ -e "$record/booted" ]; then printf 'before\tkernel/%s\nafter\tkernel/%s\n' "$(cat "$record/booted")" "$(uname -r)"; fi
   if [ -e "$trial" ]; then echo trial; fi
   echo compared
 }
 
+# state_of_stopped UNIT: prints `failed`, `enabled` if it starts at the next boot, or `off`.
+state_of_stopped() {
+  case $(systemctl show --property LoadState,ActiveState,SubState "$1" 2>/dev/null | sort | tr '\n' ' ') in
+  *LoadState=not-found* | *LoadState=masked*) echo off ;;
+  *ActiveState=failed* | *SubState=auto-restart*) if is_enabled "$1" || ! was_enabled "$1"; then echo failed; else echo off; fi ;;
+  *) if is_enabled "$1"; then echo enabled; else echo off; fi ;;
+  esac
+}
+
+is_enabled() { [ "$(systemctl is-enabled "$1" 2>/dev/null)" = enabled ]; }
+
+# Some programs end with an error when they are stopped, so a unit that a step has disabled can count as failed.
+was_enabled() { grep -q "^file//etc/systemd/system/[^/]*\.wants/$1[[:space:]]" "$record/before"; }
+
+# The checks of the next start take the longest, so they run beside the other parts.
 machine_state() {
-  {
+  next_start_findings </dev/null | {
     printf '%s\t%s\n' kernel "$(uname -r)" system "$(sed -n 's/^PRETTY_NAME=//p' /etc/os-release | tr -d '"')" \
       kubelet "$KUBELET_VERSION" runtime "$RUNTIME_VERSION"
     # Packages are only for the report, so a damaged database must not cut off the parts that are compared.
     installed_packages || :
     machine_parts "$(cat "$record-pods" 2>/dev/null)"
+    possible_causes
+    cat
   } | sort -u
 }
 
@@ -71,6 +92,37 @@ installed_packages() {
   elif command -v rpm >/dev/null; then
     rpm --query --all --nodigest --nosignature --queryformat 'package/%{NAME}\t%{VERSION}-%{RELEASE}\n'
   fi
+}
+
+# Prints what can explain a loss. A file has only its checksum here, and the user sees only its name.
+possible_causes() (
+  set +e
+  firewall_rules
+  # The settings of the links of pods come and go, and the others here change by themselves.
+  find /proc/sys -type f -perm -600 ! -name stat_refresh ! -name ns_last_pid ! -name 'perf_event_max*' ! -name '*_key' \
+    ! -name stable_secret ! -path '*/random/*' ! -path '*/neigh/*' ! -path '*/binfmt_misc/*' ! -path '*/sched_domain/*' |
+    grep -Ev '/conf/(veth|cali|lxc|cni|eni|br-|docker|tap)' | xargs grep -sH . | sed -e 's,^/proc/sys/,,' -e 's/\t/ /g' |
+    awk '{ at = index($0, ":"); name = substr($0, 1, at - 1); gsub("/", ".", name); print "setting/" name "\t" substr($0, at + 1) }'
+  systemctl list-units --type service --state running,exited,failed --plain --no-legend --full |
+    awk '$1 !~ /^user|@/ { print "unit/" $1 "\t" $4 }'
+  find /etc /var/lib/kubelet/config.yaml /var/lib/kubelet/kubeadm-flags.env -xdev -type f -size -1024k -exec cksum {} + |
+    sed 's/^\([0-9]*\) [0-9]* \(.*\)/file\/\2\t\1/'
+  find /etc/systemd/system /etc/resolv.conf -type l | sed 's,.*,file/&\tlink,'
+) 2>/dev/null
+
+# Leaves out the rules that kube-proxy, network plugins, Docker and fail2ban change by themselves.
+firewall_rules() {
+  for program in iptables ip6tables; do
+    $program-save | awk -v program=$program '
+      sub(/^\*/, "") { table = $0; next }
+      /KUBE-|cali|CILIUM|CNI-|FLANNEL|f2b-|ANTREA|WEAVE|DOCKER($|[^-]|-[^U])/ { next }
+      sub(/^:/, "") { if ($2 == "DROP") print "rule/" program " -t " table " -P " $1 " DROP\t"; next }
+      /^-A / { sub(/ -m comment --comment ("[^"]*"|[^ ]*)/, ""); print "rule/" program " -t " table " " $0 "\t" }'
+  done
+  nft list tables | grep -Ev ' (ip6?) (filter|nat|mangle|raw|security)$|kube-proxy|calico|cilium' | while read -r table; do
+    # shellcheck disable=SC2086  # The family and the name are two arguments.
+    printf 'rule/nft %s\t%s\n' "$table" "$(nft --stateless list $table | cksum)"
+  done
 }
 
 # machine_parts SETTINGS: these kernel settings are left out.
@@ -141,19 +193,24 @@ own_modules() {
   readlink /sys/bus/pci/devices/*/driver /sys/bus/virtio/devices/*/driver | sed -e '/vfio\|uio\|vf$/d' -e 's,.*/,driver/,'
 }
 
-# A service is optional if a socket, a timer, D-Bus, a login or another unit starts it on demand.
+# A service is optional if a socket, a timer, D-Bus, a login or another unit starts it on demand. A renamed unit keeps its
+# old name as an alias, so each name has a line. A unit that has done its work at boot has the value `done`.
 running_services() {
-  systemctl list-units --type service,socket --state running,listening --plain --no-legend --full | awk '{ print $1 }' |
-    xargs -r -d '\n' systemctl show --property Id,UnitFileState,TriggeredBy,Triggers,BusName,WantedBy,RequiredBy -- |
+  systemctl list-units --type service,socket --state running,listening,exited --plain --no-legend --full | awk '{ print $1 }' |
+    xargs -r -d '\n' systemctl show --property Id,Names,SubState,UnitFileState,TriggeredBy,Triggers,BusName,WantedBy,RequiredBy -- |
     awk -v RS= -F '\n' '{
       split("", unit)
       for (i = 1; i <= NF; i++) { at = index($i, "="); unit[substr($i, 1, at - 1)] = substr($i, at + 1) }
       name = unit["Id"] ~ /socket$/ ? unit["Triggers"] : unit["Id"]
-      if (!sub(/\.service$/, "", name) || name ~ / |getty/) next
+      if (!sub(/\.service$/, "", name) || name ~ / |getty|wait-online/) next
       is_by_hand = unit["UnitFileState"] ~ /^(disabled|masked)/ && unit["BusName"] unit["WantedBy"] unit["RequiredBy"] == ""
       is_needed = unit["Id"] ~ /service$/ && unit["TriggeredBy"] == "" && (unit["UnitFileState"] == "enabled" || is_by_hand)
-      print "service/" name "\t" (is_needed ? "running" : "running\toptional")
-    }'
+      count = split(name " " (unit["Id"] ~ /socket$/ ? "" : unit["Names"]), names, " ")
+      for (i = 1; i <= count; i++) {
+        sub(/\.service$/, "", names[i])
+        print "service/" names[i] "\t" (unit["SubState"] == "exited" ? "done" : "running") (is_needed ? "" : "\toptional")
+      }
+    }' | sort -u
 }
 
 # Prints the kernel settings that pods need. A second word is the kernel's default, where that is fixed.

@@ -33,6 +33,8 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome
     /// Returns why evicted pods are still on the node, with one sentence for each reason.
     func evictionDelays(on node: String) async throws -> [String]
+    /// Tells what a run could not compare on this node, or nil. It changes nothing, so it needs no lock.
+    func comparisonGap(on node: String, in cluster: Cluster) async throws -> ComparisonGap?
 
     /// Reads the cluster's lock. Nil if the lock is free.
     func lock() async throws -> ClusterRunLock?
@@ -45,6 +47,8 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     var probePods: (any ProbePodAPI)? { get }
     /// Reads where pods and Services are reached.
     var podNetwork: (any PodNetworkAPI)? { get }
+    /// False if a run cannot compare the connections of this orchestrator's machines.
+    var comparesConnections: Bool { get }
     /// Stores the state of a run in the cluster, so that Evenkeel on another computer can continue the run.
     var runStateStore: (any RunStateStore)? { get }
     /// Stores the records of `evenkeel maintain` (unattended maintenance) in the cluster.
@@ -73,6 +77,7 @@ extension ClusterBackend {
     package var cordonUnsupportedReason: String? { nil }
     package var probePods: (any ProbePodAPI)? { nil }
     package var podNetwork: (any PodNetworkAPI)? { nil }
+    package var comparesConnections: Bool { true }
     package var runStateStore: (any RunStateStore)? { nil }
     package var maintenanceRecords: (any MaintainCommandStateStore)? { nil }
     package var nodeReplacement: (any NodeReplacementAPI)? { nil }
@@ -87,6 +92,9 @@ extension ClusterBackend {
 extension ClusterBackend {
     package func confirmLiveState() async throws { _ = try await isReady() }
     package func readNode(_ name: String) async throws -> Node? { try await snapshot().node(name) }
+    package func comparisonGap(on node: String, in cluster: Cluster) async throws -> ComparisonGap? {
+        comparesConnections ? .noProbePod : .noConnections
+    }
     package func leaseAcquireTime() async throws -> Instant? { try await lock()?.acquired }
 
     package func uncordon(node: String, owner: String) async throws -> UncordonOutcome {

@@ -7,6 +7,15 @@ package protocol PodNetworkAPI: Sendable {
     func podAddresses(on node: String) async throws -> [PodAddress]
     /// Nil unless the address is known without a request.
     func watchedAddress(ofProbePod pod: PodID) -> PodAddress?
+    /// Reads what the node reports about itself now. Empty if the node does not exist.
+    ///
+    /// | key | value |
+    /// |---|---|
+    /// | `allocatable/RESOURCE` | an integer: millicores for `cpu`, otherwise bytes or units |
+    /// | `condition/TYPE`, without Ready and Evenkeel's own | `True`, `False` or `Unknown` |
+    /// | `address/InternalIP/IP`, `address/ExternalIP/IP`, `runtime-handler/NAME` | empty |
+    /// | `kubelet-port` | the port |
+    func nodeFacts(of node: String) async throws -> [String: String]
 }
 
 extension PodNetworkAPI {
@@ -17,12 +26,17 @@ package struct PodAddress: Sendable {
     package var id: PodID
     package var uid: String
     package var host: String
+    /// All addresses of the pod. A dual-stack pod has two.
+    package var hosts: [String]
     /// The numbers of the container ports that have a name.
     package var namedPorts: [String: Int] = [:]
     /// The ports of the readiness probes, as numbers or names.
     package var readinessPorts: [String] = []
 
-    package init(id: PodID, uid: String, host: String) { (self.id, self.uid, self.host) = (id, uid, host) }
+    package init(id: PodID, uid: String, host: String) {
+        (self.id, self.uid, self.host) = (id, uid, host)
+        hosts = host.isEmpty ? [] : [host]
+    }
 
     package func port(_ numberOrName: String) -> Int? { Int(numberOrName) ?? namedPorts[numberOrName] }
 }
@@ -31,6 +45,12 @@ package struct PodAddress: Sendable {
 package struct ServiceTargets: Sendable {
     /// The Service through which pods reach the API.
     package var api: TCPEndpoint?
+    /// The TCP node ports and the health check ports of all Services, sorted.
+    package var nodePorts: [Int] = []
+    /// The Service that has each cluster IP, as `NAMESPACE/NAME`.
+    package var names: [String: String] = [:]
+    /// The second cluster IP and the first TCP port of a few dual-stack Services, sorted.
+    package var secondFamily: [TCPEndpoint] = []
     private var byNamespace: [String: [(selector: Labels, ports: [String])]] = [:]
 
     package init() {}

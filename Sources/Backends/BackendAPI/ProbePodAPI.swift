@@ -4,7 +4,9 @@ package import ClusterModel
 package protocol ProbePodAPI: Sendable {
     /// Creates a probe pod, which tests whether the node can start pods. First deletes any probe pod that an earlier
     /// Evenkeel process left behind.
-    func createProbePod(on node: String) async throws -> ProbePodCreationResult
+    ///
+    /// - Parameter sandboxImage: the image with which the node's container runtime starts each pod. Nil if unknown.
+    func createProbePod(on node: String, sandboxImage: String?) async throws -> ProbePodCreationResult
 
     /// Reads whether the probe pod, which tests a node after its maintenance, has started.
     ///

@@ -5,6 +5,7 @@ import Synchronization
 
 extension ECSCluster: ClusterBackend {
     package var orchestratorName: String { "AWS ECS" }
+    package var comparesConnections: Bool { false }
     package var clusterName: String { name.split(separator: "/").last.map(String.init) ?? name }
     /// How long a host might still appear Ready after its ECS agent has stopped. Evenkeel reads `agentConnected` every
     /// 5 s. AWS does not document how long ECS takes to notice a lost agent.

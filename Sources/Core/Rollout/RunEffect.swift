@@ -31,8 +31,10 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case observeServices
     /// The first time, choose the nodes to measure. When they are measured, record what works.
     case recordBaseline
-    /// Start a probe pod on a node before the maintenance, and find out which connections work there.
+    /// Start a probe pod on a node before the first cordon, and connect to the node's pods.
     case measureNode(node: String)
+    /// Find out which of the connections that a node had in use work between its drain and its first step.
+    case tryConnections(node: String)
     /// Let the step that waits on this node or in this task make its safety checks again.
     case recheckPermission(name: String)
     /// Test the first maintained node once more, with a probe pod and with connections to its pods.
@@ -72,7 +74,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case undoStep = "undo"
         case runProbePod = "probe"
         case recordBaseline, retestNode, compareMachine, uncordon, deleteProbePod, reachPods, observeServices
-        case measureNode, recheckPermission
+        case measureNode, tryConnections, recheckPermission
         case copyNodeMetadata = "inherit"
         case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, wake, conclude
     }
@@ -102,7 +104,7 @@ extension RunEffect {
             .runStep(let node, _, _),
             .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
             .deleteNode(let node), .runProbePod(let node), .retestNode(let node), .compareMachine(let node),
-            .deleteProbePod(let node, _), .measureNode(let node):
+            .deleteProbePod(let node, _), .measureNode(let node), .tryConnections(let node):
             node
         case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record, .wake,
             .conclude, .recordBaseline, .reachPods, .observeServices, .recheckPermission:
@@ -116,7 +118,7 @@ extension RunEffect {
         switch self {
         case .steer, .runTask, .recordBaseline: true
         // These are parts of an action that the journal has already.
-        case .deleteProbePod, .measureNode: false
+        case .deleteProbePod, .measureNode, .tryConnections: false
         default: node != nil
         }
     }
@@ -138,6 +140,7 @@ extension RunEffect {
             (.retestNode(let node), .nodeFailed(let other, _, _)):
             node == other
         case (.compareMachine(let node), .machineCompared(let other, _, _)): node == other
+        case (.tryConnections(let node), .nodeBaselineRecorded(let other, _)): node == other
         case (.validateEarlyStart, .startedEarly), (.rebalance, .relocating), (.rebalance, .rebalanced): true
         case (.checkGate(let gate, let point), .gatePassed(let other, let otherPoint)):
             gate == other && point == otherPoint

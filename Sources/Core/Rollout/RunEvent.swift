@@ -38,9 +38,11 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case podFailed(node: String, pod: PodID, workloads: [WorkloadID])
     /// The workload of a failed pod fails on other nodes too, so the node is not the cause.
     case nodeCleared(node: String, reason: LocalizableMessage)
-    /// The machine has saved a list of what it has. `node` can also be a machine that is no Node.
+    /// Records what the node has in use and offers. It replaces the node's earlier baseline.
+    case nodeBaselineRecorded(node: String, baseline: NodeBaseline)
+    /// The machine has a record from before its steps, so a comparison is due. `node` can also be a machine that is no Node.
     case machineRecorded(node: String)
-    /// The machine was compared with that list. `hasPassed` is false if it has lost something.
+    /// The machine was compared with that record. `hasPassed` is false if it has lost something.
     case machineCompared(node: String, changes: [MachineChange], hasPassed: Bool)
     /// The run has cordoned the node.
     case cordoned(node: String)
@@ -173,6 +175,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case readinessRecorded = "measured"
         case ownerHealthRecorded, baselineRecorded, checkSkipped, firstNodeTested, podFailed, nodeCleared
         case machineRecorded, machineCompared, baselineExtended, failureExcused, podRestarted, nodeRestored
+        case nodeBaselineRecorded
         case cordoned, evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished,
             podStarted, probeUnavailable, stepNotice, stepRetried, verified, uncordoned
         case foundUncordoned = "foundOpen"
@@ -249,7 +252,7 @@ extension RunEvent {
             .podStarted(let node, _), .probeUnavailable(let node, _), .firstNodeTested(let node, _),
             .podFailed(let node, _, _), .nodeCleared(let node, _), .machineRecorded(let node),
             .machineCompared(let node, _, _), .podRestarted(let node, _, _, _), .nodeRestored(let node, _),
-            .checkSkipped(_, _, .some(let node)), .undoRequested(let node, _),
+            .checkSkipped(_, _, .some(let node)), .undoRequested(let node, _), .nodeBaselineRecorded(let node, _),
             .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .leftCordoned(let node, _),
             .skipped(let node, _, _), .skipRequested(let node, _, _),
             .startedEarly(let node, _), .gatePassed(_, .node(let node)), .gateFailed(_, .node(let node), _):

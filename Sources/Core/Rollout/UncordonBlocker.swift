@@ -41,7 +41,7 @@ enum UncordonBlocker {
             let text: LocalizableMessage =
                 time.map { "no pod has started there \($0) after its steps" } ?? "no pod has started there yet"
             return text.with(detail: reason)
-        case .lostConnection(let reason): return "a connection that worked before its maintenance fails: \(reason)"
+        case .lostConnection(let reason): return reason
         case .connectionsNotTried(let reason): return reason
         case .staleReady: return "it has to stay Ready for a while after its last step"
         case .machineNotCompared: return "its machine is compared with its earlier state"

@@ -19,6 +19,9 @@ package struct RunCheckpoint: Sendable {
     /// skipped.
     private(set) var recentEvents: [TimestampedRunEvent] = []
 
+    /// A node's baseline has several kilobytes, so the copy keeps only the latest ones.
+    private static let maxNodeBaselines = 16
+
     package init() {}
 
     /// Adds an event of the run to the checkpoint.
@@ -39,11 +42,18 @@ package struct RunCheckpoint: Sendable {
         } else if RunStateStoredInCluster.mustStore(entry.event) {
             if case .steered = entry.event { recentEvents.removeAll { $0.event.isSteering } }
             if entry.event.isBaseline { recentEvents.removeAll(where: \.event.isBaseline) }
+            if entry.event.isNodeBaseline { makeRoom(forBaselineOf: entry.event.node) }
             if entry.event.supersedesEarlier {
                 for index in recentEvents.indices { recentEvents[index].event.dropDetails(supersededBy: entry.event) }
             }
             recentEvents.append(entry.compacted)
         }
+    }
+
+    private mutating func makeRoom(forBaselineOf node: String?) {
+        recentEvents.removeAll { $0.event.isNodeBaseline && $0.event.node == node }
+        let stored = recentEvents.indices.filter { recentEvents[$0].event.isNodeBaseline }
+        if stored.count >= Self.maxNodeBaselines { recentEvents.remove(at: stored[0]) }
     }
 
     private mutating func close(_ wave: Wave, at end: Instant) {
@@ -55,9 +65,10 @@ package struct RunCheckpoint: Sendable {
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
         // Drop the events of finished nodes. Keep `probeUnavailable`: it says that no test pod has checked the node, so
-        // the run must still watch it.
+        // the run must still watch it. Keep its baseline for a later test.
         recentEvents.removeAll { entry in
             if case .podRestarted = entry.event { return end.since(entry.at) >= RecordedRun.restartMemory }
+            if entry.event.isNodeBaseline { return false }
             return !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }
         // Keep `resumed` events only if nodes have failed, because a resume retries those nodes.
@@ -202,6 +213,8 @@ extension RunEvent {
     }
 
     fileprivate var isBaseline: Bool { if case .baselineRecorded = self { true } else { false } }
+
+    fileprivate var isNodeBaseline: Bool { if case .nodeBaselineRecorded = self { true } else { false } }
 
     fileprivate var isProbeUnavailable: Bool { if case .probeUnavailable = self { true } else { false } }
 

@@ -17,7 +17,7 @@ struct UnsavedRunEvents {
         last = TimestampedRunEvent(at: instant, event: event)
         switch event {
         case .startedEarly, .readinessRecorded, .cordoned, .drained, .machineCompared, .verified, .uncordoned,
-            .recovered, .steered:
+            .recovered, .steered, .nodeBaselineRecorded:
             dueAt = dueAt ?? instant + Self.maxDelay
         // A finished step must not be repeated, so it waits only for the events that have arrived with it.
         case .stepFinished: dueAt = instant
@@ -29,7 +29,7 @@ struct UnsavedRunEvents {
 
     func mustBeSaved(before effect: RunEffect) -> Bool {
         switch effect {
-        case .evict, .runProbePod, .deleteProbePod, .measureNode, .compareMachine, .steer: false
+        case .evict, .runProbePod, .deleteProbePod, .measureNode, .tryConnections, .compareMachine, .steer: false
         default: effect.node.map(nodes.contains) ?? effect.isMutating
         }
     }

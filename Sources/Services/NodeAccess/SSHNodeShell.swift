@@ -13,6 +13,8 @@ package actor SSHNodeShell: NodeShell {
     /// Limits how many playbook checks run locally at the same time. One check can need over 100 MB, for example with
     /// Ansible.
     let operatorCheckSemaphore = SSHLoginSemaphore(slots: 4)
+    /// Limits the network tests that run on each node at the same time.
+    var testSemaphores: [String: SSHLoginSemaphore] = [:]
     var connections: [NodeSSHTarget: SSHConnection] = [:]
     /// The pools of connections to jump hosts: one pool for each chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
@@ -70,6 +72,19 @@ package actor SSHNodeShell: NodeShell {
         }
         connections[node] = fresh
         return fresh
+    }
+
+    /// Opens a new connection, and uses it from now on if it passes the test. Otherwise the old one stays, for an undo.
+    func replaceConnection(to node: NodeSSHTarget, test: (SSHConnection) async throws -> Void) async throws {
+        let fresh = try await loginSemaphore.withSlot { try await dial(node) }
+        do {
+            try await test(fresh)
+            if isClosed { throw SSHError.connectionClosed(fresh.endpoint) }
+        } catch {
+            await fresh.close()
+            throw error
+        }
+        await connections.updateValue(fresh, forKey: node)?.close()
     }
 
     /// The node's open connection. Nil if there is none.

@@ -13,7 +13,7 @@ from evenkeel import Evenkeel
 MARK = "/root/got-the-step"
 TIMEOUTS = "timeouts: {nodeReady: 15s, recover: 30s}"
 KUBELET_CONFIG = "/var/lib/kubelet/config.yaml"
-SILENT_PROBE_POD = "of the probe pod does not answer"
+SILENT_PROBE_POD = "of the probe pod do(es)? not answer"
 NO_REAL_ANSWER = "the probe pod gets no real answer from the DNS server"
 
 

@@ -2,6 +2,7 @@ import BackendAPI
 import ClusterModel
 import Config
 import Execution
+import Planning
 import Rollout
 import Simulation
 import Synchronization
@@ -15,7 +16,7 @@ struct ConnectionComparisonTests {
     private func simulation(
         seed: UInt64 = 1,
         services: ServiceTargets = ServiceTargets(),
-        appAnswer: @escaping @Sendable (SimulatedWorld) -> ConnectionResult? = { _ in .open },
+        appAnswer: @escaping @Sendable (SimulatedWorld, _ source: String) -> ConnectionResult? = { _, _ in .open },
         fault: @escaping @Sendable (String, SimulatedWorld) -> Fault?
     ) -> RunSimulation {
         var simulation = RunSimulation(seed: seed, workers: 4, apps: 5, waveSize: 1 + Int(seed % 2))
@@ -27,8 +28,8 @@ struct ConnectionComparisonTests {
         let network = FakeNetwork(
             services: services,
             pods: { node in shared.state.withLock { $0.cluster.snapshot.pods.filter { $0.node == node } } },
-            connectToApp: { _ in
-                if let answer = shared.state.withLock({ appAnswer($0) }) { return answer }
+            connectToApp: { _, source in
+                if let answer = shared.state.withLock({ appAnswer($0, source) }) { return answer }
                 try await time.sleep(until: time.now + .seconds(3600))
                 return .lost
             },
@@ -38,26 +39,92 @@ struct ConnectionComparisonTests {
         return simulation
     }
 
+    private static func stepEnd(on node: String, in world: SimulatedWorld) -> Instant? {
+        world.journal.last { if case .stepFinished(node, _, _) = $0.event { true } else { false } }?.at
+    }
+
+    private static func expectedText(for fault: Fault) -> String {
+        switch fault {
+        case .incoming: "of the probe pod does not answer"
+        case .dns: "the probe pod gets no real answer from the DNS server dns"
+        case .api: "the probe pod cannot reach the Service of the API"
+        case .nodePort: "port 8000 of n00"
+        case .database: "the probe pod cannot reach database:5432"
+        case .sourceNAT: "the probe pod reaches database:5432 with its own address"
+        case .largePackets: "packets of full size from the probe pod do not reach the pod shop/"
+        }
+    }
+
     @Test(arguments: Fault.allCases, [0, 35])
     func `a step that breaks a connection reaches one node`(fault: Fault, delay: Int) throws {
         let simulation = simulation { node, world in
-            let stepEnd = world.journal.last { if case .stepFinished(node, _, _) = $0.event { true } else { false } }?
-                .at
-            return stepEnd.flatMap { world.now >= $0 + .seconds(delay) ? fault : nil }
+            Self.stepEnd(on: node, in: world).flatMap { world.now >= $0 + .seconds(delay) ? fault : nil }
         }
         let reason = try #require(try simulation.runProcess()?.whyHalted)
         let changed = simulation.state.hosts.filter { !$0.value.done.isEmpty }.map(\.key)
         try #require(changed.count == 1)
-        #expect(reason.hasPrefix("\(changed[0]): ") && reason.contains("the probe pod"))
+        #expect(reason.hasPrefix("\(changed[0]): ") && reason.contains(Self.expectedText(for: fault)), "\(reason)")
         #expect(simulation.state.nodes[changed[0]]?.unschedulable == true)
         #expect(simulation.state.budgetViolations == [])
     }
 
-    @Test(arguments: Fault.allCases)
-    func `a connection that never worked halts no run, and is named once`(fault: Fault) throws {
-        let events = try simulation { _, _ in fault }.finish().events
-        let wanted: SkippedCheck = fault == .incoming ? .connectionsToPods : .connectionsFromPods
-        #expect(events.count { if case .checkSkipped(wanted, _, _) = $0 { true } else { false } } == 1)
+    @Test(arguments: [
+        (Fault.incoming, SkippedCheck.connectionsToPods), (.dns, .connectionsFromPods), (.api, .connectionsFromPods),
+    ])
+    func `a connection that never worked halts no run, and is named once for each node`(
+        fault: Fault,
+        gap: SkippedCheck
+    ) throws {
+        let simulation = try simulation { _, _ in fault }.finish()
+        let named = simulation.events.compactMap { if case .checkSkipped(gap, _, let node) = $0 { node } else { nil } }
+        #expect(named.sorted() == simulation.outline.waves.flatMap(\.nodes).sorted())
+    }
+
+    @Test func `a database that is down for all nodes fails no node, and is named`() throws {
+        let simulation = simulation { _, world in
+            world.hosts.values.contains { !$0.done.isEmpty } ? .database : nil
+        }
+        let reasons = try simulation.finish().events.compactMap {
+            if case .checkSkipped(_, let reason, _) = $0 { reason.description } else { nil }
+        }
+        #expect(reasons.contains("the connection to database:5432 has failed for other nodes too"))
+    }
+
+    @Test(arguments: [
+        ("connection/port/8000", true), ("connection", true), ("lost", false), ("connection/port/80", false),
+    ])
+    func `a halted run goes on if a waiver names the lost connection`(code: String, finishes: Bool) throws {
+        var simulation = simulation { node, world in Self.stepEnd(on: node, in: world).map { _ in .nodePort } }
+        try #require(try simulation.runProcess()?.whyHalted?.contains("(connection/port/8000)") == true)
+        simulation.outline.waivers = [try Waiver(text: "machine-check \(code) until 2999-01-01: not needed")]
+        #expect((try simulation.runProcess() == .finished) == finishes)
+    }
+
+    @Test(arguments: 1...20)
+    func `a closed port reaches one node wherever the process dies`(point: Int) throws {
+        let simulation = simulation { node, world in world.hosts[node]?.done.isEmpty == false ? .nodePort : nil }
+        let conclusion = try simulation.runProcess(dyingAt: point * 3) ?? simulation.runProcess()
+        #expect(conclusion?.whyHalted?.contains("port 8000") == true)
+        #expect(simulation.state.hosts.values.count { !$0.done.isEmpty } == 1)
+    }
+
+    @Test func `a source that has not reached a workload before is not asked afterwards`() throws {
+        var services = ServiceTargets()
+        for app in 0..<5 { services.add(selector: ["app": "app-\(app)"], ports: ["8080"], in: "shop") }
+        let laterSources = Mutex<Set<String>>([])
+        let simulation = simulation(seed: 2, services: services) { world, source in
+            if world.hosts.values.contains(where: { !$0.done.isEmpty }) {
+                laterSources.withLock { _ = $0.insert(source) }
+            }
+            return source == "n001" ? .lost : .open
+        } fault: { _, _ in
+            nil
+        }
+
+        try simulation.finish()
+
+        let sources = laterSources.withLock { $0 }
+        #expect(!sources.isEmpty && !sources.contains("n001"))
     }
 
     @Test(arguments: [0, 1])
@@ -65,7 +132,7 @@ struct ConnectionComparisonTests {
         var services = ServiceTargets()
         for app in 0..<5 { services.add(selector: ["app": "app-\(app)"], ports: ["8080"], in: "shop") }
         let lateAttempts = Mutex(0)
-        var simulation = simulation(seed: 2, services: services) { world in
+        var simulation = simulation(seed: 2, services: services) { world, _ in
             let lastDrain = world.journal.last { $0.event == .drained(node: "n004") }
             guard let lastDrain, world.now > lastDrain.at + .seconds(20) else { return .open }
             return lateAttempts.withLock {

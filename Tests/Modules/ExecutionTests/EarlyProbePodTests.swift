@@ -14,7 +14,7 @@ struct EarlyProbePodTests {
 
         init(firstStatus: ProbePodStatus?) { self.firstStatus = firstStatus }
 
-        func createProbePod(on node: String) -> ProbePodCreationResult {
+        func createProbePod(on node: String, sandboxImage: String?) -> ProbePodCreationResult {
             let name = calls.withLock { calls in
                 let name = calls.isEmpty ? "early" : "late"
                 calls.append("create \(name)")

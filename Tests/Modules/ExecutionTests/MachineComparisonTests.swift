@@ -41,6 +41,12 @@ struct MachineComparisonTests {
             ("before|sysctl/a.b|8192 after|sysctl/a.b|8100", nil),
             ("before|sysctl/a.b|0", nil),
             ("before|package/vim|9", nil),
+            ("before|service/ntp|running stopped|service/ntp|failed", "service ntp"),
+            ("before|service/ntp|running stopped|service/ntp|enabled", "service ntp"),
+            ("before|service/ntp|running stopped|service/ntp|off", nil),
+            ("before|service/nat|done stopped|service/nat|failed", "service nat"),
+            ("before|service/nat|done stopped|service/nat|enabled", nil),
+            ("before|file/etc/motd|1 before|setting/a.b|1 before|next-start/sshd|old", nil),
         ] as [(String, String?)]
     )
     func `only what the machine had for good, and lacks now, is lost`(lines: String, loss: String?) {
@@ -48,6 +54,35 @@ struct MachineComparisonTests {
             lines: lines.replacing("|", with: "\t").split(separator: " ").map(String.init)
         )
         #expect(comparison.losses.first?.text == loss)
+    }
+
+    @Test(
+        arguments: [
+            ("systemctl stop ntp", "off", "off"), ("systemctl stop ntp.service rpcbind", "enabled", "stopped"),
+            ("systemctl stop ntp; patch && systemctl start ntp", "enabled", nil), ("apt-get upgrade", "enabled", nil),
+        ] as [(String, String, String?)]
+    )
+    func `a service that a step switches off on purpose is a change`(script: String, state: String, change: String?) {
+        let lines = ["before\tservice/ntp\trunning", "stopped\tservice/ntp\t\(state)"]
+        let comparison = MachineComparison(lines: lines, scripts: [script])
+        #expect(comparison.changes.first?.after == change)
+        #expect(comparison.losses.isEmpty == (change != nil))
+    }
+
+    @Test func `only a new problem of the next start counts`() {
+        let lines = [
+            "before\tnext-start/sshd\ta", "after\tnext-start/sshd\tb", "after\tnext-start/containerd/start\tc",
+        ]
+        #expect(MachineComparison(lines: lines).startProblems.map(\.code) == ["containerd/start"])
+    }
+
+    @Test func `the suspects are names without values, and firewall rules come first`() {
+        let lines = [
+            "after\tfile//etc/shadow\t77", "before\tsetting/net.a\t1", "after\tsetting/net.a\t0",
+            "before\trule/-j ACCEPT\t",
+        ]
+        let expected = ["firewall rule -j ACCEPT (removed)", "kernel setting net.a", "file /etc/shadow"]
+        #expect(MachineComparison(lines: lines).suspects == expected)
     }
 
     @Test func `a loss keeps the first node cordoned and its old kernel the default, also in an abort`() throws {

@@ -10,10 +10,12 @@ struct ProbePodTests {
     private static let created = StubResponse.json("{}", status: 201)
 
     private func create(
-        _ script: StubResponses
+        _ script: StubResponses,
+        sandboxImage: String? = nil
     ) async throws -> (ProbePodCreationResult, [StubAPIServer.ReceivedRequest]) {
         try await StubAPIServer.withClient(script) { client, api in
-            (try await client.createProbePod(on: "n1"), api.requests.filter { $0.method != "GET" })
+            let outcome = try await client.createProbePod(on: "n1", sandboxImage: sandboxImage)
+            return (outcome, api.requests.filter { $0.method != "GET" })
         }
     }
 
@@ -25,6 +27,59 @@ struct ProbePodTests {
         let body = try #require(writes.first?.body)
         #expect(body.contains(#""image":"site/k8s/pause:3.9""#))
         #expect(try readPod(body).node == "n1")
+    }
+
+    @Test func `the runtime's own sandbox image comes before the one that the node lists`() async throws {
+        let node = StubResponse.json(#"{"status":{"images":[{"names":["old/pause:3.9"]}]}}"#)
+        let script: StubResponses = ["GET /api/v1/nodes/n1": [node], "POST \(Self.pods)": [Self.created]]
+        let (_, writes) = try await create(script, sandboxImage: "site/sandbox:1")
+        #expect(writes.first?.body.contains(#""image":"site/sandbox:1""#) == true)
+    }
+
+    @Test func `a node that lists no pause image gets that of another watched node`() async throws {
+        let other = #"{"metadata":{"name":"n2"},"status":{"images":[{"names":["site/pause:3.9"]}]}}"#
+        let node = try scan(other) { try WatchedNodesAndProbePods.WatchedNode(json: &$0) }
+        let script: StubResponses = [
+            "GET /api/v1/nodes/n1": [.json(#"{"metadata":{"name":"n1"}}"#)], "POST \(Self.pods)": [Self.created],
+        ]
+        let body: String? = try await StubAPIServer.withClient(script) { client, api in
+            try await client.watched.duringWatch {
+                client.watched.record(node)
+                _ = try await client.createProbePod(on: "n1", sandboxImage: nil)
+            }
+            return api.requests.last?.body
+        }
+        #expect(body?.contains(#""image":"site/pause:3.9""#) == true)
+    }
+
+    @Test func `the pod has limits, and requests something only if the cluster refuses zero`() async throws {
+        let minimum = StubResponse.failure(403, "minimum cpu usage per Container is 50m")
+        let (outcome, writes) = try await create(["POST \(Self.pods)": [minimum, Self.created]])
+        #expect(outcome == .created(Self.pod))
+        try #require(writes.count == 2)
+        let zero = #""resources":{"requests":{"cpu":"0","memory":"0"},"limits":{"cpu":"250m","memory":"64Mi"}}"#
+        let equal = #"{"requests":{"cpu":"100m","memory":"64Mi"},"limits":{"cpu":"100m","memory":"64Mi"}}"#
+        #expect(writes[0].body.contains(zero))
+        #expect(writes[1].body.contains(equal))
+        #expect(try readPod(writes[0].body).securityViolation == nil)
+    }
+
+    private static let dryRuns: [(Int, String, ComparisonGap?, Int)] = [
+        (201, "created", nil, 1), (409, "exists", nil, 1),
+        (403, #"pods is forbidden: User "e" cannot create resource "pods""#, .noRightToCreateProbePod, 1),
+        (400, "a policy denied the request", .probePodRefused(reason: "a policy denied the request"), 2),
+    ]
+
+    @Test func `a dry run tells whether the pod would be admitted, and changes nothing`() async throws {
+        for (code, message, expected, count) in Self.dryRuns {
+            let script: StubResponses = ["POST \(Self.pods)": [.failure(code, message)]]
+            try await StubAPIServer.withClient(script) { client, api in
+                let gap = try await client.comparisonGap(on: "n1", in: Cluster(nodes: []))
+                #expect(gap == expected)
+                let queries = api.requests.filter { $0.method != "GET" }.map(\.query)
+                #expect(queries == Array(repeating: "dryRun=All", count: count))
+            }
+        }
     }
 
     @Test func `without its own namespace the pod goes to kube-system`() async throws {
@@ -85,7 +140,7 @@ struct ProbePodTests {
     }
 
     @Test func `lists and watches leave the probe pod out, but no other pod with its label`() throws {
-        let probe = ProbePodManifest.manifest(on: "n1", image: "pause")
+        let probe = ProbePodManifest.manifests(on: "n1", image: "pause")[0]
         let other = probe.replacing("evenkeel-probe-n1", with: "other")
         #expect(
             try KubernetesObjectCollector(reading: [("Pod", probe), ("Pod", other)]).pods.map(\.id.name) == ["other"]

@@ -28,6 +28,7 @@ struct PullPodTests {
         let pod = try readPod(try #require(body))
         #expect(pod.images == [ContainerImage("db:1"), ContainerImage("tools", pullPolicy: .always)])
         #expect(pod.pullSecrets == secrets && pod.isProbePod && pod.securityViolation == nil)
+        #expect(body?.contains(#""requests":{"cpu":"0","memory":"0"},"limits":{"cpu":"250m","memory":"64Mi"}"#) == true)
     }
 
     private static func pending(_ states: String...) -> String {

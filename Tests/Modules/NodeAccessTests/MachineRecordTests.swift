@@ -42,6 +42,35 @@ struct MachineRecordTests {
         }
     }
 
+    @Test func `a changed file is named as a suspect, and its content stays on the machine`() async throws {
+        try await withMachine { machine, job in
+            try #require(try await machine.shell.recordMachine(of: job, node: nil))
+            try await machine.command("echo sesame >/etc/password.conf")
+            let comparison = try #require(try await machine.shell.compareMachine(of: job, node: nil))
+            #expect(comparison.suspects.contains("file /etc/password.conf"))
+            #expect(comparison.losses.isEmpty && !"\(comparison)".contains("sesame"))
+        }
+    }
+
+    @Test func `a setting that breaks the next start of sshd is a new problem`() async throws {
+        try await withMachine { machine, job in
+            try #require(try await machine.shell.recordMachine(of: job, node: nil))
+            try await machine.command("echo 'NoSuchKey yes' >/etc/ssh/sshd_config")
+            #expect(
+                try await machine.shell.compareMachine(of: job, node: nil)?.startProblems.map(\.code) == ["sshd/start"]
+            )
+        }
+    }
+
+    @Test func `a refused new login is an error, and the open connection stays for an undo`() async throws {
+        try await withMachine { machine, job in
+            try await machine.shell.logInAgain(for: job)
+            try machine.node.write("", to: "user.pub")
+            await #expect(throws: (any Error).self) { try await machine.shell.logInAgain(for: job) }
+            #expect(try await machine.command("echo open") == "open\n")
+        }
+    }
+
     @Test func `a comparison is left out only if the record is gone`() async throws {
         try await withMachine { machine, job in
             #expect(try await machine.shell.recordMachine(of: job, node: nil))

@@ -81,8 +81,8 @@ struct PodStartCheckTests {
     @Test func `a node whose probe pod has lost a connection fails with it within a minute`() {
         var machine = maintained()
         machine.observe()
-        machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.loss, "no DNS")))
         let reason = "a connection that worked before its maintenance fails: no DNS"
+        machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.loss, LocalizableMessage(reason))))
         #expect(machine.observe(after: .seconds(45)) == [.runProbePod(node: "a")])
         #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
     }

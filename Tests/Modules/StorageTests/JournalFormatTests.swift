@@ -92,6 +92,7 @@ struct JournalFormatTests {
         .nodeRestored(node: "w-1", facts: FinishedNodeFacts()),
         .undoRequested(node: "w-1", by: "ops"),
         .firstNodeTested(node: "w-1", pod: nil),
+        .nodeBaselineRecorded(node: "w-1", baseline: nodeBaseline),
         .machineRecorded(node: "w-1"),
         .machineCompared(
             node: "w-1",
@@ -195,6 +196,9 @@ struct JournalFormatTests {
         case .nodeRestored:
             #"{"nodeRestored":{"facts":{"changedSteps":[],"hasFailed":false,"isTested":false},"node":"w-1"}}"#
         case .undoRequested: #"{"undoRequested":{"by":"ops","node":"w-1"}}"#
+        case .nodeBaselineRecorded:
+            #"{"nodeBaselineRecorded":{"baseline":{"offer":{},"paths":[{"acceptsRefusal":false,"destination":{"api":{}},"#
+                + #""sources":[{"probePod":{}}],"test":{"host":"h","kind":"tcp","port":443},"worksElsewhere":false}]},"node":"w-1"}}"#
         case .machineRecorded: #"{"machineRecorded":{"node":"w-1"}}"#
         case .machineCompared:
             #"{"machineCompared":{"changes":[{"after":"2","before":"1","kind":"package","name":"a"}],"#
@@ -280,6 +284,7 @@ struct JournalFormatTests {
         .reachPods(node: "w-1", pods: []),
         .observeServices,
         .measureNode(node: "w-1"),
+        .tryConnections(node: "w-1"),
         .recheckPermission(name: "w-1"),
         .compareMachine(node: "w-1"),
         .uncordon(node: "w-1"),
@@ -294,6 +299,12 @@ struct JournalFormatTests {
         .wake(at: Instant(milliseconds: 5000)),
         .conclude(.aborted),
     ]
+
+    private static var nodeBaseline: NodeBaseline {
+        var baseline = NodeBaseline()
+        baseline.paths = [NetworkPath(from: [.probePod], to: .api, ConnectionTest(.tcp, "h", port: 443))]
+        return baseline
+    }
 
     private static func json(of effect: RunEffect) -> String {
         switch effect {
@@ -310,6 +321,7 @@ struct JournalFormatTests {
         case .compareMachine: #"{"compareMachine":{"node":"w-1"}}"#
         case .deleteProbePod: #"{"deleteProbePod":{"node":"w-1","pod":"shop/web-0"}}"#
         case .reachPods: #"{"reachPods":{"node":"w-1","pods":[]}}"#
+        case .tryConnections: #"{"tryConnections":{"node":"w-1"}}"#
         case .measureNode: #"{"measureNode":{"node":"w-1"}}"#
         case .recheckPermission: #"{"recheckPermission":{"name":"w-1"}}"#
         case .observeServices: #"{"observeServices":{}}"#

@@ -4,27 +4,58 @@ import HTTP
 import Support
 import Synchronization
 
+/// The API server's answer to the creation of a probe pod or a pull pod.
+enum OwnPodCreation: Sendable {
+    case created(PodID)
+    case noNamespace
+    case noRight
+    case refused(reason: String)
+}
+
 extension KubernetesClient: ProbePodAPI {
-    package func createProbePod(on node: String) async throws -> ProbePodCreationResult {
+    private static let missingNamespaceReason =
+        "the namespace \(ProbePodManifest.namespaces.own) is missing: apply docs/rbac.yaml"
+
+    package func createProbePod(on node: String, sandboxImage: String?) async throws -> ProbePodCreationResult {
         do {
-            return try await retryPolicy.run {
-                let image = try await self.probeImage(on: node)
-                let manifest = ProbePodManifest.manifest(on: node, image: image)
-                let (own, fallback) = (ProbePodManifest.namespaces.own, ProbePodManifest.namespaces.fallback)
-                for namespace in self.probeNamespace.withLock({ $0 }) == fallback ? [fallback] : [own, fallback] {
-                    let pod = PodID(namespace: namespace, name: ProbePodManifest.name(for: node))
-                    guard let outcome = try await self.create(pod, manifest) else { continue }
-                    self.probeNamespace.withLock { $0 = if case .created = outcome { namespace } else { nil } }
-                    return outcome
-                }
-                return .refused(
-                    reason: "the namespace \(ProbePodManifest.namespaces.own) is missing: apply docs/rbac.yaml"
-                )
+            var image = sandboxImage
+            if image == nil { image = try await listedPauseImage(on: node) ?? watched.pauseImage }
+            let outcome = try await sendProbePod(on: node, image: image, isDryRun: false)
+            probeNamespace.withLock { $0 = if case .created(let pod) = outcome { pod.namespace } else { nil } }
+            switch outcome {
+            case .created(let pod): return .created(pod)
+            case .noNamespace: return .refused(reason: Self.missingNamespaceReason)
+            case .noRight: return .refused(reason: "no right to create it: apply the present docs/rbac.yaml")
+            case .refused(let reason): return .refused(reason: reason)
             }
         } catch let error as ClusterAPIError {
             if case .unreachable = error { throw error }
             return .refused(reason: "\(error)")
         }
+    }
+
+    /// Sends the probe pod as a server-side dry run.
+    package func comparisonGap(on node: String, in cluster: Cluster) async throws -> ComparisonGap? {
+        // No watch runs during a plan, so the images of the other nodes come from the snapshot.
+        let others = cluster.nodes.lazy.compactMap { ProbePodManifest.pauseImage(among: $0.images?.sorted() ?? []) }
+        let listed = try await listedPauseImage(on: node)
+        switch try await sendProbePod(on: node, image: listed ?? others.first, isDryRun: true) {
+        case .created: return nil
+        case .noNamespace: return .probePodRefused(reason: Self.missingNamespaceReason)
+        case .noRight: return .noRightToCreateProbePod
+        case .refused(let reason): return .probePodRefused(reason: reason)
+        }
+    }
+
+    private func sendProbePod(on node: String, image: String?, isDryRun: Bool) async throws -> OwnPodCreation {
+        let (own, fallback) = (ProbePodManifest.namespaces.own, ProbePodManifest.namespaces.fallback)
+        let namespaces = probeNamespace.withLock({ $0 }) == fallback ? [fallback] : [own, fallback]
+        return try await createFirstAdmitted(
+            of: ProbePodManifest.manifests(on: node, image: image ?? ProbePodManifest.fallbackImage),
+            named: ProbePodManifest.name(for: node),
+            in: namespaces,
+            isDryRun: isDryRun
+        )
     }
 
     package func status(ofProbePod pod: PodID, explain: Bool) async throws -> ProbePodStatus {
@@ -44,23 +75,43 @@ extension KubernetesClient: ProbePodAPI {
         try await retryPolicy.run { try await self.deleteOnce(pod) }
     }
 
-    /// Creates a probe pod or a pull pod from `manifest`.
+    /// Creates a probe pod or a pull pod in the first namespace that exists, from the first manifest that is admitted.
     ///
-    /// - Parameter rights: the file that gives the right to create the pod.
+    /// - Returns: the first refusal, if no manifest is admitted.
+    func createFirstAdmitted(
+        of manifests: [String],
+        named name: String,
+        in namespaces: [String],
+        isDryRun: Bool = false
+    ) async throws -> OwnPodCreation {
+        var refusals: [OwnPodCreation] = []
+        for manifest in manifests {
+            let outcome: OwnPodCreation = try await retryPolicy.run {
+                for namespace in namespaces {
+                    let pod = PodID(namespace: namespace, name: name)
+                    if let answer = try await self.create(pod, manifest, isDryRun: isDryRun) { return answer }
+                }
+                return OwnPodCreation.noNamespace
+            }
+            guard case .refused = outcome else { return outcome }
+            refusals.append(outcome)
+        }
+        return refusals[0]
+    }
+
     /// - Returns: nil if the pod's namespace does not exist.
-    func create(
-        _ pod: PodID,
-        _ manifest: String,
-        rights: String = "the present docs/rbac.yaml"
-    ) async throws -> ProbePodCreationResult? {
+    private func create(_ pod: PodID, _ manifest: String, isDryRun: Bool) async throws -> OwnPodCreation? {
+        let query = isDryRun ? "?dryRun=All" : ""
         let request = APITransport.Request(
             method: .POST,
-            path: "/api/v1/namespaces/\(pod.namespace)/pods",
+            path: "/api/v1/namespaces/\(pod.namespace)/pods\(query)",
             purpose: "create pods in namespace \(pod.namespace)",
             json: manifest
         )
-        try await requireLease()
+        if !isDryRun { try await requireLease() }
         let answer = try await transport.exchange(request)
+        // The API server finds a conflict of names only after it has admitted the pod.
+        if isDryRun, answer.isSuccess || answer.status == 409 { return .created(pod) }
         if answer.isSuccess {
             let created = tryOrLog {
                 try answer.read(for: request, at: transport.serverName) {
@@ -79,8 +130,7 @@ extension KubernetesClient: ProbePodAPI {
             // it, and try again.
             try await deleteOnce(pod)
             throw WriteConflictError(error: failure.error)
-        case 403 where status.isForbidden:
-            return .refused(reason: "no right to create it: apply \(rights)")
+        case 403 where status.isForbidden: return .noRight
         default:
             if failure.isRetryable, !status.isWebhookFailure { throw failure }
             return .refused(reason: status.message)
@@ -98,12 +148,14 @@ extension KubernetesClient: ProbePodAPI {
         try await write(request, ignoringNotFound: true)
     }
 
-    private func probeImage(on node: String) async throws -> String {
-        if let known = watched.node(node) { return known.probeImage }
+    private func listedPauseImage(on node: String) async throws -> String? {
+        if let known = watched.node(node) { return known.pauseImage }
         let request = APITransport.Request(path: "/api/v1/nodes/\(node)", purpose: "get nodes")
-        let read = try await getIfExists(request) { try WatchedNodesAndProbePods.WatchedNode(json: &$0) }
+        let read = try await retryPolicy.run {
+            try await self.getIfExists(request) { try WatchedNodesAndProbePods.WatchedNode(json: &$0) }
+        }
         if let read { watched.record(read) }
-        return read?.probeImage ?? ProbePodManifest.image(among: [])
+        return read?.pauseImage
     }
 
     private static let warningReasons: Set = [

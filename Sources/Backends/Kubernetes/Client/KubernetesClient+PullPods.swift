@@ -4,27 +4,16 @@ import HTTP
 
 extension KubernetesClient: PullPodAPI {
     package func createPullPod(for request: ImagePullRequest) async throws -> ProbePodCreationResult {
-        var refusals: [ProbePodCreationResult] = []
-        for manifest in PullPodManifest.manifests(for: request) {
-            let outcome = try await createPullPod(for: request, manifest)
-            guard case .refused = outcome else { return outcome }
-            refusals.append(outcome)
-        }
-        return refusals[0]
-    }
-
-    private func createPullPod(for request: ImagePullRequest, _ manifest: String) async throws -> ProbePodCreationResult
-    {
         // A pod can use only the pull secrets of its own namespace.
         let namespaces =
             request.namespace.map { [$0] } ?? [ProbePodManifest.namespaces.own, ProbePodManifest.namespaces.fallback]
         let rights = request.namespace == nil ? "the present docs/rbac.yaml" : "docs/rbac-pull-secrets.yaml"
-        return try await retryPolicy.run {
-            for namespace in namespaces {
-                let pod = PodID(namespace: namespace, name: PullPodManifest.name(for: request.node))
-                if let outcome = try await self.create(pod, manifest, rights: rights) { return outcome }
-            }
-            return .refused(reason: "its namespace is missing")
+        let (manifests, name) = (PullPodManifest.manifests(for: request), PullPodManifest.name(for: request.node))
+        switch try await createFirstAdmitted(of: manifests, named: name, in: namespaces) {
+        case .created(let pod): return .created(pod)
+        case .noNamespace: return .refused(reason: "its namespace is missing")
+        case .noRight: return .refused(reason: "no right to create it: apply \(rights)")
+        case .refused(let reason): return .refused(reason: reason)
         }
     }
 
@@ -37,7 +26,7 @@ extension KubernetesClient: PullPodAPI {
     package func deletePullPod(_ pod: PodID) async throws { try await deleteProbePod(pod) }
 
     package func deleteAllPullPods() async throws {
-        let selector = "\(PullPodManifest.label.key)%3D\(PullPodManifest.label.value)"
+        let selector = "\(OwnPodManifest.labelKey)%3D\(PullPodManifest.kind)"
         let pods = try await requester.get("/api/v1/pods?labelSelector=\(selector)&resourceVersion=0", to: "list pods")
         {
             cursor in

@@ -9,7 +9,7 @@ final class WatchedNodesAndProbePods: Sendable {
     struct WatchedNode {
         var node: Node
         var steering: NodeTaintState
-        var probeImage: String
+        var pauseImage: String?
         var allowsScaleDown: Bool
 
         init(json cursor: inout JSONCursor) throws {
@@ -22,7 +22,7 @@ final class WatchedNodesAndProbePods: Sendable {
                     try cursor.array { try $0.object(at: "names") { images += try $0.strings() } }
                 }
             }
-            probeImage = ProbePodManifest.image(among: images)
+            pauseImage = ProbePodManifest.pauseImage(among: images)
         }
     }
 
@@ -54,6 +54,9 @@ final class WatchedNodesAndProbePods: Sendable {
     }
 
     func node(_ name: String) -> WatchedNode? { objects.withLock { $0.nodes[name] } }
+
+    /// The pause image that some node lists. The nodes of a cluster usually have the same one.
+    var pauseImage: String? { objects.withLock { $0.nodes.values.compactMap(\.pauseImage).max() } }
 
     /// Removes the node, because a write is about to make it outdated.
     func takeNode(_ name: String) -> WatchedNode? { objects.withLock { $0.nodes.removeValue(forKey: name) } }

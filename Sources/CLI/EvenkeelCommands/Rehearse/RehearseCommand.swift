@@ -108,7 +108,7 @@ struct RehearseCommand: AsyncParsableCommand {
             let settings = try clusterOptions.settings().following(plan.policy)
             let length = try windowLength(settings)
             let progress = OperationContext.terminal.progress
-            let (cluster, name) = try await progress.during("reading the cluster") { [self] in
+            let (cluster, name, _) = try await progress.during("reading the cluster") { [self] in
                 try await snapshot.source().read(settings, through: clusterOptions.clusterAccess)
             }
             try PlanSimulator.check(plan, on: cluster)

@@ -260,12 +260,13 @@ struct RunLauncher: Sendable {
         at context: RunBackendAndJournal,
         over shell: SSHNodeShell
     ) -> ConnectionChecks {
-        guard let api = context.backend.podNetwork else { return .unsupported }
+        guard context.backend.comparesConnections else { return .unsupported }
         guard settings.policy.checkConnections else { return .skipped(reason: "policy.checkConnections is false") }
         let steps = run.playbook.stages.flatMap(\.steps).filter { $0.location == .node }
         guard !steps.isEmpty else { return .skipped(reason: "the playbook does not log in to the nodes") }
         let mayBecomeRoot = steps.contains(where: \.become)
-        let checker = ConnectionChecker(api: api, tester: shell, mayBecomeRoot: mayBecomeRoot) { [access] node in
+        let checker = ConnectionChecker(api: context.backend.podNetwork, tester: shell, mayBecomeRoot: mayBecomeRoot) {
+            [access] node in
             var resolver = access
             return resolver.target(of: node)
         }
@@ -305,6 +306,7 @@ struct RunLauncher: Sendable {
             deadNodes: run.poweredOffNode?.control,
             quorum: quorum,
             probePods: context.backend.probePods,
+            podNetwork: context.backend.podNetwork,
             connectionChecks: connectionChecks(for: run, at: context, over: tester),
             machines: shell,
             observers: observers,

@@ -6,10 +6,14 @@ package struct MachineChange: Hashable, Sendable, Codable {
         /// `after` is the reason for the reboot.
         case reboot
         case package
+        /// A service that a step has stopped, disabled or removed.
+        case service
+        /// A part of the Node object, such as a label or an allocatable amount.
+        case node
     }
 
     package var kind: Kind
-    /// The name of a package.
+    /// The name of a package, of a service, or of a part of the Node object.
     package var name: String?
     /// Nil for a new package.
     package var before: String?

@@ -10,40 +10,50 @@ package struct RunBaseline: Hashable, Sendable, Codable {
     package var pods: PodBaseline?
     /// The user's probes and the balancer's servers that worked. Nil if there are none.
     package var services: [ServiceObservation]?
-    /// Most nodes are alike, so their result is stored once. The copy of a run in the cluster has a limited size.
+    /// The only sources that have reached a workload. It has no entry for a workload that all sources have reached.
+    package var limitedSources: [WorkloadID: Set<String>]?
+    /// Release 1.1 measured all probe pods before the first cordon. It stored the most frequent result once.
     private var usual = ProbePodConnections()
     private var exceptions: [String: ProbePodConnections] = [:]
 
-    package init(nodes: [String: ProbePodConnections] = [:]) {
-        let groups = Dictionary(grouping: nodes.sorted { $0.key < $1.key }, by: \.value)
-        let largest = groups.max { ($0.value.count, $1.value[0].key) < ($1.value.count, $0.value[0].key) }
-        let usual = largest?.key ?? ProbePodConnections()
-        (self.usual, exceptions) = (usual, nodes.filter { $0.value != usual })
-    }
+    package init() {}
 
-    package func connections(on node: String) -> ProbePodConnections { exceptions[node] ?? usual }
+    /// Returns the paths of a node whose maintenance release 1.1 has begun, and which therefore has no `NodeBaseline`.
+    package func earlierPaths(of node: String, api: TCPEndpoint?) -> [NetworkPath] {
+        let before = exceptions[node] ?? usual
+        let others = sources.filter { $0 != node }.map { NetworkPath.Source.machine(node: $0) }
+        var paths = before.ports.map {
+            NetworkPath(from: others, to: .probePod, ConnectionTest(.tcp, port: $0), acceptsRefusal: true)
+        }
+        if before.reachesAPI, let api {
+            paths.append(NetworkPath(from: [.probePod], to: .api, ConnectionTest(.tcp, api.host, port: api.port)))
+        }
+        if let server = before.dnsServer {
+            var dns = NetworkPath(from: [.probePod], to: .other, ConnectionTest(.dns, server))
+            dns.worksElsewhere = true
+            paths.append(dns)
+        }
+        return paths
+    }
 }
 
-/// What works for the probe pod of one node.
-package struct ProbePodConnections: Hashable, Sendable, Codable {
-    /// The ports on which another machine gets an answer from the pod. A refused connection is such an answer.
-    package var ports: [Int] = []
-    /// The address of the pod's DNS server. Nil if that server does not answer.
-    package var dnsServer: String?
-    package var reachesAPI = false
-
-    package init() {}
+private struct ProbePodConnections: Hashable, Sendable, Codable {
+    var ports: [Int] = []
+    /// Nil if the pod's DNS server did not answer.
+    var dnsServer: String?
+    var reachesAPI = false
 }
 
 /// A part of the comparison that a run could not make. The journal and the reports store the raw values.
 package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
-    case podStart, connectionsToPods, connectionsFromPods, realPod, machine, services
+    case podStart, connectionsToPods, connectionsFromPods, realPod, machine, services, connectionsInUse
 
     package var text: LocalizableMessage {
         switch self {
         case .podStart: "whether nodes start a probe pod"
         case .connectionsToPods: "connections to pods"
         case .connectionsFromPods: "connections from pods to DNS and the API"
+        case .connectionsInUse: "the connections that the nodes have in use"
         case .machine: "the machines before and after"
         case .services: "probes and the servers of the load balancer"
         case .realPod: "a real pod on the first node"

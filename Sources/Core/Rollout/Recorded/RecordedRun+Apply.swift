@@ -12,6 +12,7 @@ extension RecordedRun {
         case .waveFinished: finishWave(at: instant)
         case .ownerHealthRecorded(let health): ownerHealthBefore.merge(health)
         case .baselineRecorded(let baseline): self.baseline = baseline
+        case .nodeBaselineRecorded(let node, let baseline): nodeBaselines[node] = baseline
         case .baselineExtended(let later): baseline?.pods?.extend(by: later)
         case .checkSkipped(let check, _, let node): skippedChecks[check, default: []].insert(node)
         case .podRestarted(let node, let pod, let uid, let count):

@@ -33,7 +33,9 @@ extension RecordedRun {
     func wantsUndo(on node: String) -> Bool { spec.undoesFailures || nodeToUndo == node }
 
     /// True if a script has run on the node, so that it must be fit before its uncordon.
-    func needsChecks(_ node: String) -> Bool { nodes[node]?.lastStepEnd != nil || machinesToCompare.contains(node) }
+    package func needsChecks(_ node: String) -> Bool {
+        nodes[node]?.lastStepEnd != nil || machinesToCompare.contains(node)
+    }
 
     mutating func beginUndo(of node: String, at instant: Instant) {
         (nodeToUndo, stopReason) = (node, "the undo of \(node) has ended")

@@ -14,6 +14,8 @@ package struct RecordedRun: Sendable {
     package internal(set) var ownerHealthBefore = RecordedOwnerHealth()
     /// Nil until the run has recorded what works before the maintenance.
     package internal(set) var baseline: RunBaseline?
+    /// What each node had in use and offered before its latest maintenance.
+    package internal(set) var nodeBaselines: [String: NodeBaseline] = [:]
     /// The nodes for which each check was not made. Nil stands for the whole run.
     package internal(set) var skippedChecks: [SkippedCheck: Set<String?>] = [:]
     /// The pods that have restarted on maintained nodes, by UID.

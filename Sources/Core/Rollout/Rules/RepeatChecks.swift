@@ -72,7 +72,10 @@ struct RepeatChecks: BackgroundRule {
 struct DeleteProbePods: BackgroundRule {
     func decide(in run: inout RunStateMachine) -> Decision {
         let unused = run.session.probePods.filter { node, _ in
-            let users: [RunEffect] = [.measureNode(node: node), .runProbePod(node: node), .retestNode(node: node)]
+            let users: [RunEffect] = [
+                .measureNode(node: node), .tryConnections(node: node), .runProbePod(node: node),
+                .retestNode(node: node),
+            ]
             return run.session.inFlight.effects(on: node).isDisjoint(with: users)
         }
         var effects: [RunEffect] = []

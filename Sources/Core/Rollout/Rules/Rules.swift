@@ -85,6 +85,7 @@ enum Rules {
         WaitForFirstNode(),
         WaitForMaintainedNodes(),
         WaitForServicesBeforeStep(),
+        TryConnections(),
         WaitForMaintenanceSlot(),
         RunNextStep(),
     ]

@@ -28,6 +28,17 @@ struct WaitForServicesBeforeStep: NodeRule {
     }
 }
 
+/// Only a connection that works on the drained node is required after its steps.
+struct TryConnections: NodeRule {
+    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+        guard run.hasUntriedConnections(node.name) else { return nil }
+        return .wait(
+            node.wait(for: "its connections are tried before its steps"),
+            doing: run.isDeletingProbePod(on: node.name) ? [] : [.tryConnections(node: node.name)]
+        )
+    }
+}
+
 /// This rule takes a slot, so it comes after all other waits.
 struct WaitForMaintenanceSlot: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
@@ -54,5 +65,13 @@ struct RunNextStep: NodeRule {
 extension NodeInWave {
     fileprivate func isBeforePlaybook(in run: RunStateMachine) -> Bool {
         wave.mode == .normal && run.isWaitingForFirstStep(name)
+    }
+}
+
+extension RunStateMachine {
+    /// True if the node's first step is about to start, and has to wait for the effect `tryConnections`.
+    func hasUntriedConnections(_ node: String) -> Bool {
+        guard recorded.nodeBaselines[node]?.untried != nil, isWaitingForFirstStep(node) else { return false }
+        return stopReason == nil || nodes[node]?.isUntouched == false && !isAborting
     }
 }

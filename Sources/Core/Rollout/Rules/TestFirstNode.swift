@@ -42,8 +42,11 @@ struct TestFirstNode: BackgroundRule {
         return Decision(effects: gone + decision.effects, wait: decision.wait)
     }
 
-    private func watchTime(in run: RunStateMachine) -> Duration {
-        let usual = run.recorded.baseline?.sources.isEmpty == false ? run.spec.podCheck?.defaultFirstNodeWatch : nil
+    private func watchTime(of node: String, in run: RunStateMachine) -> Duration {
+        let reachesPods =
+            run.recorded.baseline?.sources.isEmpty == false
+            || run.recorded.nodeBaselines[node]?.paths.contains { $0.destination == .probePod } == true
+        let usual = reachesPods ? run.spec.podCheck?.defaultFirstNodeWatch : nil
         return run.spec.podCheck?.firstNodeWatch ?? usual ?? .zero
     }
 
@@ -54,7 +57,7 @@ struct TestFirstNode: BackgroundRule {
         _ cluster: WatchedClusterCache,
         in run: inout RunStateMachine
     ) -> Decision? {
-        let time = watchTime(in: run)
+        let time = watchTime(of: node, in: run)
         guard let start = run.nodes[node]?.lastStepEnd else { return nil }
         // The run watches the node again after a resume or a repair, because it has not seen the node in between.
         let restarts = [run.session.resumedAt, run.recorded.lastRepairAt].compactMap(\.self)
@@ -87,7 +90,7 @@ struct TestFirstNode: BackgroundRule {
             return .wait(Wait("\(node): \(blocker.text())", since: start, deadline: deadline))
         }
         test.unfitSince = nil
-        if watchTime(in: run) == .zero {
+        if watchTime(of: node, in: run) == .zero {
             return .record(.firstNodeTested(node: node, pod: run.servingPod(on: node)?.id))
         }
         return Decision(effects: run.isDeletingProbePod(on: node) ? [] : [.retestNode(node: node)])

@@ -80,11 +80,11 @@ extension RunStateMachine {
                 .machineCompared(node: node, changes: last.changes, hasPassed: false),
                 unfitEvent(for: node, last.reason),
             ]
-            return RetryPolicy(interval: .seconds(3), deadline: check.since + limit, onTimeout: events)
-        case .measureNode:
-            guard stopReason == nil else { return nil }
-            let end = deadline(for: min(.seconds(60), nodeReady), since: check.since)
-            return RetryPolicy(interval: probePodInterval(check), deadline: end, onTimeout: nil)
+            // The pauses grow, because a server might block a host after many refused logins or empty connections.
+            let interval = min(max(.seconds(3), check.lastAt.since(check.since) / 3), .seconds(15))
+            return RetryPolicy(interval: interval, deadline: check.since + limit, onTimeout: events)
+        case .measureNode: return stopReason == nil ? policyBeforeMaintenance(check) : nil
+        case .tryConnections(let node): return hasUntriedConnections(node) ? policyBeforeMaintenance(check) : nil
         case .recheckPermission:
             let end = check.kindSince + (last.timeout ?? spec.timeouts.recover)
             return RetryPolicy(interval: .seconds(5), deadline: end, onTimeout: nil)
@@ -98,6 +98,11 @@ extension RunStateMachine {
             )
         default: return nil
         }
+    }
+
+    private func policyBeforeMaintenance(_ check: RepeatedCheck) -> RetryPolicy {
+        let end = deadline(for: min(.seconds(60), spec.timeouts.nodeReady), since: check.since)
+        return RetryPolicy(interval: probePodInterval(check), deadline: end, onTimeout: nil)
     }
 
     private func policy(ofGate gate: String, at point: HealthGateTrigger, _ check: RepeatedCheck) -> RetryPolicy {

@@ -1,5 +1,7 @@
 package import BackendAPI
 package import ClusterModel
+import Config
+import Rollout
 import Support
 
 /// Whether a run compares connections.
@@ -7,10 +9,10 @@ package enum ConnectionChecks: Sendable {
     case made(by: ConnectionChecker)
     case skipped(reason: LocalizableMessage)
 
-    package static let unsupported = skipped(reason: "only Kubernetes has this check")
+    package static let unsupported = skipped(reason: ConnectionChecker.noPodNetwork)
 }
 
-/// Tries connections to pods and from pods. The baseline and the checks after a maintenance use the same methods.
+/// Tries connections on the machines. The baseline and the checks after a maintenance use the same methods.
 package actor ConnectionChecker {
     /// What the sources have got from one endpoint.
     struct Answer {
@@ -25,19 +27,22 @@ package actor ConnectionChecker {
         var hasReadinessProbe: Bool
     }
 
+    static let noPodNetwork: LocalizableMessage = "only Kubernetes has this check"
     private static let maxPortsOfPod = 4
-    private static let maxPortsOfProbePod = 16
 
-    private let api: any PodNetworkAPI
+    /// Nil if the orchestrator does not tell the addresses of pods.
+    nonisolated let api: (any PodNetworkAPI)?
+    nonisolated let mayBecomeRoot: Bool
+    var pulls = PullHistory()
     private let tester: any ConnectionTester
     private let resolve: @Sendable (Node) -> NodeSSHTarget
-    nonisolated let mayBecomeRoot: Bool
     private var services: ServiceTargets?
     /// The boot ID of each node when it was last used. An SSH connection from an earlier boot would hang.
     private var bootIDs: [String: String] = [:]
+    private var testingNodes: Set<String> = []
 
     package init(
-        api: any PodNetworkAPI,
+        api: (any PodNetworkAPI)?,
         tester: any ConnectionTester,
         mayBecomeRoot: Bool,
         target: @escaping @Sendable (Node) -> NodeSSHTarget
@@ -46,20 +51,50 @@ package actor ConnectionChecker {
     }
 
     func canTest(from node: Node, running pods: [Pod]) async -> Bool {
-        let uids = pods.filter { $0.isHealthy && !$0.isMirror }.prefix(8).map(\.uid)
-        if uids.isEmpty { return false }
-        return await tryOrLog { try await tester.canTest(from: target(of: node), podUIDs: uids) } == true
+        if testingNodes.contains(node.name) { return true }
+        let ids = pods.filter { $0.isHealthy && !$0.isMirror }.prefix(8).map(\.uid) + (api == nil ? [node.uid] : [])
+        if ids.allSatisfy(\.isEmpty) { return false }
+        let answer = await tryOrLog {
+            try await tester.canTest(from: target(of: node), ids: ids, asRoot: mayBecomeRoot && api == nil)
+        }
+        if answer == true { testingNodes.insert(node.name) }
+        return answer == true
     }
 
-    /// A firewall can close the port of one application only, so the probe pod is tried on the ports of the Services.
-    func portsForProbePod() async -> [Int] {
-        let ports = await serviceTargets().usualPorts.prefix(Self.maxPortsOfProbePod)
-        return ports.isEmpty ? [80] : ports.sorted()
+    /// - Parameter kubeletPort: nil if the node does not report one.
+    func connectionsInUse(on node: Node, running pods: [Pod], kubeletPort: Int?) async throws -> ConnectionsInUse {
+        let target = await target(of: node)
+        let repositories = pods.flatMap(\.images).map { $0.name.replacing(/(:[^\/@]*)?(@.*)?$/, with: "") + "@" }
+        var declared = ConnectionsInUse.Declared()
+        declared.addresses = [node.address].compactMap(\.self) + node.addresses.sorted() + [target.ssh.host]
+        declared.sshPort = target.ssh.port
+        let hostPorts = pods.flatMap(\.hostPorts).filter { $0.protocol == "TCP" }.map(\.port)
+        declared.ports = [kubeletPort].compactMap(\.self) + Set(hostPorts).sorted()
+        declared.nodePorts = await serviceTargets().nodePorts
+        let lines = try await tester.listConnections(
+            on: target,
+            repositories: Set(repositories).sorted(),
+            asRoot: mayBecomeRoot
+        )
+        return ConnectionsInUse(lines: lines, declared: declared)
     }
 
     func address(of pod: PodID, on node: String) async -> PodAddress? {
+        guard let api else { return nil }
         if let address = api.watchedAddress(ofProbePod: pod) { return address }
         return await tryOrLog { try await api.podAddresses(on: node).first { $0.id == pod } }
+    }
+
+    /// Returns one of these pods, if possible one that a Service sends connections to.
+    func remotePod(among pods: [Pod], on node: String) async -> NodeSurroundings.RemotePod? {
+        guard let api, let addresses = await tryOrLog({ try await api.podAddresses(on: node) }) else { return nil }
+        let services = await serviceTargets()
+        let all = pods.compactMap { pod in
+            addresses.first { $0.uid == pod.uid }.map { (address: $0, port: services.ports(of: pod, at: $0).first) }
+        }
+        return (all.first { $0.port != nil } ?? all.first).map {
+            NodeSurroundings.RemotePod(address: $0.address, node: node, port: $0.port ?? 80)
+        }
     }
 
     /// Connects to the ports of the Services of these pods.
@@ -72,64 +107,68 @@ package actor ConnectionChecker {
         required: [WorkloadID: Set<Int>]?,
         from sources: [Node]
     ) async -> [PodID: [PortAnswer]] {
-        guard !pods.isEmpty, let addresses = await tryOrLog({ try await api.podAddresses(on: node) }) else {
+        guard let api, !pods.isEmpty, let addresses = await tryOrLog({ try await api.podAddresses(on: node) }) else {
             return [:]
         }
         let services = await serviceTargets()
         guard self.services != nil else { return [:] }
-        let targets = pods.flatMap { pod -> [(address: PodAddress, endpoint: TCPEndpoint)] in
+        let targets = pods.flatMap { pod -> [(address: PodAddress, port: Int)] in
             guard let address = addresses.first(where: { $0.uid == pod.uid }), let workload = pod.workload else {
                 return []
             }
             let ports = services.ports(of: pod, at: address).filter {
                 required == nil || required?[workload]?.contains($0) == true
             }
-            return ports.prefix(Self.maxPortsOfPod).map { (address, TCPEndpoint(address.host, port: $0)) }
+            return ports.prefix(Self.maxPortsOfPod).map { (address, $0) }
         }
-        let answers = await connect(to: targets.map(\.endpoint), from: sources) { $0 == .open }
+        let tests = targets.map { ConnectionTest(.tcp, $0.address.host, port: $0.port) }
+        let answers = await connect(tests, from: sources)
         let withoutPorts = Set(addresses.map(\.id)).intersection(pods.map(\.id)).subtracting(targets.map(\.address.id))
-        return targets.reduce(into: Dictionary(uniqueKeysWithValues: withoutPorts.map { ($0, []) })) { all, target in
-            guard let answer = answers[target.endpoint] else { return }
-            let (pod, port) = (target.address, target.endpoint.port)
+        var all: [PodID: [PortAnswer]] = Dictionary(uniqueKeysWithValues: withoutPorts.map { ($0, []) })
+        for ((pod, port), test) in zip(targets, tests) {
+            guard let answer = answers[test] else { continue }
             let hasProbe = pod.readinessPorts.contains { pod.port($0) == port }
             all[pod.id, default: []].append(PortAnswer(port: port, answer: answer, hasReadinessProbe: hasProbe))
         }
+        return all
     }
 
-    /// Tries each endpoint from the first source. A failure might be the source's own, so a second one tries again.
-    func connect(
-        to endpoints: [TCPEndpoint],
-        from sources: [Node],
-        isGood: @Sendable (ConnectionResult) -> Bool
-    ) async -> [TCPEndpoint: Answer] {
-        var (answers, remaining, attempts) = ([TCPEndpoint: Answer](), endpoints, 0)
+    /// Makes each test from the first source. A failure might be the source's own, so a second one tries again.
+    private func connect(_ tests: [ConnectionTest], from sources: [Node]) async -> [ConnectionTest: Answer] {
+        var (answers, remaining, attempts) = ([ConnectionTest: Answer](), tests, 0)
         for source in sources where !remaining.isEmpty && attempts < 2 {
-            let results = await tryOrLog { try await tester.connect(to: remaining, from: target(of: source)) } ?? [:]
+            let batch = ConnectionTestBatch(remaining, asRoot: false, timeoutSeconds: 2)
+            let results = await run(batch, on: source).mapValues(\.result).filter { $0.value != .untestable }
             if !results.isEmpty { attempts += 1 }
-            for (endpoint, result) in results where answers[endpoint] == nil || isGood(result) {
-                answers[endpoint] = Answer(result: result, source: source.name)
+            for (test, result) in results where answers[test] == nil || result == .open {
+                answers[test] = Answer(result: result, source: source.name)
             }
-            remaining.removeAll { results[$0].map(isGood) == true }
+            remaining.removeAll { results[$0] == .open }
         }
         return answers
     }
 
-    /// - Parameter keepsLogin: true if other checks might use the SSH connection to this node.
-    func connect(from pod: PodAddress, on node: Node, keepsLogin: Bool) async -> OutgoingConnections? {
-        guard mayBecomeRoot else { return nil }
-        let (target, api) = await (target(of: node), serviceTargets().api)
-        let result = await tryOrLog { try await tester.connect(fromPod: pod.uid, on: target, api: api) }
-        if !keepsLogin { await tester.disconnect(target) }
-        return result
+    func run(
+        _ tests: [ConnectionTest],
+        on node: Node,
+        from origin: ConnectionTestBatch.Origin = .machine,
+        timeout: Int
+    ) async -> [ConnectionTest: ConnectionAnswer] {
+        var seen: Set<ConnectionTest> = []
+        let distinct = tests.filter { seen.insert($0).inserted }
+        let batch = ConnectionTestBatch(distinct, from: origin, asRoot: mayBecomeRoot, timeoutSeconds: timeout)
+        return await run(batch, on: node)
     }
 
-    func isAnswering(dnsServer: String, from sources: [Node]) async -> Bool {
-        let endpoint = TCPEndpoint(dnsServer, port: 53)
-        return await connect(to: [endpoint], from: sources) { $0 == .open }[endpoint]?.result == .open
+    private func run(_ batch: ConnectionTestBatch, on node: Node) async -> [ConnectionTest: ConnectionAnswer] {
+        if batch.tests.isEmpty { return [:] }
+        return await tryOrLog { try await tester.run(batch, on: target(of: node)) } ?? [:]
     }
 
-    private func serviceTargets() async -> ServiceTargets {
-        if services == nil, let read = await tryOrLog({ try await api.serviceTargets() }) { services = read }
+    func disconnect(_ node: Node) async { await tester.disconnect(resolve(node)) }
+
+    func serviceTargets() async -> ServiceTargets {
+        if services == nil, let api, let read = await tryOrLog({ try await api.serviceTargets() }) { services = read }
         return services ?? ServiceTargets()
     }
 

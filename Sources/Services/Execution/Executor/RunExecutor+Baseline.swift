@@ -19,20 +19,20 @@ struct BaselineDraft {
         /// The nodes that try the connections, in this order.
         var sources: [Node]
         var start: ProbePodOutcome?
-        var probePod = ProbePodConnections()
         /// The open ports of each pod of a Service.
         var pods: [(workload: WorkloadID, ports: Set<Int>)] = []
-        var workingSources: Set<String> = []
     }
 
     var nodes: [String: Measurement]
     var hasPlannedNodes: Bool
     var hasSources: Bool
+    /// For each workload: whether a source has reached its pods.
+    var reach: [WorkloadID: [String: Bool]] = [:]
 }
 
 /// Records what works before the first cordon, and checks that the nodes which will get pods can start one.
 extension RunExecutor {
-    private typealias NodeBaseline = BaselineDraft.Measurement
+    private typealias Measurement = BaselineDraft.Measurement
 
     private static let maxSources = 4
     /// Of the nodes outside the plan, only those with the fewest pods are tried. The scheduler prefers them.
@@ -74,7 +74,7 @@ extension RunExecutor {
         let nodes = work.map { node, sources in
             (
                 node.name,
-                NodeBaseline(
+                Measurement(
                     node: node,
                     isPlanned: seen.contains(node.name),
                     mightGetPods: mightGetPods(node),
@@ -101,7 +101,7 @@ extension RunExecutor {
             ]
         }
         let measured = results.filter(\.isPlanned)
-        var baseline = merged(measured)
+        var baseline = merged(measured, reach: draft.reach)
         baseline.pods = stateMachine.podBaseline(in: cluster)
         if stateMachine.spec.returnsNodes {
             let services = try await workingServices().union(stateMachine.recorded.baseline?.services ?? [])
@@ -128,7 +128,7 @@ extension RunExecutor {
         orElse others: [Node],
         _ cluster: WatchedClusterCache
     ) async -> [Node] {
-        guard let connections else { return [] }
+        guard let connections, connections.api != nil else { return [] }
         func usable(_ nodes: some Sequence<Node>) async -> [Node] {
             await Array(nodes).concurrentMap(limit: Self.maxSources) { node in
                 await connections.canTest(from: node, running: cluster.pods(on: node.name)) ? node : nil
@@ -154,85 +154,77 @@ extension RunExecutor {
         return []
     }
 
-    private func measureProbePod(_ result: inout NodeBaseline) async throws {
+    private func measureProbePod(_ result: inout Measurement) async throws {
         guard let probePods else { return }
-        let (node, effect) = (result.node, RunEffect.measureNode(node: result.node.name))
-        let pod: PodID
+        let effect = RunEffect.measureNode(node: result.node.name)
         do {
-            switch try await startProbePod(on: node.name, for: effect, probePods) {
-            case .refused(let reason): return result.start = .unavailable(reason: LocalizableMessage(reason))
-            case .created(let started): (pod, result.start) = (started, .passed)
+            switch try await startProbePod(on: result.node.name, for: effect, probePods) {
+            case .refused(let reason): result.start = .unavailable(reason: LocalizableMessage(reason))
+            case .created: result.start = .passed
             }
         } catch let attempt as FailedAttempt where stateMachine.attempts(of: effect)?.isLast == true {
-            return result.start = .failed(reason: attempt.reason)
+            result.start = .failed(reason: attempt.reason)
         }
-        guard let connections, !result.sources.isEmpty, let address = await connections.address(of: pod, on: node.name)
-        else { return }
-        let sources = result.sources.filter { $0.name != node.name }
-        let isSource = sources.count < result.sources.count
-        async let outgoing = connections.connect(from: address, on: node, keepsLogin: isSource)
-        let endpoints = await connections.portsForProbePod().map { TCPEndpoint(address.host, port: $0) }
-        let answers = await connections.connect(to: endpoints, from: sources) { $0 != .lost }.filter {
-            $0.value.result != .lost
-        }
-        result.probePod.ports = answers.keys.map(\.port).sorted()
-        result.workingSources = Set(answers.values.map(\.source))
-        guard let outgoing = await outgoing else { return }
-        result.probePod.dnsServer = outgoing.reachesDNS ? outgoing.dnsServer : nil
-        result.probePod.reachesAPI = outgoing.reachesAPI
     }
 
-    private func measurePods(_ result: inout NodeBaseline) async {
-        let node = result.node
-        let sources = result.sources.filter { $0.name != node.name }
-        guard let connections, !sources.isEmpty, stateMachine.stopReason == nil else { return }
-        let pods =
-            stateMachine.cluster?.pods(on: node.name).filter { $0.isHealthy && !$0.isBatch && !$0.isMirror } ?? []
-        let answers = await connections.connect(to: pods, on: node.name, required: nil, from: sources)
-        for pod in pods {
-            guard let workload = pod.workload, let ports = answers[pod.id], !ports.isEmpty else { continue }
-            let open = ports.filter { $0.answer.result == .open }
-            result.pods.append((workload, Set(open.map(\.port))))
-            result.workingSources.formUnion(open.map(\.answer.source))
-        }
-        // Only a source that has worked is used later. So all of them try one pod on each other.
-        let reached = pods.first { answers[$0.id]?.contains { $0.answer.result == .open } == true }
-        guard let reached, sources.count < result.sources.count else { return }
-        for source in sources where !result.workingSources.contains(source.name) {
-            let ports = await connections.connect(to: [reached], on: node.name, required: nil, from: [source])[
-                reached.id
-            ]
-            if ports?.contains(where: { $0.answer.result == .open }) == true {
-                result.workingSources.insert(source.name)
+    /// The first source tries all pods. Each other source tries a workload once, unless the first has failed.
+    private func measurePods(_ result: inout Measurement) async {
+        let node = result.node.name
+        guard let connections, stateMachine.stopReason == nil else { return }
+        let pods = stateMachine.cluster?.pods(on: node).filter { $0.isHealthy && !$0.isBatch && !$0.isMirror } ?? []
+        var (openPorts, complete) = ([PodID: Set<Int>](), Set<PodID>())
+        for source in result.sources where source.name != node {
+            let due = pods.filter { pod in
+                guard let workload = pod.workload else { return false }
+                return !complete.contains(pod.id)
+                    || openPorts[pod.id] != nil && baselineDraft?.reach[workload]?[source.name] == nil
+            }
+            let answers = await connections.connect(to: due, on: node, required: nil, from: [source])
+            for pod in due {
+                guard let workload = pod.workload, let ports = answers[pod.id] else { continue }
+                let open = Set(ports.filter { $0.answer.result == .open }.map(\.port))
+                if open.count == ports.count { complete.insert(pod.id) }
+                if ports.isEmpty { continue }
+                openPorts[pod.id, default: []].formUnion(open)
+                let hasReached = !open.isEmpty && open == openPorts[pod.id]
+                let earlier = baselineDraft?.reach[workload]?[source.name]
+                baselineDraft?.reach[workload, default: [:]][source.name] = hasReached && earlier != false
             }
         }
+        result.pods = pods.compactMap { pod in
+            pod.workload.flatMap { workload in openPorts[pod.id].map { (workload, $0) } }
+        }
     }
 
-    /// A resumed run keeps what an earlier process has recorded, except for the nodes that are still to come.
-    private func merged(_ results: [NodeBaseline]) -> RunBaseline {
-        let earlier = stateMachine.recorded.baseline ?? RunBaseline()
-        var nodes = Dictionary(uniqueKeysWithValues: stateMachine.nodes.keys.map { ($0, earlier.connections(on: $0)) })
-        for result in results { nodes[result.node.name] = result.probePod }
-        var baseline = RunBaseline(nodes: nodes)
+    /// A resumed run keeps what an earlier process has recorded.
+    private func merged(_ results: [Measurement], reach: [WorkloadID: [String: Bool]]) -> RunBaseline {
+        var baseline = stateMachine.recorded.baseline ?? RunBaseline()
         let ports = Dictionary(results.flatMap(\.pods).map { ($0.workload, $0.ports) }) { $0.intersection($1) }
-        baseline.workloads = earlier.workloads.merging(ports) { $0.union($1) }.filter { !$0.value.isEmpty }
-        baseline.sources = Set(results.flatMap(\.workingSources) + earlier.sources).sorted()
+        var limited = baseline.limitedSources ?? [:]
+        for (workload, answers) in reach where answers.values.contains(false) && ports[workload]?.isEmpty == false {
+            // A workload that all sources have reached before must not lose one through a step of this run.
+            guard baseline.workloads[workload] == nil || limited[workload] != nil else { continue }
+            limited[workload, default: []].formUnion(answers.filter(\.value).keys)
+        }
+        baseline.limitedSources = limited.isEmpty ? nil : limited
+        baseline.workloads = baseline.workloads.merging(ports) { $0.union($1) }.filter { !$0.value.isEmpty }
+        baseline.sources = Set(reach.values.flatMap { $0.filter(\.value).keys } + baseline.sources).sorted()
         return baseline
     }
 
-    private func reportGaps(of baseline: RunBaseline, _ results: [NodeBaseline], hasSources: Bool) async throws {
+    private func reportGaps(of baseline: RunBaseline, _ results: [Measurement], hasSources: Bool) async throws {
         if case .skipped(let reason) = connectionChecks { return try await skip(.connectionsToPods, because: reason) }
         guard hasSources else {
-            return try await skip(.connectionsToPods, because: "no node can open them over SSH, with bash and timeout")
+            let reason: LocalizableMessage = "no node can open them over SSH, with perl, python3 or curl"
+            return try await skip(
+                .connectionsToPods,
+                because: connections?.api == nil ? ConnectionChecker.noPodNetwork : reason
+            )
         }
-        let started = results.filter { $0.start == .passed }
-        let workloads = Set(results.flatMap(\.pods).map(\.workload)).filter { baseline.workloads[$0] == nil }
-        let unreached = workloads.sorted().map { "\($0)" } + started.filter(\.probePod.ports.isEmpty).map(\.node.name)
-        let isolated = started.filter { $0.probePod.dnsServer == nil || !$0.probePod.reachesAPI }.map(\.node.name)
-        for (check, names) in [(SkippedCheck.connectionsToPods, unreached), (.connectionsFromPods, isolated)]
-        where !names.isEmpty {
-            try await skip(check, because: "they could not be made before the maintenance, for \(Self.list(names))")
-        }
+        let unreached = Set(results.flatMap(\.pods).map(\.workload)).filter { baseline.workloads[$0] == nil }
+        if unreached.isEmpty { return }
+        let names = Self.list(unreached.sorted().map { "\($0)" })
+        try await skip(.connectionsToPods, because: "they could not be made before the maintenance, for \(names)")
     }
 }
 

@@ -3,7 +3,7 @@ import ClusterModel
 import Rollout
 import Support
 
-/// Compares the connections of maintained nodes with the baseline.
+/// Connects to the real pods on maintained nodes.
 extension RunExecutor {
     var connections: ConnectionChecker? { if case .made(let checker) = connectionChecks { checker } else { nil } }
 
@@ -17,51 +17,11 @@ extension RunExecutor {
             + all.filter { stateMachine.isBackInService($0.name) }
     }
 
-    // MARK: The probe pod
-
-    /// Throws a `FailedAttempt` unless the probe pod has each connection that it had before the maintenance.
-    func compareConnections(of pod: PodID, on name: String) async throws {
-        guard let connections, let baseline = stateMachine.recorded.baseline else { return }
-        let before = baseline.connections(on: name)
-        guard before != ProbePodConnections() else { return }
-        let noData = FailedAttempt(.noData, "the connections of its probe pod could not be tried")
-        guard let node = stateMachine.cluster?.node(name), let address = await connections.address(of: pod, on: name)
-        else {
-            throw noData
-        }
-        let (sources, isSource) = (sources(except: name), baseline.sources.contains(name))
-        async let outgoing = connections.connect(from: address, on: node, keepsLogin: isSource)
-        let endpoints = before.ports.map { TCPEndpoint(address.host, port: $0) }
-        let answers = await connections.connect(to: endpoints, from: sources) { $0 != .lost }
-        let now = await outgoing
-        let lost = answers.filter { $0.value.result == .lost }
-        if let (endpoint, answer) = lost.min(by: { $0.key.port < $1.key.port }) {
-            let text: LocalizableMessage =
-                lost.count > 1 && lost.count == answers.count
-                ? "none of \(lost.count) ports answers \(answer.source)" : answer.failureText(port: endpoint.port)
-            throw FailedAttempt(.loss, "the probe pod cannot be reached: \(text)")
-        }
-        if answers.count < endpoints.count {
-            guard sources.isEmpty else { throw noData }
-            try await skip(.connectionsToPods, on: name, because: "no other node could try them for \(name)")
-        }
-        guard before.reachesAPI || before.dnsServer != nil else { return }
-        guard let now else {
-            if connections.mayBecomeRoot { throw noData }
-            return try await skip(.connectionsFromPods, on: name, because: "they need root on \(name)")
-        }
-        if before.reachesAPI, !now.reachesAPI {
-            throw FailedAttempt(.loss, "the probe pod cannot reach the Service of the API")
-        }
-        guard let server = before.dnsServer, !now.reachesDNS else { return }
-        // The DNS pods might wait for this very node. Then no other node gets an answer either.
-        if await connections.isAnswering(dnsServer: server, from: sources) {
-            throw FailedAttempt(.loss, "the probe pod gets no answer from the DNS server \(now.dnsServer)")
-        }
-        try await skip(.connectionsFromPods, on: name, because: "DNS answered no other node while \(name) was tested")
+    /// The sources that have reached the pod's workload before. A NetworkPolicy might keep the others out.
+    private func sources(for pod: Pod, except node: String) -> [Node] {
+        let limited = pod.workload.flatMap { stateMachine.recorded.baseline?.limitedSources?[$0] }
+        return sources(except: node).filter { limited?.contains($0.name) ?? true }
     }
-
-    // MARK: Real pods
 
     func reach(_ pods: [PodID], on node: String) async throws -> [RunEvent] {
         _ = try await connect(to: pods.compactMap { stateMachine.cluster?.pod($0) }, on: node)
@@ -72,7 +32,11 @@ extension RunExecutor {
     func connect(to pods: [Pod], on node: String) async throws -> [PodReachability] {
         guard let connections, !pods.isEmpty else { return [] }
         let (start, required) = (time.now, stateMachine.recorded.baseline?.workloads ?? [:])
-        let answers = await connections.connect(to: pods, on: node, required: required, from: sources(except: node))
+        var answers: [PodID: [ConnectionChecker.PortAnswer]] = [:]
+        let groups = Dictionary(grouping: pods) { sources(for: $0, except: node) }
+        for (sources, pods) in groups.sorted(by: { $0.value[0].id < $1.value[0].id }) {
+            answers.merge(await connections.connect(to: pods, on: node, required: required, from: sources)) { $1 }
+        }
         var results: [PodReachability] = []
         for pod in pods where stateMachine.cluster?.pod(pod.id).map({ $0.isHealthy && $0.uid == pod.uid }) == true {
             results.append(PodReachability(of: pod, try await judge(answers[pod.id], of: pod, on: node)))
@@ -97,8 +61,8 @@ extension RunExecutor {
     ) async throws -> PodReachability.Result {
         guard let ports else {
             let noData = PodReachability.Result.noData(reason: "no connection to it could be tried")
-            guard sources(except: node).isEmpty else { return noData }
-            // All other nodes are in maintenance. A pod that has an answer already keeps it.
+            guard sources(for: pod, except: node).isEmpty else { return noData }
+            // All its sources are in maintenance. A pod that has an answer already keeps it.
             guard let waiting = stateMachine.podsToReach.first(where: { $0.pod.uid == pod.uid }) else {
                 return .unknown
             }
@@ -128,7 +92,7 @@ extension RunExecutor {
         }
         guard let sibling, let home = sibling.node else { return nil }
         let (required, sources) = (
-            stateMachine.recorded.baseline?.workloads, sources(except: home).filter { $0.name != node }
+            stateMachine.recorded.baseline?.workloads, sources(for: sibling, except: home).filter { $0.name != node }
         )
         let answers =
             await connections.connect(to: [sibling], on: home, required: required, from: sources)[sibling.id] ?? []

@@ -25,6 +25,7 @@ extension RunExecutor {
         case .observeServices: try await reportServices()
         case .recordBaseline: try await recordBaseline()
         case .measureNode(let node): try await measure(node)
+        case .tryConnections(let node): try await tryConnections(of: node)
         case .retestNode(let node): try await retest(node)
         case .compareMachine(let node): try await compareMachine(of: node)
         case .uncordon(let node): try await uncordon(node)
@@ -163,6 +164,7 @@ extension RunExecutor {
         {
             return [.skipped(node: node, because: reason)]
         }
+        if !wasOut { try await recordNodeBaseline(of: node) }
         do {
             let outcome =
                 stateMachine.spec.returnsNodes
@@ -209,6 +211,11 @@ extension RunExecutor {
             switch try await control.uncordon(node: node, owner: setup.run.id) {
             case .uncordoned:
                 if let job = setup.jobs[node] { await shell.disconnect(job.target) }
+                if stateMachine.nodes.count >= RunStateMachine.nodesOfLargeRun,
+                    let done = stateMachine.cluster?.node(node)
+                {
+                    await connections?.disconnect(done)
+                }
                 return [.uncordoned(node: node)]
             case .nothingToDo: return [.foundUncordoned(node: node), .uncordoned(node: node)]
             case .cordonedByOther(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
@@ -416,6 +423,7 @@ extension RunExecutor {
                 try await control.closeForMaintenance(node: node, owner: setup.run.id)
             }
             try await recordEvent(.undoing(node: node, step: step))
+            suspects[node] = nil
             let undo = PlaybookStep(
                 name: name,
                 run: script,

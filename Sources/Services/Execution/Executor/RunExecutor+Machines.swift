@@ -1,3 +1,4 @@
+import BackendAPI
 import ClusterModel
 import Config
 import Planning
@@ -9,19 +10,40 @@ extension RunExecutor {
     /// Records the machine, unless an earlier step of this maintenance has done so.
     func recordMachine(of job: NodePlaybookSteps) async throws {
         let name = job.target.node
-        guard let machines, stateMachine.spec.returnsNodes, !stateMachine.recorded.machinesToCompare.contains(name)
-        else { return }
-        guard job.steps.contains(where: { $0.location == .node }) else {
-            return try await skip(.machine, because: "the playbook does not log in to the nodes")
+        guard stateMachine.spec.returnsNodes, !stateMachine.recorded.machinesToCompare.contains(name) else { return }
+        suspects[name] = nil
+        if try await saveState(of: job) || stateMachine.recorded.nodeBaselines[name] != nil {
+            try await recordEvent(.machineRecorded(node: name))
         }
-        guard try await machines.recordMachine(of: job, node: stateMachine.cluster?.node(name)) else {
-            return try await skip(
+    }
+
+    /// Saves the machine's state while its connections are tried. After a failure, the first step does it again.
+    func saveStateAhead(of name: String) async {
+        guard let machines, let job = setup.jobs[name], job.logsIn else { return }
+        let isSaved = await tryOrLog {
+            try await machines.recordMachine(of: job, node: stateMachine.cluster?.node(name))
+        }
+        statesSavedAt[name] = isSaved == true ? time.now : nil
+    }
+
+    /// Returns false if the machine keeps no record.
+    private func saveState(of job: NodePlaybookSteps) async throws -> Bool {
+        let name = job.target.node
+        guard let machines else { return false }
+        // An older state might blame the steps for what a person has changed since.
+        if let savedAt = statesSavedAt.removeValue(forKey: name), time.now.since(savedAt) < .seconds(10) { return true }
+        if !job.logsIn {
+            try await skip(.machine, because: "the playbook does not log in to the nodes")
+        } else if try await machines.recordMachine(of: job, node: stateMachine.cluster?.node(name)) {
+            return true
+        } else {
+            try await skip(
                 .machine,
                 on: name,
                 because: "\(name) has no systemd, or its login has no folder to write to"
             )
         }
-        try await recordEvent(.machineRecorded(node: name))
+        return false
     }
 
     /// Nil if no comparison will follow. Only that ends the trial of a kernel, so none may start then.
@@ -32,35 +54,92 @@ extension RunExecutor {
     /// - Parameter name: a node, or a machine that is no Node.
     func compareMachine(of name: String) async throws -> [RunEvent] {
         guard stateMachine.recorded.machinesToCompare.contains(name) else { return [] }
-        guard let machines, let job = setup.jobs[name] else {
+        guard let job = setup.jobs[name] else {
             throw FailedAttempt(.noData, "its machine cannot be compared: it has no login")
         }
-        var comparison: MachineComparison?
+        let offer = try await compareOffer(of: name)
+        let inspector = job.logsIn ? machines : nil
+        let state = try await tolerating(errorOn: name) { () -> MachineComparison? in
+            guard let inspector else { return nil }
+            do { try await inspector.logInAgain(for: job) } catch {
+                try Task.checkCancellation()
+                guard !isWaived("lost/login", on: name) else { throw error }
+                throw FailedAttempt(.loss, await addingSuspects(to: "a new login fails: \(error)", on: name))
+            }
+            return try await inspector.compareMachine(of: job, node: stateMachine.cluster?.node(name))
+        }
+        suspects[name] = state?.suspects ?? []
+        let changes = (state?.changes ?? []) + (offer?.changes ?? [])
         do {
-            comparison = try await machines.compareMachine(of: job, node: stateMachine.cluster?.node(name))
-            if let comparison { try requireNoLoss(comparison, on: name) }
-            if comparison?.hasKernelTrial != false { try await machines.finishKernelTrial(of: job) }
-        } catch let attempt as FailedAttempt {
+            try await requireNoLoss((state?.losses ?? []) + (offer?.losses ?? []), state?.startProblems ?? [], on: name)
+            try await compareConnections(ofMachine: name)
+        } catch var attempt as FailedAttempt {
+            attempt.changes = changes
             throw attempt
-        } catch {
+        }
+        if let inspector, state?.hasKernelTrial != false {
+            try await tolerating(errorOn: name) { try await inspector.finishKernelTrial(of: job) }
+        }
+        if inspector != nil, state == nil {
+            try await skip(.machine, on: name, because: "the earlier state of \(name) cannot be read")
+        }
+        suspects[name] = nil
+        return [.machineCompared(node: name, changes: changes, hasPassed: true)]
+    }
+
+    /// Turns an error of the machine into a failed attempt, unless the user has waived the loss of the login.
+    @discardableResult
+    private func tolerating<Value>(errorOn name: String, _ work: () async throws -> Value?) async throws -> Value? {
+        do { return try await work() } catch let attempt as FailedAttempt { throw attempt } catch {
             try Task.checkCancellation()
-            if !isWaived("lost/login", on: name) {
+            guard isWaived("lost/login", on: name) else {
                 throw FailedAttempt(.noData, "its machine cannot be compared: \(error)")
             }
             DebugLog.dropped(error)
+            return nil
         }
-        if comparison == nil {
-            try await skip(.machine, on: name, because: "the earlier state of \(name) cannot be read")
-        }
-        return [.machineCompared(node: name, changes: comparison?.changes ?? [], hasPassed: true)]
     }
 
-    private func requireNoLoss(_ comparison: MachineComparison, on name: String) throws {
-        let losses = comparison.losses.filter { !isWaived($0.code, on: name) }
-        guard let first = losses.first else { return }
+    private func compareOffer(of name: String) async throws -> NodeOfferComparison? {
+        guard let podNetwork, let before = stateMachine.recorded.nodeBaselines[name]?.offer, !before.isEmpty else {
+            return nil
+        }
+        let facts = try await podNetwork.nodeFacts(of: name)
+        guard let cluster = stateMachine.cluster, let node = cluster.node(name) else {
+            throw FailedAttempt(.noData, "the cluster cannot be seen")
+        }
+        return NodeOfferComparison(before: before, node: node, facts: facts) { earlier, present in
+            cluster.snapshot.pods.first {
+                !cluster.allowsSuccessor(of: $0, on: present) && cluster.allowsSuccessor(of: $0, on: earlier)
+            }?.id
+        }
+    }
+
+    private func requireNoLoss(
+        _ losses: [MachineComparison.Loss],
+        _ startProblems: [MachineComparison.Loss],
+        on name: String
+    ) async throws {
+        let (losses, problems) = (
+            losses.filter { !isWaived($0.code, on: name) }, startProblems.filter { !isWaived($0.code, on: name) }
+        )
+        guard let first = losses.first ?? problems.first else { return }
         let fix: LocalizableMessage = "restore it, or waive `machine-check \(first.code)` in policy.waivers"
-        let reason: LocalizableMessage = "its machine has lost: \(Self.list(losses.map(\.text), limit: 20)); \(fix)"
-        throw FailedAttempt(.loss, reason, changes: comparison.changes)
+        let reason: LocalizableMessage =
+            losses.isEmpty
+            ? "its next start would fail: \(Self.list(problems.map(\.text), limit: 3)); \(fix)"
+            : "its machine has lost: \(Self.list(losses.map(\.text), limit: 20)); \(fix)"
+        throw FailedAttempt(.loss, await addingSuspects(to: reason, on: name))
+    }
+
+    /// Adds what the steps have changed among firewall rules, kernel settings, units and files.
+    func addingSuspects(to reason: LocalizableMessage, on name: String) async -> LocalizableMessage {
+        if suspects[name] == nil, let machines, let job = setup.jobs[name], job.logsIn {
+            let node = stateMachine.cluster?.node(name)
+            suspects[name] = await tryOrLog { try await machines.compareMachine(of: job, node: node)?.suspects }
+        }
+        guard let names = suspects[name], !names.isEmpty else { return reason }
+        return "\(reason); the steps have changed: \(names.joined(separator: ", "))"
     }
 
     private var waivedCodes: Set<String> {
@@ -68,6 +147,13 @@ extension RunExecutor {
     }
 
     private func isWaived(_ code: String, on name: String) -> Bool {
-        waivedCodes.contains { $0 == name || (code + "/").hasPrefix($0 + "/") }
+        waivedCodes.contains(name) || isWaived(code: code)
     }
+
+    func isWaived(code: String) -> Bool { waivedCodes.contains { (code + "/").hasPrefix($0 + "/") } }
+}
+
+extension NodePlaybookSteps {
+    /// False if all steps run on the operator's computer.
+    var logsIn: Bool { steps.contains { $0.location == .node } }
 }

@@ -87,15 +87,29 @@ extension RunExecutor {
         }
     }
 
-    private func findOrCreateProbePod(
+    func findOrCreateProbePod(
         on node: String,
         _ probePods: any ProbePodAPI
     ) async throws -> ProbePodCreationResult {
         if let pod = stateMachine.probePod(on: node) { return .created(pod) }
-        let result = try await probePods.createProbePod(on: node)
+        let result = try await probePods.createProbePod(on: node, sandboxImage: await sandboxImage(on: node))
         if case .created(let pod) = result {
             stateMachine.receive(.probePodCreated(node: node, pod: pod), at: time.now)
         }
         return result
+    }
+
+    /// Asks the machine only if the Node lists no pause image, as a busy node does. Nodes with the same software share it.
+    private func sandboxImage(on name: String) async -> String? {
+        guard let machines, let node = stateMachine.cluster?.node(name), let job = setup.jobs[name], job.logsIn,
+            node.images?.contains(where: { $0.contains("pause") }) != true
+        else { return nil }
+        let software = "\(node.containerRuntime) \(node.systemImage) \(node.kubeletVersion?.description ?? "")"
+        // A step might have given the runtime another image.
+        let isChanged = stateMachine.recorded.needsChecks(name)
+        if !isChanged, let known = sandboxImages[software] { return known }
+        let image = await tryOrLog { try await machines.sandboxImage(of: job) }
+        if !isChanged { sandboxImages[software] = .some(image) }
+        return image
     }
 }

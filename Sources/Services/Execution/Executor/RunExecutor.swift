@@ -22,6 +22,7 @@ package actor RunExecutor {
     let deadNodes: (any DeadNodeCleanupOperations)?
     let quorum: (any QuorumChecker)?
     let probePods: (any ProbePodAPI)?
+    let podNetwork: (any PodNetworkAPI)?
     let connectionChecks: ConnectionChecks
     let machines: (any MachineInspector)?
     let observers: [any ServiceObserver]
@@ -35,6 +36,18 @@ package actor RunExecutor {
     var imagePulls: ImagePullQueue?
     /// The UIDs of the unreachable pods whose workload was reached on another node. That is asked only once.
     var podsWithReachedSibling: Set<String> = []
+    /// The paths of each drained machine that have worked, while its probe pod still starts.
+    var machinePaths: [String: (around: NodeSurroundings, paths: [NetworkPath])] = [:]
+    /// When each machine has saved its state, ahead of its first step.
+    var statesSavedAt: [String: Instant] = [:]
+    /// The paths that have failed in the last comparison of each node.
+    var lostPaths: [String: [NetworkPath]] = [:]
+    /// What the steps have changed on each machine that has lost something.
+    var suspects: [String: [String]] = [:]
+    /// The nodes outside the plan that cannot make tests. Their login is not tried again.
+    var nodesWithoutTests: Set<String> = []
+    /// The sandbox image of each combination of runtime, system and kubelet.
+    var sandboxImages: [String: String?] = [:]
     var healthSampler = WorkloadHealthSampler()
     var clusterEventHandler: (@Sendable (ClusterWatchEvent, Instant) -> Void)?
     private var readiness = NodeReadyConditionTracker()
@@ -97,6 +110,7 @@ package actor RunExecutor {
         deadNodes: (any DeadNodeCleanupOperations)? = nil,
         quorum: (any QuorumChecker)? = nil,
         probePods: (any ProbePodAPI)? = nil,
+        podNetwork: (any PodNetworkAPI)? = nil,
         connectionChecks: ConnectionChecks = .unsupported,
         machines: (any MachineInspector)? = nil,
         observers: [any ServiceObserver] = [],
@@ -118,6 +132,7 @@ package actor RunExecutor {
         self.deadNodes = deadNodes
         self.quorum = quorum
         self.probePods = probePods
+        self.podNetwork = podNetwork
         self.connectionChecks = connectionChecks
         self.machines = machines
         self.observers = observers
@@ -125,7 +140,7 @@ package actor RunExecutor {
         self.report = report
         var spec = setup.spec
         spec.run = setup.run.id
-        if case .made = connectionChecks { spec.podCheck?.checksConnections = true }
+        if case .made(let checker) = connectionChecks, checker.api != nil { spec.podCheck?.checksConnections = true }
         stateMachine = RunStateMachine(spec)
         conditions = MaintenanceNodeConditionTracker(of: setup.run.id)
     }

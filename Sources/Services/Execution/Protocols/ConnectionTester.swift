@@ -1,32 +1,46 @@
-package import ClusterModel
+package import Rollout
 
-/// Opens test connections from the machine of a node.
+/// Makes network tests on the machine of a node.
 package protocol ConnectionTester: Sendable {
-    /// True if the machine has the programs for the tests, and runs one of these pods. A machine without the node's
-    /// pods is not in the cluster's network, and would send its packets to other hosts.
-    func canTest(from node: NodeSSHTarget, podUIDs: [String]) async throws -> Bool
-    /// Opens and closes one TCP connection to each endpoint. An endpoint without a result could not be tried.
-    func connect(to endpoints: [TCPEndpoint], from node: NodeSSHTarget) async throws -> [TCPEndpoint: ConnectionResult]
-    /// Asks the pod's DNS server, and connects to `api`, from inside the pod's network namespace. This needs root.
+    /// True if the machine has a program for the tests, and one of these IDs is its own or that of a pod on it. Any other
+    /// machine is not in the cluster's network, and would send its packets to other hosts.
+    func canTest(from node: NodeSSHTarget, ids: [String], asRoot: Bool) async throws -> Bool
+
+    /// Returns the lines of `connections_in_use` in `library/connections-in-use.sh`.
     ///
-    /// - Returns: nil if the namespace cannot be entered.
-    func connect(fromPod uid: String, on node: NodeSSHTarget, api: TCPEndpoint?) async throws -> OutgoingConnections?
+    /// - Parameter repositories: those of the images that the node's pods use.
+    func listConnections(on node: NodeSSHTarget, repositories: [String], asRoot: Bool) async throws -> [String]
+
+    /// A test without an answer could not be tried, because of an error.
+    func run(_ batch: ConnectionTestBatch, on node: NodeSSHTarget) async throws -> [ConnectionTest: ConnectionAnswer]
+
     func disconnect(_ node: NodeSSHTarget) async
 }
 
-package enum ConnectionResult: String, Sendable {
-    case open, refused
-    /// The connection has timed out, or has no route.
-    case lost
+/// Tests that start from one place at the same time.
+package struct ConnectionTestBatch: Sendable {
+    package enum Origin: Hashable, Sendable {
+        case machine
+        /// The network of a pod on that machine.
+        case pod(uid: String)
+        /// This computer, in place of the machine.
+        case `operator`
+    }
+
+    package var tests: [ConnectionTest]
+    package var origin: Origin
+    package var asRoot: Bool
+    package var timeoutSeconds: Int
+
+    package init(_ tests: [ConnectionTest], from origin: Origin = .machine, asRoot: Bool, timeoutSeconds: Int) {
+        (self.tests, self.origin, self.asRoot, self.timeoutSeconds) = (tests, origin, asRoot, timeoutSeconds)
+    }
 }
 
-package struct OutgoingConnections: Hashable, Sendable {
-    /// The first server in the pod's `resolv.conf`.
-    package var dnsServer: String
-    package var reachesDNS: Bool
-    package var reachesAPI: Bool
+package struct ConnectionAnswer: Hashable, Sendable {
+    package var result: ConnectionResult
+    /// The server and the name of a DNS query, or a source port. `mark_translations` in `library/connections.sh` adds a word.
+    package var details: [String]
 
-    package init(dnsServer: String, reachesDNS: Bool, reachesAPI: Bool) {
-        (self.dnsServer, self.reachesDNS, self.reachesAPI) = (dnsServer, reachesDNS, reachesAPI)
-    }
+    package init(_ result: ConnectionResult, details: [String] = []) { (self.result, self.details) = (result, details) }
 }

@@ -12,6 +12,12 @@ package protocol MachineInspector: Sendable {
     /// - Returns: nil if the record is gone, for example because a step has installed the system again.
     func compareMachine(of job: NodePlaybookSteps, node: Node?) async throws -> MachineComparison?
 
+    /// Replaces the machine's connection by a new one, because an open one outlives a step that forbids its login.
+    func logInAgain(for job: NodePlaybookSteps) async throws
+
+    /// Returns the image with which the container runtime starts each pod. Nil if the runtime does not tell.
+    func sandboxImage(of job: NodePlaybookSteps) async throws -> String?
+
     /// Makes the kernel on trial the default, if it runs.
     func finishKernelTrial(of job: NodePlaybookSteps) async throws
 }

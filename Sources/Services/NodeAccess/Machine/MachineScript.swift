@@ -7,13 +7,13 @@ struct MachineScript {
 
     /// The files of `library/` that a script needs.
     enum Library {
-        case state, boot, preflight
+        case boot, preflight, connections
 
         fileprivate var files: [String] {
             switch self {
-            case .state: ["machine-state", "reboot", "kernel-checks", "grub", "trial-boot"]
-            case .boot: Self.state.files + ["preflight", "boot-checks"]
+            case .boot: ["machine-state", "reboot", "kernel-checks", "grub", "trial-boot", "preflight", "boot-checks"]
             case .preflight: Self.boot.files + ["files", "services", "kubelet-checks"]
+            case .connections: ["connections", "connections-in-use", "files", "services", "preflight"]
             }
         }
     }

@@ -1,6 +1,7 @@
 package import ClusterModel
 import Config
 package import Execution
+import SSH
 import Support
 
 extension SSHNodeShell: MachineInspector {
@@ -31,7 +32,28 @@ extension SSHNodeShell: MachineInspector {
         let script = Self.script("compare_machine", "compare the machine", job, node, needsSystemd: false)
         let lines = try await output(of: script.step, on: job.target, script.variables)
             .split(whereSeparator: \.isNewline).map(String.init)
-        return lines.contains("compared") ? MachineComparison(lines: lines) : nil
+        return lines.contains("compared") ? MachineComparison(lines: lines, scripts: job.steps.compactMap(\.run)) : nil
+    }
+
+    package func logInAgain(for job: NodePlaybookSteps) async throws {
+        let step = PlaybookStep(name: "log in again", become: job.needsRoot)
+        let shell = RemoteScriptRenderer.shellCommand(options.sudoMode(for: step, user: job.target.ssh.user))
+        try await replaceConnection(to: job.target) { connection in
+            let answer = try await connection.run(
+                "true",
+                in: shell,
+                purpose: step.name,
+                timeout: Self.shortCommandTimeout
+            )
+            guard answer.exitCode != 0 else { return }
+            let refusal = SSHError.commandRefused(job.target.endpoint)
+            throw UserError(redacted(answer.loginMessage.map { "\(refusal); it says: \($0)" } ?? "\(refusal)"))
+        }
+    }
+
+    package func sandboxImage(of job: NodePlaybookSteps) async throws -> String? {
+        try await lines(of: "runtime_sandbox_image", on: job.target, asRoot: job.needsRoot)
+            .first { $0.hasPrefix("image ") }.map { String($0.trimmingPrefix("image ")) }
     }
 
     package func finishKernelTrial(of job: NodePlaybookSteps) async throws {
@@ -49,7 +71,17 @@ extension SSHNodeShell: MachineInspector {
         var variables = job.variables
         variables["KUBELET_VERSION"] = node?.kubeletVersion?.description ?? ""
         variables["RUNTIME_VERSION"] = node?.containerRuntime ?? ""
-        let become = job.steps.contains { $0.location == .node && ($0.become || $0.reboot) }
-        return MachineScript(name, call, from: .state, become: become, needsSystemd: needsSystemd, variables: variables)
+        return MachineScript(
+            name,
+            call,
+            from: .preflight,
+            become: job.needsRoot,
+            needsSystemd: needsSystemd,
+            variables: variables
+        )
     }
+}
+
+extension NodePlaybookSteps {
+    fileprivate var needsRoot: Bool { steps.contains { $0.location == .node && ($0.become || $0.reboot) } }
 }

@@ -21,6 +21,8 @@ package struct NodePreflightChecks: Sendable {
     package var keepsUploads: Bool
     /// True to ask the machine how long its last boot took.
     package var readsBootTime = false
+    /// True to ask the machine which parts of a run's comparison it does not allow.
+    package var reportsComparisonGaps = false
     /// A folder on this computer, in which the checks of all nodes can share an expensive answer.
     package var sharedFolder: String?
 
@@ -58,6 +60,7 @@ extension SSHNodeShell {
             guard !result.needsNoMaintenance else { return result }
             try await runChecks(of: job, &result)
             try await checkNextBoot(of: job, &result)
+            try await checkComparison(of: job, &result)
             if job.readsBootTime { result.observation.boot = await lastBoot(of: job) }
         } catch {
             try Task.checkCancellation()
@@ -83,6 +86,20 @@ extension SSHNodeShell {
         for finding in own.findings {
             result.add(isAsked ? finding : .init(.warning, code: finding.code, finding.text, fix: finding.fix))
         }
+    }
+
+    private func checkComparison(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
+        let steps = job.steps.filter { $0.location == .node }
+        guard job.reportsComparisonGaps, !steps.isEmpty else { return }
+        let script = MachineScript(
+            "what can be compared",
+            "report_missing_comparisons",
+            from: .connections,
+            become: steps.contains(where: \.become),
+            needsSystemd: false,
+            variables: [:]
+        )
+        try await run(script.step, on: job.target, script.variables, &result)
     }
 
     /// Nil if the machine does not tell. That only makes the estimate less exact, so it is no finding.

@@ -15,8 +15,15 @@ struct MachinePreflightFindings: Sendable {
     init(_ results: [String: PlaybookPreflightResult], of playbook: Playbook, in cluster: Cluster) {
         observations = results.mapValues(\.observation)
         var required: [RequiredPlaybookArtifact: RequiredPlaybookArtifact] = [:]
+        var gaps: [PlaybookPreflightResult.Finding: [String]] = [:]
         for (node, result) in results.sorted(by: { $0.key < $1.key }) {
-            findings += result.findings.map { Finding($0, on: node) }
+            for found in result.findings {
+                if found.code.hasPrefix("not-compared/") {
+                    gaps[found, default: []].append(node)
+                } else {
+                    findings.append(Finding(found, on: node))
+                }
+            }
             findings += Self.missing(result.items, on: node, playbook)
             let architecture = cluster.node(node)?.architecture
             for item in result.items {
@@ -29,6 +36,11 @@ struct MachinePreflightFindings: Sendable {
                 )
                 required[key, default: key].add(node: node, isPresent: item.isPresent)
             }
+        }
+        findings += gaps.sorted { $0.key.code < $1.key.code }.map { gap, nodes in
+            let names = nodes.count > 3 ? "\(nodes[0]) and \(nodes.count - 1) more" : nodes.joined(separator: ", ")
+            let message = LocalizableMessage("\(gap.text): \(names)")
+            return Finding(rule: .notChecked, severity: .note, message: message, fix: LocalizableMessage(gap.fix))
         }
         requiredFiles = required.values.sorted()
     }

@@ -39,6 +39,7 @@ extension SSHAccessForPlan {
             )
             // A plan, which keeps no uploads, needs the time for its estimate. A run starts slow machines early.
             checks.readsBootTime = !keepsUploads || job.steps.contains(where: \.reboot)
+            checks.reportsComparisonGaps = !keepsUploads
             checks.sharedFolder = shared
             return checks
         }

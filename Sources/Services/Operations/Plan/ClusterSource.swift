@@ -1,4 +1,4 @@
-import BackendAPI
+package import BackendAPI
 package import ClusterModel
 package import Config
 package import Planning
@@ -11,25 +11,26 @@ package enum ClusterSource: Hashable, Sendable {
     /// `serverVersion` replaces the version in the files.
     case snapshots([String], serverVersion: Version?)
 
-    /// Returns the cluster, and its name if known.
+    /// Returns the cluster, its name if known, and what a run of the request could not compare on the live cluster.
     ///
     /// - Parameter request: what is planned. It decides what else the live cluster is asked.
     package func read(
         _ settings: Settings,
         through access: any ClusterAccess,
         for request: PlanRequest? = nil
-    ) async throws -> (cluster: Cluster, name: ClusterIdentity?) {
+    ) async throws -> (cluster: Cluster, name: ClusterIdentity?, gap: ComparisonGap?) {
         if case .snapshots(let paths, let serverVersion) = self {
             var loaded = try access.readSnapshots(paths, settings)
             loaded.serverVersion = serverVersion ?? loaded.serverVersion
             await loaded.findOwnersWithHealthCheck(settings, through: nil)
-            return (loaded, settings.cluster.map { ClusterIdentity($0) })
+            return (loaded, settings.cluster.map { ClusterIdentity($0) }, nil)
         }
         return try await access.withBackend(settings) { backend in
             var cluster = try await backend.snapshot()
             if let request { try await cluster.addFacts(for: request, from: backend) }
             await cluster.findOwnersWithHealthCheck(settings, through: backend.ownerHealth)
-            return (cluster, await ClusterIdentity(of: backend, settings))
+            let gap = await cluster.comparisonGap(for: request, on: backend)
+            return (cluster, await ClusterIdentity(of: backend, settings), gap)
         }
     }
 }
@@ -47,6 +48,12 @@ extension Cluster {
         guard let api = backend.podAdmission else { return }
         let moving = mostAtRisk(of: movingWorkloads(on: selected))
         podAdmission = await tryOrLog { try await api.dryRunNextPods(of: moving) } ?? PodAdmission()
+    }
+
+    /// One node is enough, because admission rules seldom depend on the node.
+    fileprivate func comparisonGap(for request: PlanRequest?, on backend: any ClusterBackend) async -> ComparisonGap? {
+        guard let request, request.returnsNodes, let node = nodes.first(where: request.includes) else { return nil }
+        return await tryOrLog { try await backend.comparisonGap(on: node.name, in: self) }
     }
 
     /// At the usual rate limit, this many take six seconds. A run asks about each workload before its node starts.

@@ -1,3 +1,4 @@
+import BackendAPI
 package import ClusterModel
 package import Config
 import Execution
@@ -40,7 +41,7 @@ package struct PlanOperation: Sendable {
         let checksMachines = usesSSH || source == .live && playbook?.playbook.needsSSH == false
         if checksMachines || onlyNeeded { try playbook?.readSecrets(from: settings.secretsFile, in: context) }
         var request = try goal.request(settings)
-        var (cluster, name) = try await readCluster(for: &request, access, context)
+        var (cluster, name, gap) = try await readCluster(for: &request, access, context)
         let password = usesSSH || onlyNeeded ? try access.sudoPassword(settings) : nil
         if usesSSH, request.targetVersion != nil, playbook?.playbook.needsSSH != false {
             var ssh = try access.ssh(settings)
@@ -59,6 +60,7 @@ package struct PlanOperation: Sendable {
         let measured = await history.load(in: context)
         var builder = VerifiedPlanBuilder(on: cluster, settings, playbook, measured)
         builder.machineFindings = needed.failedChecks
+        builder.comparisonGap = gap
         if source == .live { builder.balancer = try await .read(settings, through: access, in: cluster) }
         if checksMachines {
             builder.preflight = SSHPreflightChecks(
@@ -84,9 +86,9 @@ package struct PlanOperation: Sendable {
         for request: inout PlanRequest,
         _ access: any ClusterAccess,
         _ context: OperationContext
-    ) async throws -> (Cluster, ClusterIdentity?) {
+    ) async throws -> (Cluster, ClusterIdentity?, ComparisonGap?) {
         let isUpgrade = request.targetVersion != nil
-        var (cluster, name) = try await context.progress.during("reading the cluster") { [request] in
+        var (cluster, name, gap) = try await context.progress.during("reading the cluster") { [request] in
             try await source.read(settings.following(policy), through: access, for: request)
         }
         if isUpgrade, let playbook = playbook?.playbook {
@@ -96,7 +98,7 @@ package struct PlanOperation: Sendable {
         settings.notesOnObjectives(in: cluster, file: access.settingsPath).forEach(context.note)
         try selectNodes(of: &request, in: cluster, context)
         try PackageVersionCheck.check(request, on: cluster)
-        return (cluster, name)
+        return (cluster, name, gap)
     }
 
     private func selectNodes(of request: inout PlanRequest, in cluster: Cluster, _ context: OperationContext) throws {

@@ -1,3 +1,4 @@
+import BackendAPI
 import ClusterModel
 import Config
 import Execution
@@ -16,6 +17,8 @@ struct VerifiedPlanBuilder: Sendable {
     /// Findings from checks that have already run on the nodes over SSH.
     var machineFindings: [Finding] = []
     var balancer = LoadBalancerCheck()
+    /// What the live cluster keeps a run from comparing.
+    var comparisonGap: ComparisonGap?
 
     /// Creates the plan builder for one cluster.
     ///
@@ -77,6 +80,11 @@ struct VerifiedPlanBuilder: Sendable {
             try planner.verified(best, on: cluster, in: context).recordingNodeUIDs(of: cluster)
         }
         plan.findings += balancer.warnings
+        if request.returnsNodes {
+            let coverage = ComparisonCoverage(settings: settings, playbook: playbook?.playbook, gap: comparisonGap)
+            let planned = Set(plan.nodes)
+            plan.findings += coverage.findings(on: cluster.nodes.filter { planned.contains($0.name) })
+        }
         if let playbook = playbook?.playbook {
             try plan.addTasks(of: playbook, in: cluster)
             let durations = plan.tasks.map { estimates.duration(of: $0, in: playbook) }

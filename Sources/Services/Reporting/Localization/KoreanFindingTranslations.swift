@@ -6,7 +6,7 @@ enum KoreanFindingTranslations {
         KoreanChangeRequestTranslations.translations,
         schedulingAdvice, KoreanAdviceTranslations.translations,
         budgetAdvice, sharedServices,
-        podAdvice, nodeAdvice, connectors, machines, images,
+        podAdvice, nodeAdvice, connectors, machines, images, comparisons,
     ].reduce(into: [:]) { all, part in all.merge(part) { $1 } }
 
     /// The Korean texts for nouns with a number, such as a number of pods.

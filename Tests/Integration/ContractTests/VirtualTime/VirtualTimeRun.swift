@@ -250,7 +250,8 @@ struct VirtualTimeRun {
             take(machine.handle(.dropped(effect), at: cluster.now))
             return []
         case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode,
-            .awaitScript, .deleteProbePod, .reachPods, .observeServices, .measureNode, .recheckPermission:
+            .awaitScript, .deleteProbePod, .reachPods, .observeServices, .measureNode, .tryConnections,
+            .recheckPermission:
             return []
         }
     }

@@ -2,15 +2,18 @@ import BackendAPI
 import ClusterModel
 import Config
 import Execution
+import Rollout
 import Synchronization
 
-/// A probe pod's address is the name of its node. The address of any other pod is its UID.
+/// The address of a machine is its name, and that of its probe pod is `probe-NAME`. Any other pod has its UID.
+///
+/// Each machine has clients on port 8000, and its pods use the server `database`.
 struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
-    enum Fault: CaseIterable { case incoming, dns, api }
+    enum Fault: CaseIterable { case incoming, dns, api, nodePort, database, sourceNAT, largePackets }
 
     let services: ServiceTargets
     let pods: @Sendable (_ node: String) -> [Pod]
-    let connectToApp: @Sendable (_ uids: [String]) async throws -> ConnectionResult
+    let connectToApp: @Sendable (_ uids: [String], _ source: String) async throws -> ConnectionResult
     let fault: @Sendable (_ node: String) -> Fault?
     var startsPods: @Sendable (_ node: String) -> Bool = { _ in true }
 
@@ -21,35 +24,59 @@ struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
         return .made(by: checker)
     }
 
-    func createProbePod(on node: String) -> ProbePodCreationResult { .created(PodID(namespace: "probe", name: node)) }
     func deleteProbePod(_ pod: PodID) {}
     func kubeletWarning(about pod: PodID, uid: String) -> String? { nil }
-    func serviceTargets() -> ServiceTargets { services }
-    func canTest(from node: NodeSSHTarget, podUIDs: [String]) -> Bool { true }
+    func nodeFacts(of node: String) -> [String: String] { [:] }
+    func canTest(from node: NodeSSHTarget, ids: [String], asRoot: Bool) -> Bool { true }
     func disconnect(_ node: NodeSSHTarget) {}
+
+    func createProbePod(on node: String, sandboxImage: String?) -> ProbePodCreationResult {
+        .created(PodID(namespace: "probe", name: node))
+    }
 
     func status(ofProbePod pod: PodID, explain: Bool) -> ProbePodStatus {
         startsPods(pod.name) ? .started : .waiting(reason: "no sandbox")
     }
 
+    func serviceTargets() -> ServiceTargets {
+        var all = services
+        all.api = TCPEndpoint("api", port: 443)
+        return all
+    }
+
     func podAddresses(on node: String) -> [PodAddress] {
-        [PodAddress(id: PodID(namespace: "probe", name: node), uid: node, host: node)]
+        [PodAddress(id: PodID(namespace: "probe", name: node), uid: "probe-\(node)", host: "probe-\(node)")]
             + pods(node).map { PodAddress(id: $0.id, uid: $0.uid, host: $0.uid) }
     }
 
-    func connect(to endpoints: [TCPEndpoint], from node: NodeSSHTarget) async throws -> [TCPEndpoint: ConnectionResult]
-    {
-        if endpoints.allSatisfy({ $0.host.hasPrefix("app-") }) {
-            let result = try await connectToApp(endpoints.map(\.host))
-            return endpoints.reduce(into: [:]) { $0[$1] = result }
-        }
-        return endpoints.reduce(into: [:]) {
-            $0[$1] = $1.host == "dns" ? .open : fault($1.host) == .incoming ? .lost : .refused
+    func listConnections(on node: NodeSSHTarget, repositories: [String], asRoot: Bool) -> [String] {
+        ["address \(node.node)", "in 9 tcp \(node.node) 8000 balancer direct", "pod 5 database 5432"]
+    }
+
+    func run(_ batch: ConnectionTestBatch, on node: NodeSSHTarget) async throws -> [ConnectionTest: ConnectionAnswer] {
+        // Only the connections to real pods need no root.
+        let appResult = batch.asRoot ? nil : try await connectToApp(batch.tests.map(\.host), node.node)
+        let translation = batch.origin == .machine || fault(node.node) == .sourceNAT ? "untranslated" : "translated"
+        return batch.tests.reduce(into: [:]) { answers, test in
+            let result = appResult ?? result(of: test, from: node.node, isFromPod: batch.origin != .machine)
+            answers[test] = ConnectionAnswer(result, details: test.kind == .dns ? ["dns", "name"] : [translation])
         }
     }
 
-    func connect(fromPod uid: String, on node: NodeSSHTarget, api: TCPEndpoint?) -> OutgoingConnections? {
-        OutgoingConnections(dnsServer: "dns", reachesDNS: fault(uid) != .dns, reachesAPI: fault(uid) != .api)
+    private func result(of test: ConnectionTest, from source: String, isFromPod: Bool) -> ConnectionResult {
+        if test.host.hasPrefix("probe-") {
+            if fault(String(test.host.trimmingPrefix("probe-"))) == .incoming { return .lost }
+            return test.kind == .tcp ? .refused : .open
+        }
+        let isLost =
+            switch fault(source) {
+            case .dns: isFromPod && test.kind == .dns
+            case .api: isFromPod && test.host == "api"
+            case .database: test.host == "database"
+            case .largePackets: isFromPod && test.kind == .packet
+            default: false
+            }
+        return isLost || test.port == 8000 && fault(test.host) == .nodePort ? .lost : .open
     }
 }
 
@@ -69,6 +96,8 @@ final class FakeInspector: MachineInspector {
     var kept: Set<String> { keptKernels.withLock { $0 } }
 
     func recordPodSettings(of job: NodePlaybookSteps) {}
+    func logInAgain(for job: NodePlaybookSteps) {}
+    func sandboxImage(of job: NodePlaybookSteps) -> String? { nil }
     func finishKernelTrial(of job: NodePlaybookSteps) { keptKernels.withLock { _ = $0.insert(job.target.node) } }
 
     func recordMachine(of job: NodePlaybookSteps, node: Node?) throws -> Bool {

@@ -87,6 +87,7 @@ extension RunSimulation {
         compare("the node under test") { $0.nodeUnderTest }
         for node in own.nodes.keys.sorted() {
             compare("the phase of \(node)") { $0.nodes[node]?.phase }
+            if own.nodes.count <= 16 { compare("the baseline of \(node)") { $0.recorded.nodeBaselines[node] } }
             compare("changedSteps of \(node)") { $0.nodes[node]?.changedSteps }
             compare("isTested of \(node)") { $0.nodes[node]?.isTested }
         }

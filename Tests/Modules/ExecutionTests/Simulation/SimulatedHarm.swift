@@ -163,7 +163,7 @@ extension RunSimulation {
         let network = FakeNetwork(
             services: services,
             pods: { node in shared.state.withLock { $0.cluster.snapshot.pods.filter { $0.node == node } } },
-            connectToApp: { uids in
+            connectToApp: { uids, _ in
                 let pods = shared.state.withLock { $0.cluster.snapshot.pods }.filter { uids.contains($0.uid) }
                 return pods.compactMap(\.node).contains { has(.podsUnreachable, on: $0) } ? .lost : .open
             },

@@ -12,6 +12,11 @@ struct ServiceSelectorAndExposure {
     /// Empty in the snapshots of earlier releases.
     private(set) var ports: [Int] = []
     private(set) var nodePorts: [Int] = []
+    /// One address, or two for a dual-stack Service. Empty for a headless Service.
+    private(set) var clusterIPs: [String] = []
+    private(set) var tcpPorts: [Int] = []
+    /// These include the port on which a load balancer checks the health of a node.
+    private(set) var tcpNodePorts: [Int] = []
     /// The TCP ports of the pods, as numbers or names.
     private(set) var targetPorts: [String] = []
     /// True if a node passes requests from outside only to its own pods (`externalTrafficPolicy: Local`).
@@ -40,8 +45,9 @@ struct ServiceSelectorAndExposure {
             case "selector": labels = try cursor.map()
             case "type": type = try cursor.text()
             case "externalIPs": externalIPs = try cursor.strings()
-            case "clusterIP": hosts.append(try cursor.text())
-            case "clusterIPs": hosts += try cursor.strings()
+            case "clusterIP": addClusterIP(try cursor.text())
+            case "clusterIPs": for address in try cursor.strings() { addClusterIP(address) }
+            case "healthCheckNodePort": if let port = Int(try cursor.text()), port > 0 { tcpNodePorts.append(port) }
             case "externalTrafficPolicy": keepsTrafficLocal = try cursor.text() == "Local"
             case "ports": try cursor.array { try readPort(&$0) }
             default: try cursor.skip()
@@ -49,18 +55,29 @@ struct ServiceSelectorAndExposure {
         }
     }
 
+    private mutating func addClusterIP(_ address: String) {
+        hosts.append(address)
+        if !address.isEmpty, address != "None", !clusterIPs.contains(address) { clusterIPs.append(address) }
+    }
+
     private mutating func readPort(_ cursor: inout JSONCursor) throws {
         var (target, isTCP): (String?, Bool) = (nil, true)
+        var (port, nodePort): (Int?, Int?) = (nil, nil)
         try cursor.object { cursor, key in
             switch key {
-            case "port": if let port = Int(try cursor.text()) { ports.append(port) }
-            case "nodePort": if let port = Int(try cursor.text()) { nodePorts.append(port) }
+            case "port": port = Int(try cursor.text())
+            case "nodePort": nodePort = Int(try cursor.text())
             case "targetPort": target = try cursor.scalar()
             case "protocol": isTCP = try cursor.text() == "TCP"
             default: try cursor.skip()
             }
         }
-        if isTCP, let target { targetPorts.append(target) }
+        if let port { ports.append(port) }
+        if let nodePort { nodePorts.append(nodePort) }
+        guard isTCP else { return }
+        if let port { tcpPorts.append(port) }
+        if let nodePort { tcpNodePorts.append(nodePort) }
+        if let target { targetPorts.append(target) }
     }
 
     private mutating func readLoadBalancer(_ cursor: inout JSONCursor) throws {

@@ -7,6 +7,10 @@ struct WarningSelection {
     /// The smaller outages that are shown as a part of a wider one, by the `outageScope` of both.
     let includedOutages: [String: [Finding]]
 
+    private static let alwaysShownNotes: Set<Finding.Rule> = [
+        .jobRunning, .controlPlaneQuorum, .singleReplica, .notChecked,
+    ]
+
     /// - Parameter isVerbose: true to show every note, and every outage on its own.
     init(_ all: [Finding], isVerbose: Bool) {
         let down = Set(all.filter { $0.outage != nil }.compactMap(\.workload))
@@ -16,7 +20,7 @@ struct WarningSelection {
             return switch finding.severity {
             case .obstacle: false
             case .warning: true
-            case .note: isVerbose || [.jobRunning, .controlPlaneQuorum, .singleReplica].contains(finding.rule)
+            case .note: isVerbose || Self.alwaysShownNotes.contains(finding.rule)
             }
         }
         let wide = Set(shown.filter(\.isSharedServiceOutage).map(\.outageScope))

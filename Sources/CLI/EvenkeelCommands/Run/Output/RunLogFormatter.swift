@@ -132,7 +132,7 @@ struct RunLogFormatter {
         case .failureExcused(let reason): "no node is blamed while this lasts: \(reason)"
         case .podRestarted(let node, let pod, _, _): "\(node): \(pod) has restarted"
         case .undoRequested(let node, let user): "\(node): \(user) has asked to take its steps back"
-        case .baselineExtended, .nodeRestored: nil
+        case .baselineExtended, .nodeRestored, .nodeBaselineRecorded: nil
         case .firstNodeTested(let node, let pod): pod.map { "\(node): has passed its test: \($0) serves there" }
         case .machineCompared(let node, let changes, _):
             changes.first { $0.kind == .kernel && $0.before != $0.after }?.after.map {

@@ -1,0 +1,91 @@
+/// One thing that a machine or a pod can try on the network.
+package struct ConnectionTest: Hashable, Sendable, Codable {
+    /// The journal stores the raw values, and `library/connections.sh` reads them.
+    package enum Kind: String, Hashable, Sendable, Codable {
+        /// Opens a TCP connection, and closes it without data.
+        case tcp
+        /// Sends an empty UDP datagram. Nothing answers it, so `arrival` follows on the receiver.
+        case udp
+        /// Asks conntrack whether the datagram from the source port `name` has passed the firewall.
+        case arrival
+        /// Sends an ICMP echo request that fills the MTU of its route.
+        case packet
+        /// Asks for the address of a name of the cluster, and for a name that no cache can have.
+        case dns
+        /// Asks for that address over TCP, with a query that fills several packets.
+        case dnsOverTCP
+        /// Asks for a name outside the cluster. "No such name" is a real answer too.
+        case resolver
+        /// Resolves `name` as the machine's programs do.
+        case name
+        /// Pulls the image `name` by its digest.
+        case image
+    }
+
+    package var kind: Kind
+    /// An IP address. Empty for a DNS server that `resolv.conf` names.
+    package var host: String
+    package var port: Int?
+    package var name: String?
+
+    package init(_ kind: Kind, _ host: String = "", port: Int? = nil, name: String? = nil) {
+        (self.kind, self.host, self.port, self.name) = (kind, host, port, name)
+    }
+}
+
+package enum ConnectionResult: String, Sendable, Codable {
+    case open, refused
+    /// The connection has timed out, or has no route.
+    case lost
+    /// The source lacks a program or a right for this test, or is a pod that has ended.
+    case untestable
+}
+
+/// A test into or out of one node, with the places from which it has worked before the node's steps.
+package struct NetworkPath: Hashable, Sendable, Codable {
+    package enum Source: Hashable, Sendable, Codable {
+        case machine(node: String)
+        case probePod
+        /// A pod of the user, on another node.
+        case pod(node: String, uid: String)
+        /// The computer that executes the run.
+        case `operator`
+    }
+
+    package enum Destination: Hashable, Sendable, Codable {
+        /// The machine in maintenance.
+        case node
+        /// Each probe pod has new addresses, so only the IP family of the test's host counts.
+        case probePod
+        case api
+        case service(name: String)
+        case pod(name: String, node: String)
+        case otherNode(name: String)
+        /// What the test itself names, such as a database or a registry.
+        case other
+    }
+
+    /// The path works if it works from one of these.
+    package var sources: [Source]
+    package var destination: Destination
+    package var test: ConnectionTest
+    /// True if a refused connection is enough. It proves the way to a port whose program has left in the drain.
+    package var acceptsRefusal: Bool
+    /// True if the test has worked for another node too. That node can then show whether the destination is at fault.
+    package var worksElsewhere = false
+    /// True if the node has replaced the probe pod's address by its own. Nil for all other paths.
+    package var needsSourceNAT: Bool?
+
+    package init(
+        from sources: [Source],
+        to destination: Destination,
+        _ test: ConnectionTest,
+        acceptsRefusal: Bool = false
+    ) {
+        (self.sources, self.destination, self.test, self.acceptsRefusal) = (sources, destination, test, acceptsRefusal)
+    }
+
+    package var needsProbePod: Bool { destination == .probePod || sources.contains(.probePod) }
+
+    package func accepts(_ result: ConnectionResult) -> Bool { result == .open || result == .refused && acceptsRefusal }
+}

@@ -1,0 +1,106 @@
+import ClusterModel
+import Rollout
+
+/// A path that worked before a node's steps, and fails now.
+struct LostPath: Sendable {
+    var path: NetworkPath
+    var source: NetworkPath.Source
+    var answer: ConnectionAnswer
+
+    /// Describes the losses in the user's words. Ports that fail in the same way share a sentence.
+    static func texts(of losses: [LostPath], on node: String) -> [LocalizableMessage] {
+        var (seen, texts) = (Set<LocalizableMessage>(), [LocalizableMessage]())
+        for loss in losses {
+            let alike = losses.filter { $0.isAlike(loss) }.compactMap(\.path.test.port)
+            let text = loss.text(on: node, ports: Set(alike).sorted())
+            if seen.insert(text).inserted { texts.append(text) }
+        }
+        return texts
+    }
+
+    private func isAlike(_ other: LostPath) -> Bool {
+        source == other.source && path.destination == other.path.destination && answer.result == other.answer.result
+            && path.test.kind == other.path.test.kind && path.test.host == other.path.test.host
+    }
+
+    private func text(on node: String, ports: [Int]) -> LocalizableMessage {
+        let (test, from) = (path.test, origin(on: node))
+        let to = path.destinationText(node: "\(node)")
+        switch test.kind {
+        case .tcp where path.destination == .node || path.destination == .probePod:
+            let list = ports.map { "\($0)" }.joined(separator: ", ")
+            if answer.result == .refused { return "port \(list) of \(to) refuses connections from \(from)" }
+            return ports.count > 1
+                ? "the ports \(list) of \(to) do not answer \(from)" : "port \(list) of \(to) does not answer \(from)"
+        case .tcp where path.lacksSourceNAT(answer):
+            return "\(from) reaches \(to) with its own address, and no longer through the NAT of the node"
+        case .tcp: return "\(from) cannot reach \(to)"
+        case .udp, .arrival: return "UDP from \(from) does not reach port \(test.port ?? 0) of \(to)"
+        case .packet: return "packets of full size from \(from) do not reach \(to)"
+        case .dns, .resolver:
+            return "\(from) gets no real answer from the DNS server \(answer.details.first ?? test.host)"
+        case .dnsOverTCP:
+            return "\(from) gets no answer over TCP from the DNS server \(answer.details.first ?? test.host)"
+        case .name: return "\(from) cannot resolve the name \(test.name ?? "")"
+        case .image: return "\(from) cannot pull an image from \(path.registry ?? "")"
+        }
+    }
+
+    private func origin(on node: String) -> LocalizableMessage {
+        switch source {
+        case .machine(node): "the machine"
+        case .machine(let other): "\(other)"
+        case .operator: "this computer"
+        case .probePod: "the probe pod"
+        case .pod(let other, _): "a pod on \(other)"
+        }
+    }
+}
+
+extension NetworkPath {
+    var registry: String? { test.kind == .image ? test.name.map { String($0.prefix { $0 != "/" }) } : nil }
+
+    func lacksSourceNAT(_ answer: ConnectionAnswer) -> Bool {
+        needsSourceNAT == true && answer.details.contains("untranslated")
+    }
+
+    /// What a waiver names, for example `connection/port/8000`.
+    var code: String {
+        switch (test.kind, destination) {
+        case (.dns, _), (.dnsOverTCP, _), (.resolver, _): "connection/dns"
+        case (.name, _): "connection/name/\(test.name ?? "")"
+        case (.image, _): "connection/image/\(registry ?? "")"
+        case (.packet, _): "connection/packet"
+        case (_, .probePod), (_, .pod): "connection/pods"
+        case (_, .node): "connection/port/\(test.port ?? 0)"
+        default: "connection/to/\(test.host)/\(test.port ?? 0)"
+        }
+    }
+
+    /// Names the path as the subject of a sentence.
+    var title: LocalizableMessage {
+        let to = destinationText(node: "the machine")
+        switch test.kind {
+        case .tcp where destination != .node && destination != .probePod: return "the connection to \(to)"
+        case .tcp, .udp, .arrival: return "port \(test.port ?? 0) of \(to)"
+        case .packet: return "a packet of full size to \(to)"
+        case .dns, .dnsOverTCP, .resolver, .name: return "a DNS query"
+        case .image: return "a pull from \(registry ?? "")"
+        }
+    }
+
+    fileprivate func destinationText(node: LocalizableMessage) -> LocalizableMessage {
+        let address = (test.host.isIPv6 ? "[\(test.host)]" : test.host) + (test.port.map { ":\($0)" } ?? "")
+        let name: LocalizableMessage =
+            switch destination {
+            case .node: node
+            case .probePod: "the probe pod"
+            case .api: "the Service of the API"
+            case .service(let name): "the Service \(name)"
+            case .pod(let name, let node): "the pod \(name) on \(node)"
+            case .otherNode(let name): test.kind == .tcp ? "\(name) (\(address))" : "\(name)"
+            case .other: "\(address)"
+            }
+        return test.host.isIPv6 && destination != .other ? "\(name) over IPv6" : name
+    }
+}
