@@ -88,7 +88,8 @@ struct MachineComparisonTests {
     @Test func `a loss keeps the first node cordoned and its old kernel the default, also in an abort`() throws {
         let machines = FakeInspector(losingAnswers: .max)
         let simulation = simulation(machines)
-        #expect(try simulation.runProcess()?.whyHalted?.contains("has lost: mount /data") == true)
+        let reason = try #require(try simulation.runProcess()?.whyHalted)
+        #expect(reason.contains("has lost: mount /data") && reason.hasSuffix("the steps have changed: file /etc/fstab"))
         #expect(try simulation.runProcess(aborts: true) == .aborted)
         let changed = Set(simulation.state.hosts.filter { !$0.value.done.isEmpty }.keys)
         #expect(

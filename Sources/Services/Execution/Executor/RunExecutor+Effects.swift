@@ -423,7 +423,6 @@ extension RunExecutor {
                 try await control.closeForMaintenance(node: node, owner: setup.run.id)
             }
             try await recordEvent(.undoing(node: node, step: step))
-            suspects[node] = nil
             let undo = PlaybookStep(
                 name: name,
                 run: script,

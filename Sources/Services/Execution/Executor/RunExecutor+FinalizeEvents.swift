@@ -1,5 +1,6 @@
 import BackendAPI
 import ClusterModel
+import Planning
 import Rollout
 import Support
 
@@ -17,17 +18,12 @@ extension RunExecutor {
                 let note = try await earlierScript(of: job, step: progress.stepsDone, terminate: false).text
             else { return event }
             return .leftCordoned(node: node, reason: "\(reason), and \(note)")
-        case .nodeFailed(let node, let phase, _):
-            guard let (pod, workloads) = stateMachine.failingPod(on: node) else { return event }
-            try await recordEvent(.podFailed(node: node, pod: pod.id, workloads: workloads))
-            guard !pod.ready, pod.startProblem == nil, pod.lastExitReason == nil,
-                let warning = await tryOrLog({ try await probePods?.kubeletWarning(about: pod.id, uid: pod.uid) })
-            else { return event }
-            return .nodeFailed(
-                node: node,
-                phase: phase,
-                reason: "was uncordoned, but \(pod.id) fails there: \(warning)"
-            )
+        case .nodeFailed(let node, let phase, let reason):
+            let cause = try await recordFailingPod(on: node) ?? reason
+            let text = phase == .verifying ? await addingSuspects(to: cause, on: node) : cause
+            return .nodeFailed(node: node, phase: phase, reason: text)
+        case .taskFailed(let task, let reason) where stateMachine.recorded.machinesToCompare.contains(task.name):
+            return .taskFailed(task: task, reason: await addingSuspects(to: reason, on: task.name))
         case .firstNodeTested(let node, nil) where stateMachine.cluster?.snapshot.controlPlane.contains(node) == false:
             try await skip(.realPod, on: node, because: "no pod that can be spared has moved to \(node)")
             return event
@@ -36,6 +32,16 @@ extension RunExecutor {
             return .halted(reason: reason)
         default: return event
         }
+    }
+
+    /// - Returns: a better reason for the node's failure, if only the kubelet's events tell why the pod fails.
+    private func recordFailingPod(on node: String) async throws -> LocalizableMessage? {
+        guard let (pod, workloads) = stateMachine.failingPod(on: node) else { return nil }
+        try await recordEvent(.podFailed(node: node, pod: pod.id, workloads: workloads))
+        guard !pod.ready, pod.startProblem == nil, pod.lastExitReason == nil,
+            let warning = await tryOrLog({ try await probePods?.kubeletWarning(about: pod.id, uid: pod.uid) })
+        else { return nil }
+        return "was uncordoned, but \(pod.id) fails there: \(warning)"
     }
 
     /// Stops whatever still runs on a node before its permanent removal, such as Amazon ECS daemon tasks. Normally the

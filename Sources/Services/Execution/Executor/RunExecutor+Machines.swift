@@ -11,7 +11,6 @@ extension RunExecutor {
     func recordMachine(of job: NodePlaybookSteps) async throws {
         let name = job.target.node
         guard stateMachine.spec.returnsNodes, !stateMachine.recorded.machinesToCompare.contains(name) else { return }
-        suspects[name] = nil
         if try await saveState(of: job) || stateMachine.recorded.nodeBaselines[name] != nil {
             try await recordEvent(.machineRecorded(node: name))
         }
@@ -61,17 +60,12 @@ extension RunExecutor {
         let inspector = job.logsIn ? machines : nil
         let state = try await tolerating(errorOn: name) { () -> MachineComparison? in
             guard let inspector else { return nil }
-            do { try await inspector.logInAgain(for: job) } catch {
-                try Task.checkCancellation()
-                guard !isWaived("lost/login", on: name) else { throw error }
-                throw FailedAttempt(.loss, await addingSuspects(to: "a new login fails: \(error)", on: name))
-            }
+            try await requireNewLogin(on: name)
             return try await inspector.compareMachine(of: job, node: stateMachine.cluster?.node(name))
         }
-        suspects[name] = state?.suspects ?? []
         let changes = (state?.changes ?? []) + (offer?.changes ?? [])
         do {
-            try await requireNoLoss((state?.losses ?? []) + (offer?.losses ?? []), state?.startProblems ?? [], on: name)
+            try requireNoLoss((state?.losses ?? []) + (offer?.losses ?? []), state?.startProblems ?? [], on: name)
             try await compareConnections(ofMachine: name)
         } catch var attempt as FailedAttempt {
             attempt.changes = changes
@@ -83,8 +77,16 @@ extension RunExecutor {
         if inspector != nil, state == nil {
             try await skip(.machine, on: name, because: "the earlier state of \(name) cannot be read")
         }
-        suspects[name] = nil
         return [.machineCompared(node: name, changes: changes, hasPassed: true)]
+    }
+
+    func requireNewLogin(on name: String) async throws {
+        guard let machines, let job = setup.jobs[name], job.logsIn else { return }
+        do { try await machines.logInAgain(for: job) } catch {
+            try Task.checkCancellation()
+            guard isWaived("lost/login", on: name) else { throw FailedAttempt(.loss, "a new login fails: \(error)") }
+            DebugLog.dropped(error)
+        }
     }
 
     /// Turns an error of the machine into a failed attempt, unless the user has waived the loss of the login.
@@ -119,26 +121,29 @@ extension RunExecutor {
         _ losses: [MachineComparison.Loss],
         _ startProblems: [MachineComparison.Loss],
         on name: String
-    ) async throws {
-        let (losses, problems) = (
-            losses.filter { !isWaived($0.code, on: name) }, startProblems.filter { !isWaived($0.code, on: name) }
-        )
+    ) throws {
+        let losses = losses.filter { !isWaived($0.code, on: name) }
+        let problems = startProblems.filter { !isWaived($0.code, on: name) }
         guard let first = losses.first ?? problems.first else { return }
         let fix: LocalizableMessage = "restore it, or waive `machine-check \(first.code)` in policy.waivers"
         let reason: LocalizableMessage =
             losses.isEmpty
             ? "its next start would fail: \(Self.list(problems.map(\.text), limit: 3)); \(fix)"
             : "its machine has lost: \(Self.list(losses.map(\.text), limit: 20)); \(fix)"
-        throw FailedAttempt(.loss, await addingSuspects(to: reason, on: name))
+        throw FailedAttempt(.loss, reason)
     }
 
     /// Adds what the steps have changed among firewall rules, kernel settings, units and files.
     func addingSuspects(to reason: LocalizableMessage, on name: String) async -> LocalizableMessage {
-        if suspects[name] == nil, let machines, let job = setup.jobs[name], job.logsIn {
-            let node = stateMachine.cluster?.node(name)
-            suspects[name] = await tryOrLog { try await machines.compareMachine(of: job, node: node)?.suspects }
+        guard let machines, let job = setup.jobs[name], job.logsIn else { return reason }
+        let node = stateMachine.cluster?.node(name)
+        // The whole run waits for this answer, and the machine might be down.
+        let names = await tryOrLog {
+            try await time.withTimeout(.seconds(8)) {
+                try await machines.compareMachine(of: job, node: node)?.suspects ?? []
+            }
         }
-        guard let names = suspects[name], !names.isEmpty else { return reason }
+        guard let names, !names.isEmpty else { return reason }
         return "\(reason); the steps have changed: \(names.joined(separator: ", "))"
     }
 

@@ -53,9 +53,13 @@ extension RunExecutor {
             let list: LocalizableMessage = texts.count > 3 ? "\(shown); and \(texts.count - 3) more" : shown
             let reason: LocalizableMessage =
                 "a connection that worked before its maintenance fails: \(list) (\(first.path.code))"
-            throw FailedAttempt(.loss, await addingSuspects(to: reason, on: name))
+            throw FailedAttempt(.loss, reason)
         }
-        guard comparison.unanswered.isEmpty else { throw Self.untriedConnections }
+        guard comparison.unanswered.isEmpty else {
+            // A step that has taken the login or its sudo is the most likely cause, and the user can repair that.
+            if stateMachine.waitBesideProbe(on: name) == nil { try await requireNewLogin(on: name) }
+            throw Self.untriedConnections
+        }
         for (path, reason) in comparison.notCompared {
             let check: SkippedCheck =
                 path.destination == .probePod

@@ -42,8 +42,6 @@ package actor RunExecutor {
     var statesSavedAt: [String: Instant] = [:]
     /// The paths that have failed in the last comparison of each node.
     var lostPaths: [String: [NetworkPath]] = [:]
-    /// What the steps have changed on each machine that has lost something.
-    var suspects: [String: [String]] = [:]
     /// The nodes outside the plan that cannot make tests. Their login is not tried again.
     var nodesWithoutTests: Set<String> = []
     /// The sandbox image of each combination of runtime, system and kubelet.

@@ -106,6 +106,8 @@ final class FakeInspector: MachineInspector {
     }
 
     func compareMachine(of job: NodePlaybookSteps, node: Node?) -> MachineComparison? {
-        MachineComparison(lines: loss(job.target.node).map { ["trial", "before\t\($0)"] } ?? ["trial"])
+        MachineComparison(
+            lines: loss(job.target.node).map { ["trial", "before\t\($0)", "after\tfile//etc/fstab\t1"] } ?? ["trial"]
+        )
     }
 }
