@@ -60,6 +60,8 @@ extension RunExecutor {
             if stateMachine.waitBesideProbe(on: name) == nil { try await requireNewLogin(on: name) }
             throw Self.untriedConnections
         }
+        // A node in service has had its comparison. Since then, the next drain has moved the pods that it was tried with.
+        if stateMachine.isBackInService(name) { return }
         for (path, reason) in comparison.notCompared {
             let check: SkippedCheck =
                 path.destination == .probePod
