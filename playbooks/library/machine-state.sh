@@ -45,6 +45,11 @@ compare_machine() {
     return 0
   fi
   [ -s "$record/before" ] || { echo "$record/before is empty" >&2; return 1; }
+  # The record of release 1.1 lacks these two parts, so each old finding would look new.
+  if ! grep -q '^file/' "$record/before"; then
+    next_start_findings() { :; }
+    possible_causes() { :; }
+  fi
   differences=$({ machine_state; cat "$record/reboots" 2>/dev/null || :; } | awk -F '\t' '
     FILENAME != "-" { before[$0] = 1; next }
     $0 in before && $1 ~ /\// { delete before[$0]; next }

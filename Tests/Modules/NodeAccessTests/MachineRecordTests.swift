@@ -62,6 +62,16 @@ struct MachineRecordTests {
         }
     }
 
+    @Test func `a record of an earlier release makes no old problem of the next start look new`() async throws {
+        try await withMachine { machine, job in
+            try await machine.command("echo 'NoSuchKey yes' >/etc/ssh/sshd_config")
+            try #require(try await machine.shell.recordMachine(of: job, node: nil))
+            try await machine.command("sed -Ei '/^(file|setting|next-start)/d' /var/lib/evenkeel/machine/before")
+            let comparison = try #require(try await machine.shell.compareMachine(of: job, node: nil))
+            #expect(comparison.startProblems.isEmpty && comparison.suspects.isEmpty)
+        }
+    }
+
     @Test func `a refused new login is an error, and the open connection stays for an undo`() async throws {
         try await withMachine { machine, job in
             try await machine.shell.logInAgain(for: job)
