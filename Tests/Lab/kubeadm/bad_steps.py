@@ -13,7 +13,7 @@ from evenkeel import Evenkeel
 MARK = "/root/got-the-step"
 TIMEOUTS = "timeouts: {nodeReady: 15s, recover: 30s}"
 KUBELET_CONFIG = "/var/lib/kubelet/config.yaml"
-SILENT_PROBE_POD = "of the probe pod do(es)? not answer"
+NO_API = "the probe pod cannot reach the Service of the API"
 NO_REAL_ANSWER = "the probe pod gets no real answer from the DNS server"
 
 
@@ -39,17 +39,17 @@ def later(damage: Damage, cause: str) -> Damage:
     return Damage(f"{timer} {damage.script}", damage.repair, cause)
 
 
-NO_FORWARDING = Damage("iptables -P FORWARD DROP", "iptables -P FORWARD ACCEPT", SILENT_PROBE_POD)
+NO_FORWARDING = Damage("iptables -P FORWARD DROP", "iptables -P FORWARD ACCEPT", NO_API)
 NO_DNS = firewall("FORWARD -p udp --dport 53 -j DROP", f"{NO_REAL_ANSWER} 10.96.0.10")
 
 # The probe pod finds these while the node is still cordoned.
 BEFORE_UNCORDON = {
     "network-in": NO_FORWARDING,
-    "network-out": firewall("FORWARD -i cni0 -m conntrack --ctstate NEW -j DROP", "cannot reach the Service of the API"),
+    "network-out": firewall("FORWARD -i cni0 -m conntrack --ctstate NEW -j DROP", NO_API),
     "dns": NO_DNS,
     "mounts": Damage("mv /usr/bin/mount /root", "mv /root/mount /usr/bin", "MountVolume"),
     "no-ip-forwarding": Damage(
-        "sysctl net.ipv4.conf.eth0.forwarding=0", "sysctl net.ipv4.conf.eth0.forwarding=1", SILENT_PROBE_POD
+        "sysctl net.ipv4.conf.eth0.forwarding=0", "sysctl net.ipv4.conf.eth0.forwarding=1", NO_API
     ),
     "wrong-cluster-dns": Damage(
         f"sed -i s/10.96.0.10$/10.96.0.99/ {KUBELET_CONFIG}; systemctl restart kubelet",
@@ -68,7 +68,7 @@ AFTER_UNCORDON = {
         "shop/cart-\\S+ fails there",
     ),
     # Either a real pod or the second test finds this first.
-    "late-network": later(NO_FORWARDING, f"(shop/\\S+ cannot be reached there|{SILENT_PROBE_POD})"),
+    "late-network": later(NO_FORWARDING, f"(shop/\\S+ cannot be reached there|{NO_API})"),
     "rejected-port": firewall(
         "FORWARD -p tcp --dport 8080 -j REJECT --reject-with tcp-reset",
         "port 8080 (of the probe pod )?refuses connections from",

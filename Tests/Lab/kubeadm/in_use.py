@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
 
-from bad_steps import MARK, NO_REAL_ANSWER, SILENT_PROBE_POD, Damage, changed_nodes, firewall, plan_step, try_damages
+from bad_steps import MARK, NO_API, NO_REAL_ANSWER, Damage, changed_nodes, firewall, plan_step, try_damages
 from checks import expect, expect_equal, expect_in_service, expect_no_failed_request
 from client import SERVICES
 from cluster import HERE, LAB, Cluster, wait_until
@@ -94,11 +94,11 @@ HARMLESS_STEPS = [
 ]
 
 ON_SITE_NETWORK = {
-    "vxlan-port": named_rule("INPUT -p udp --dport 4789 -j DROP", SILENT_PROBE_POD),
+    "vxlan-port": named_rule("INPUT -p udp --dport 4789 -j DROP", NO_API),
     "dns-cache": named_rule(
         f"OUTPUT -p tcp --dport 53 ! -d {DNS_CACHE} -j REJECT --reject-with tcp-reset", f"{NO_REAL_ANSWER} {DNS_CACHE}"
     ),
-    "ipv6-forwarding": named_rule("FORWARD -j DROP", SILENT_PROBE_POD, program="ip6tables"),
+    "ipv6-forwarding": named_rule("FORWARD -j DROP", "cannot reach the Service shop/web-ipv6 over IPv6", program="ip6tables"),
 }
 
 
