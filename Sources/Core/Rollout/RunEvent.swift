@@ -42,7 +42,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case nodeBaselineRecorded(node: String, baseline: NodeBaseline)
     /// The machine has a record from before its steps, so a comparison is due. `node` can also be a machine that is no Node.
     case machineRecorded(node: String)
-    /// The machine was compared with that record. `hasPassed` is false if it has lost something.
+    /// The machine was compared with its state before the steps. `hasPassed` is false if it has lost something.
     case machineCompared(node: String, changes: [MachineChange], hasPassed: Bool)
     /// The run has cordoned the node.
     case cordoned(node: String)

@@ -236,8 +236,8 @@ extension NetworkPath {
         return Subject(test: test, isFromProbePod: sources == [.probePod])
     }
 
-    /// Returns the test with which another node shows that the destination is up. For a port of the node, that is the
-    /// other node's own port: a Service or a DaemonSet can be down on all nodes.
+    /// Returns the test with which another node shows that the destination is up. For a port of the node in maintenance,
+    /// the other node tries the same port on itself, because a Service or a DaemonSet can be down on all nodes.
     fileprivate func controlTest(on peer: Node) -> ConnectionTest? {
         switch destination {
         case .probePod: nil

@@ -12,7 +12,7 @@ package protocol MachineInspector: Sendable {
     /// - Returns: nil if the record is gone, for example because a step has installed the system again.
     func compareMachine(of job: NodePlaybookSteps, node: Node?) async throws -> MachineComparison?
 
-    /// Replaces the machine's connection by a new one, because an open one outlives a step that forbids its login.
+    /// Opens a new SSH connection to the machine. An open connection still works after a step has blocked the login.
     func logInAgain(for job: NodePlaybookSteps) async throws
 
     /// Returns the image with which the container runtime starts each pod. Nil if the runtime does not tell.
