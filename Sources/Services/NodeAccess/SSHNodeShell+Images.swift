@@ -9,18 +9,11 @@ extension SSHNodeShell: ImagePuller {
     private static let cannotTellExitCode = 4
     private static let failedExitCode = 5
 
-    /// The script that pulls an image. k3s and RKE2 include their own `crictl`. A failure shows nothing if `crictl`
-    /// cannot reach the runtime, or if the kubelet has its own credentials.
+    /// The script that pulls an image. A failure shows nothing if `crictl` cannot reach the runtime, or if the kubelet
+    /// has its own credentials.
     private static let pull = """
-        tool=crictl
-        if ! command -v crictl >/dev/null 2>&1; then
-          if command -v k3s >/dev/null 2>&1; then tool="k3s crictl"
-          elif [ -x /var/lib/rancher/rke2/bin/crictl ]; then
-            tool=/var/lib/rancher/rke2/bin/crictl
-            export CRI_CONFIG_FILE=/var/lib/rancher/rke2/agent/etc/crictl.yaml
-          else exit \(cannotTellExitCode)
-          fi
-        fi
+        find_image_tool
+        case $tool in *crictl) ;; *) exit \(cannotTellExitCode) ;; esac
         if [ "$POLICY" != Always ] && $tool inspecti "$IMAGE" >/dev/null 2>&1; then exit \(alreadyPresentExitCode); fi
         if answer=$($tool pull "$IMAGE" 2>&1); then exit 0; fi
         case $answer in *"validate service connection"* | *"code = Unavailable"*) exit \(cannotTellExitCode) ;; esac
@@ -37,7 +30,8 @@ extension SSHNodeShell: ImagePuller {
     /// pull.
     package func pull(_ image: ContainerImage, on node: NodeSSHTarget) async throws -> ImagePullOutcome {
         let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullTimeout)
-        let environment = ["IMAGE": image.name, "POLICY": image.pullPolicy.rawValue]
+        var environment = PlaybookShellLibrary.variables(ofBuiltIn: ["connections"])
+        (environment["IMAGE"], environment["POLICY"]) = (image.name, image.pullPolicy.rawValue)
         let text = try RemoteScriptRenderer.render(Self.pull, environment: environment, timeout: Self.pullTimeout)
         let become = options.sudoMode(for: step, user: node.ssh.user)
         let answer = try await send(
