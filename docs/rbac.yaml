@@ -203,6 +203,13 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [create, delete]
+# To compare whether `kubectl logs`, `exec` and `port-forward` work on a node. No stream is opened.
+- apiGroups: [""]
+  resources: [pods/log]
+  verbs: [get]
+- apiGroups: [""]
+  resources: [pods/portforward]
+  verbs: [create]
 - apiGroups: [""]
   resources: [events]
   verbs: [list]

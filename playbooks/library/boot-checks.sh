@@ -26,9 +26,11 @@ next_start_findings() (
   set +e
   {
     check_kubelet_at_boot &
+    check_own_servers &
+    check_programs &
     { check_reboot; check_return "$(next_kernel)"; } &
     check_next_services
-    check_programs
+    check_unit_restarts
     check_boot_settings
     check_runtime_fit
     wait
@@ -42,13 +44,29 @@ check_reboot_allowed() {
   done
 }
 
-# A running service does not notice that its program is gone.
+# A running service does not notice that its program or one of its libraries is gone.
 check_programs() {
   systemctl list-units --type service --state running --plain --no-legend --full | awk '{ print $1 }' |
     xargs -r -d '\n' systemctl show --property ExecStart -- | sed -n 's/^ExecStart={ path=\(\/[^ ]*\) .*/\1/p' |
     while read -r file; do
       [ -x "$file" ] || report_problem "program$file" "a running service starts $file, which is missing" "restore it"
+      ldd "$file" | awk '/=> not found/ { print $1 }' | while read -r name; do
+        # A unit can name its own folder of libraries, which ldd does not know.
+        grep -qs "/${name}[^/]* (deleted)" /proc/[0-9]*/maps || continue
+        report_problem "program$file/$name" "a running service starts $file, which needs the missing $name" "restore it"
+      done
     done
+}
+
+# The shims of all containers are in containerd's control group. Only systemd starts a kubelet again that has ended.
+check_unit_restarts() {
+  for unit in kubelet containerd docker; do
+    systemctl is-active --quiet $unit || continue
+    [ "$(unit_property $unit Restart)" != no ] ||
+      report_problem "$unit/restart" "systemd would not start $unit again after a crash" "set Restart=always"
+    [ $unit != containerd ] || [ "$(unit_property $unit KillMode)" = process ] ||
+      report_problem "$unit/kill-mode" "a restart of $unit would end all containers" "set KillMode=process"
+  done
 }
 
 # systemd reads these files in the order of their names, and the last value wins.

@@ -71,6 +71,14 @@ sub packet {
     return echo($socket, $is_v6, 64) ? 'lost' : 'untestable';
 }
 
+# The round trips must end within the timeout. A longer timeout also has fewer of them, so only a large slowdown is a
+# loss. A firewall might limit the rate of ICMP, so a missing reply tells nothing.
+sub speed {
+    my $socket = open_socket($_[0], 0, SOCK_RAW) or return 'untestable';
+    for (1 .. 400 / $timeout) { echo($socket, $_[0] =~ /:/ ? 1 : 0, 1200) or return 'untestable' }
+    return 'open';
+}
+
 # Returns the response code and the number of answers (RFC 1035). A query over TCP is padded (RFC 7830).
 sub query {
     my ($host, $name, $record, $type) = @_;
@@ -102,6 +110,7 @@ my %tests = (
     tcp => \&tcp,
     udp => \&udp,
     packet => \&packet,
+    speed => \&speed,
     dns => sub { has_address(@_[0, 2], SOCK_DGRAM) && answers_below(@_[0, 2]) ? 'open' : 'lost' },
     dnsOverTCP => sub { has_address(@_[0, 2], SOCK_STREAM) ? 'open' : 'lost' },
     resolver => sub { answers_below($_[0], 'internal') ? 'open' : 'lost' },

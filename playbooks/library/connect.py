@@ -82,6 +82,20 @@ def packet(host: str, port: int, name: str) -> str:
     return "lost" if echo(raw, is_v6, 64) else "untestable"
 
 
+def speed(host: str, port: int, name: str) -> str:
+    try:
+        raw = open_socket(host, 0, socket.SOCK_RAW)
+    except OSError:
+        return "untestable"
+    end = time.monotonic() + TIMEOUT
+    for _ in range(int(400 / TIMEOUT)):
+        if not echo(raw, ":" in host, 1200):
+            return "untestable"
+        if time.monotonic() > end:
+            return "lost"
+    return "open"
+
+
 def query(host: str, name: str, record: int, kind: int) -> Tuple[int, int]:
     is_tcp = kind == socket.SOCK_STREAM
     server = open_socket(host, 53, kind)
@@ -118,11 +132,13 @@ def resolver(host: str, port: int, name: str) -> str:
     return "open" if answers_below(host, "internal") else "lost"
 
 
+TESTS = dict(tcp=tcp, udp=udp, packet=packet, speed=speed, dns=dns, dnsOverTCP=dns_over_tcp, resolver=resolver)
+
+
 def run(number: str, kind: str, hosts: str, port: str, name: str) -> None:
-    test = {"tcp": tcp, "udp": udp, "packet": packet, "dns": dns, "dnsOverTCP": dns_over_tcp, "resolver": resolver}[kind]
     for host in hosts.split("+"):
         try:
-            result = test(host, int(port or 0), name)
+            result = TESTS[kind](host, int(port or 0), name)
         except OSError:
             result = "lost"
         if result != "lost":

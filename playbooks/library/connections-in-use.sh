@@ -1,19 +1,21 @@
 # shellcheck shell=sh disable=SC2154  # Evenkeel sets $REPOSITORIES.
 # Lists the connections that a machine and its pods have in use. It opens none. It needs connections.sh.
 
-# Prints these lines. Those with a count are sorted by it, the largest first.
+# connections_in_use [flows]: prints these lines, with `flows` without the last kinds. The largest count comes first.
 #   address ADDRESS                                     a fixed address of the machine
 #   listening tcp|udp PORT OWNER                        OWNER is kernel, dockerd or other
 #   in COUNT tcp|udp ADDRESS PORT CLIENT direct|nat     another machine has used this port
 #   pod COUNT ADDRESS PORT                              a pod has connected to this destination
 #   machine COUNT ADDRESS PORT
-#   name NAME, image IMAGE
+#   name NAME, image IMAGE, kubeconfig FILE, server NAME
 connections_in_use() {
   flows=$({ all_sockets; tracked_connections | head -n 100000; } | count_flows | sort -k 1,1 -k 2,2nr |
     awk '++lines[$1] <= 400')
   echo "$flows"
+  if [ "${1:-}" = flows ]; then echo listed; return; fi
   names_in_use "$flows" | sort -u | head -n 8 | sed 's/^/name /'
   images_by_digest | grep -F "$REPOSITORIES" | awk -F / '!seen[$1]++ && ++count <= 3 { print "image " $0 }'
+  list_own_servers 2>/dev/null
   echo listed
 }
 

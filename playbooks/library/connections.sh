@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # Evenkeel sets the variables in capitals, and services.sh sets $hosts.
-# Makes network tests on a machine or in a pod's network, with the programs that the machine has. It needs files.sh and
-# services.sh.
+# Makes network tests on a machine or in a pod's network, with the programs that the machine has. It needs files.sh,
+# services.sh, own-servers.sh and pod-environment.sh.
 
 # processes_of_pod UID: a pod's UID is in the path of its control group. The systemd driver writes `_` for each `-`.
 processes_of_pod() { grep -ls "pod$(echo "$1" | tr - .)" /proc/[0-9]*/cgroup | cut -d / -f 3; }
@@ -30,7 +30,11 @@ run_tests() {
   while IFS=, read -r number kind host port name; do
     case $kind in
     name) test_name "$number" "$name" & ;;
+    hostsFile) test_hosts_file "$number" & ;;
     image) test_image "$number" "$name" & ;;
+    kubeconfig) test_kubeconfig "$number" "$name" & ;;
+    ownServer) test_own_server "$number" "$name" "$host" & ;;
+    podEnvironment) test_pod_environment "$number" "$name" "$1" & ;;
     arrival) test_arrival "$number" "$port" "$name" & ;;
     dns | dnsOverTCP | resolver)
       # A pod always asks the server that the kubelet has given it.
@@ -104,6 +108,20 @@ test_name() {
   case $? in 0) echo "$1 open" ;; 127) echo "$1 untestable" ;; *) echo "$1 lost" ;; esac
 }
 
+# /etc/hosts may give a name another address than DNS does. It must not lead from a host that answers to one that does not.
+test_hosts_file() {
+  awk '$1 ~ /^[0-9]/ && $1 !~ /^(127|0)\./ && $2 ~ /\./ { print $1, $2 }' /etc/hosts | tail -n 8 | {
+    while read -r address name; do
+      {
+        other=$(timeout "$TIMEOUT" getent -s dns ahostsv4 "$name" | awk 'NR == 1 { print $1 }')
+        [ "${other:-$address}" = "$address" ] || run_program "own,packet,$address,," "other,packet,$other,," | sort | tr '\n' ' '
+        echo
+      } </dev/null &
+    done
+    wait
+  } | grep 'other open own untestable' >/dev/null && echo "$1 lost" || echo "$1 open"
+}
+
 # Prints the table of conntrack. Newer kernels of Ubuntu lack the file.
 tracked_connections() {
   cat /proc/net/nf_conntrack 2>/dev/null || { conntrack -L -f ipv4 && { conntrack -L -f ipv6 || :; }; } 2>/dev/null
@@ -156,10 +174,10 @@ test_image() {
 
 # pull_image SECONDS IMAGE: ctr does not ask the running containerd, so it needs that program's mirrors and proxy.
 pull_image() (
-  # shellcheck disable=SC2086  # The tool can have two words.
-  [ "$tool" = ctr ] || exec timeout "$1" $tool pull "$2"
   # shellcheck disable=SC2034  # as_runtime reads it.
   runtime_process=$(unit_property containerd MainPID)
+  # shellcheck disable=SC2086  # The tool can have two words.
+  if [ "$tool" != ctr ]; then as_runtime timeout "$1" $tool pull "$2"; exit; fi
   make_work_folder
   read_containerd_settings
   as_runtime timeout "$1" ctr content fetch-object ${hosts:+--hosts-dir "$hosts"} "$2"

@@ -139,6 +139,7 @@ machine_parts() (
   running_services
   sysctls_of_pods | cut -d ' ' -f 1 | grep -vxF -e "$1" | tr . / | (cd /proc/sys && xargs grep -sH .) |
     tr /: '.\t' | sed 's,^,sysctl/,'
+  sysctls_above_minimum
 )
 
 # Leaves out the mounts of the kernel, of pods and containers, of logins, and those that an automounter makes on demand.
@@ -224,6 +225,20 @@ sysctls_of_pods() {
     'net.ipv4.ip_nonlocal_bind 0' 'vm.max_map_count 65530' vm.nr_hugepages 'fs.inotify.max_user_instances 128' \
     fs.inotify.max_user_watches 'fs.aio-max-nr 65536' net.core.somaxconn net.core.rmem_max net.core.wmem_max \
     net.ipv4.neigh.default.gc_thresh3 kernel.pid_max user.max_user_namespaces
+}
+
+# Sites lower these settings on purpose, so only a value below its minimum is a loss. Of a range, its size counts. Of the
+# three sizes of a buffer, the largest counts.
+sysctls_above_minimum() {
+  printf '%s\n' 'net.netfilter.nf_conntrack_max 32768' 'net.netfilter.nf_conntrack_tcp_timeout_established 600' \
+    'net.netfilter.nf_conntrack_udp_timeout 5' 'net.ipv4.ip_local_port_range 5000' 'net.ipv4.ip_default_ttl 16' \
+    'net.ipv4.tcp_rmem 131072' 'net.ipv4.tcp_wmem 131072' 'net.ipv4.tcp_window_scaling 1' 'net.ipv4.tcp_retries2 3' \
+    'net.ipv4.tcp_max_syn_backlog 64' 'fs.file-max 65536' 'fs.nr_open 65536' 'kernel.threads-max 4096' |
+    awk '{
+      name = $1; minimum = $2; file = name; gsub(/\./, "/", file)
+      if ((getline <("/proc/sys/" file)) > 0)
+        print "sysctl/" name "\t" ((NF == 2 ? $2 - $1 : $NF) >= minimum + 0 ? "at least " minimum : "")
+    }'
 }
 
 # Prints the kernel settings that the command of a container names, such as the init container of Elasticsearch.

@@ -11,6 +11,11 @@ server_pid() (
   if [ "$1" = etcd ]; then etcd_locate && echo "${etcd_pid:-}"; else etcd_processes "$(printf %.15s "$1")"; fi
 )
 
+# Prints the servers that might run here. It is much faster than server_pid, and prints nothing on a worker.
+running_servers() {
+  if grep -q -s -x -E 'kube-apiserver|etcd(-v?[0-9].*)?|k3s(-server)?' /proc/[0-9]*/comm; then echo "$kubernetes_servers etcd"; fi
+}
+
 # server_flags NAME: prints NAME=VALUE for each flag of the running server.
 server_flags() (
   pid=$(server_pid "$1" | head -n 1)
@@ -129,7 +134,45 @@ restart_server() {
   if [ "$1" = kube-apiserver ]; then restart_api_server; else end_server "$1" 30 && wait_for_server "$1"; fi
 }
 
-# For preflight. A running server does not notice that a file is gone, but its next start fails.
+# check_server_files NAME PID: a running server does not notice that a file is gone, but its next start fails.
+check_server_files() {
+  etcd_flags "$2" | grep -E '^[a-z-]*(file|config|certificate|key)=/' | while IFS='=' read -r flag path; do
+    [ -e "$path" ] || [ -e "/proc/$2/root$path" ] ||
+      report_problem "$1/$flag" "the next start of $1 needs $path, which is missing" "restore the file"
+  done
+}
+
+# check_key_pairs NAME PID: each certificate must fit its key, and one of the server's CAs must accept it. A site can have
+# good reasons for another CA, so only a new finding counts.
+check_key_pairs() (
+  command -v openssl >/dev/null || exit 0
+  flags=$(server_flags "$1")
+  make_work_folder
+  echo "$flags" | sed -n 's/^[a-z-]*ca-\?file=//p' | while read -r file; do cat "$(etcd_path "$2" "$file")"; done >"${work:?}/cas"
+  echo "$flags" | grep -E '^[a-z-]*(cert-?file|client-certificate)=.' | while IFS='=' read -r flag file; do
+    key=$(etcd_value "$(echo "$flag" | sed -E 's/^tls-cert/tls-private-cert/; s/certificate|cert/key/')" "$flags")
+    certificate=$(etcd_path "$2" "$file")
+    if [ ! -e "$certificate" ] || [ -z "$key" ]; then continue; fi
+    if [ "$(openssl x509 -in "$certificate" -noout -pubkey)" != "$(openssl pkey -in "$(etcd_path "$2" "$key")" -pubout)" ]; then
+      report_problem "$1/$flag/key" "the key $key of $1 does not fit its certificate" "restore both files"
+    elif ! openssl verify -partial_chain -CAfile "$work/cas" -untrusted "$certificate" "$certificate" >/dev/null; then
+      report_problem "$1/$flag/trust" "the certificate $file of $1 has expired, or is from another CA" "restore it"
+    fi
+  done
+)
+
+# For the comparison of the next start.
+check_own_servers() {
+  for name in $(running_servers); do
+    pid=$(server_pid "$name" | head -n 1)
+    [ -n "$pid" ] || continue
+    check_server_files "$name" "$pid"
+    check_key_pairs "$name" "$pid" &
+  done
+  wait
+}
+
+# For preflight.
 check_static_pods() {
   for name in $kubernetes_servers; do
     pid=$(server_pid "$name")
@@ -142,10 +185,7 @@ check_static_pods() {
     elif ! served_certificate "$(server_address "$name")" >/dev/null; then
       report_problem "$name/port" "$name does not answer with TLS on its secure port" "see its log in /var/log/pods"
     else
-      etcd_flags "$pid" | grep -E '^[a-z-]*(file|config|certificate|key)=/' | while IFS='=' read -r flag path; do
-        [ -e "$path" ] || [ -e "/proc/$pid/root$path" ] ||
-          report_problem "$name/$flag" "the next start of $name needs $path, which is missing" "restore the file"
-      done
+      check_server_files "$name" "$pid"
     fi
   done
 }

@@ -16,6 +16,16 @@ package protocol PodNetworkAPI: Sendable {
     /// | `address/InternalIP/IP`, `address/ExternalIP/IP`, `runtime-handler/NAME` | empty |
     /// | `kubelet-port` | the port |
     func nodeFacts(of node: String) async throws -> [String: String]
+    /// Sends a request that the API server passes on to the kubelet of the probe pod.
+    ///
+    /// - Returns: whether the request has reached its end. Nil if the user has no right to send it.
+    func send(_ request: KubeletRequest, toProbePod pod: PodID, timeout: Duration) async throws -> Bool?
+}
+
+package enum KubeletRequest: Sendable {
+    case logs
+    /// The kubelet passes a stream on to the container runtime, for `exec`, `attach` and `port-forward`.
+    case stream
 }
 
 extension PodNetworkAPI {

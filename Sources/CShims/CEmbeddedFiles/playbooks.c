@@ -154,8 +154,14 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/machine-state.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/machine-state.sh" suffix(, 0)
     }},
+    {"library/own-servers.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/own-servers.sh" suffix(, 0)
+    }},
     {"library/packages.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/packages.sh" suffix(, 0)
+    }},
+    {"library/pod-environment.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/pod-environment.sh" suffix(, 0)
     }},
     {"library/preflight.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/preflight.sh" suffix(, 0)

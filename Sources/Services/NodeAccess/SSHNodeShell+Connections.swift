@@ -16,10 +16,11 @@ extension SSHNodeShell: ConnectionTester {
         return try await lines(of: call, on: node, asRoot: asRoot).contains("yes")
     }
 
-    package func listConnections(on node: NodeSSHTarget, repositories: [String], asRoot: Bool) async throws -> [String]
+    package func listConnections(on node: NodeSSHTarget, repositories: [String]?, asRoot: Bool) async throws -> [String]
     {
-        let variables = ["REPOSITORIES": repositories.joined(separator: "\n")]
-        let lines = try await lines(of: "connections_in_use", variables, on: node, asRoot: asRoot)
+        let variables = ["REPOSITORIES": repositories?.joined(separator: "\n") ?? ""]
+        let call = repositories == nil ? "connections_in_use flows" : "connections_in_use"
+        let lines = try await lines(of: call, variables, on: node, asRoot: asRoot)
         guard lines.contains("listed") else { throw UserError(lines.last ?? "no output") }
         return lines
     }
@@ -61,7 +62,7 @@ extension SSHNodeShell: ConnectionTester {
             from: .connections,
             become: asRoot,
             needsSystemd: false,
-            variables: [:]
+            variables: ["NODE": node.node]
         )
         var step = script.step
         (step.timeout, step.location) = (.seconds(30), isLocal ? .operator : .node)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from checks import expect, expect_equal, expect_in_service, expect_no_failed_request
 from cluster import HERE, CaseError, Cluster
-from evenkeel import Evenkeel
+from evenkeel import RIGHTS, Evenkeel
 
 MARK = "/root/got-the-step"
 TIMEOUTS = "timeouts: {nodeReady: 15s, recover: 30s}"
@@ -34,6 +34,11 @@ def firewall(rule: str, cause: str, table: str = "mangle", program: str = "iptab
     return Damage(f"{program} -t {table} -I {rule}", f"{program} -t {table} -D {rule}", cause)
 
 
+def kubelet_setting(key: str, value: str, cause: str) -> Damage:
+    restart = "systemctl restart kubelet"
+    return Damage(f"echo '{key}: {value}' >>{KUBELET_CONFIG}; {restart}", f"sed -i /^{key}:/d {KUBELET_CONFIG}; {restart}", cause)
+
+
 def later(damage: Damage, cause: str) -> Damage:
     timer = "systemd-run --collect --on-active=30 --timer-property=AccuracySec=100ms"
     return Damage(f"{timer} {damage.script}", damage.repair, cause)
@@ -55,6 +60,11 @@ BEFORE_UNCORDON = {
         f"sed -i s/10.96.0.10$/10.96.0.99/ {KUBELET_CONFIG}; systemctl restart kubelet",
         f"sed -i s/10.96.0.99$/10.96.0.10/ {KUBELET_CONFIG}; systemctl restart kubelet",
         f"{NO_REAL_ANSWER} 10.96.0.99",
+    ),
+    "no-logs": kubelet_setting("enableDebuggingHandlers", "false", "kubectl logs does not work"),
+    "few-processes": kubelet_setting("podPidsLimit", "20", "fewer than 256 processes"),
+    "slow-network": Damage(
+        "tc qdisc add dev eth0 root tbf rate 500kbit burst 16kb latency 400ms", "tc qdisc del dev eth0 root", "much slower"
     ),
     "no-service-addresses": firewall("PREROUTING -d 10.96.0.0/12 -j NOTRACK", "Service of the API", table="raw"),
 }
@@ -191,12 +201,13 @@ def no_false_halt(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) 
     expect_finish(["podStart"], *workers)
     cluster.grant([HERE / "rbac-2516fdf3.yaml"])
     cluster.kubectl("delete", "services", "--all", "--namespace", "shop")
-    expect_finish([], *workers)
+    expect_finish(["kubeletRequests"], *workers)
 
     cluster.kubectl("delete", "poddisruptionbudgets", "--all", "--namespace", "shop")
     cluster.kubectl("delete", "statefulset/db", "deployment/solo", "--namespace", "shop")
     cluster.kubectl("drain", "worker-2", "--ignore-daemonsets")
     cluster.kubectl("delete", "node", "worker-2")
+    cluster.grant([RIGHTS])
     expect_finish([], *workers)
     expect_equal("checks that the runs have not made", found, expected)
     return "a crashing workload, blocked connections, old rights, no Services and one worker halt no run"

@@ -22,6 +22,7 @@ from kept_settings import kept_settings
 from needed_pods import needed_pods
 from one_node import one_node
 from os_patch import os_patch
+from own_servers import bad_steps_control_plane
 from owner_health import owner_health
 from planted import planted_defects
 from reboots import reboot_rounds
@@ -74,6 +75,7 @@ CASES = [
     Case("bad-steps-cordoned", THREE_WORKERS, partial(bad_steps, BEFORE_UNCORDON, WORKERS)),
     Case("bad-steps-in-service", THREE_WORKERS, partial(bad_steps, AFTER_UNCORDON, WORKERS)),
     Case("bad-steps-in-use", THREE_WORKERS, partial(bad_steps_in_use, WORKERS)),
+    Case("bad-steps-control-plane", Shape(3, 1, (OLD,), has_workloads=False), bad_steps_control_plane),
     Case("site-network", SITE_NETWORK, partial(site_network, WORKERS)),
     Case("healthy-rounds", THREE_WORKERS, partial(healthy_rounds, WORKERS)),
     Case("reboot-rounds", SMALL, partial(reboot_rounds, WORKERS)),

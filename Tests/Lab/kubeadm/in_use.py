@@ -40,7 +40,7 @@ IN_USE = {
     # The range has the pods of all workers. The DNS pods run on the control plane, and still answer.
     "pod-to-pod": named_rule(
         "FORWARD -i cni0 -o eth0 -d 10.89.16.0/20 -m conntrack --ctstate NEW -j DROP",
-        "the probe pod cannot reach the pod \\S+ on worker-\\d",
+        "the probe pod cannot reach the (Service|pod) shop/",
     ),
     "large-packets": named_rule(
         "POSTROUTING -o eth0 -s 10.89.0.0/16 -m length --length 1401:65535 -j DROP",

@@ -14,6 +14,7 @@ struct OperationsPageTests {
         "a connection that worked before its maintenance fails: …": "a node whose probe pod has lost a connection",
         "… would get pods, but cannot start one: …": "a node that could start no pod before the run",
         "its machine has lost: …": "a loss keeps the first node cordoned",
+        "its pods get less than before its maintenance: …": "each user of a pod must be able to read its files",
         "its next start would fail: …": "a setting that breaks the next start of sshd is a new problem",
         "a new login fails: …": "a refused new login is an error",
         "the step … is the suspect": "the command of the halt returns the failed node to service",

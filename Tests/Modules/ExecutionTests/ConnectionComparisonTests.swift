@@ -16,6 +16,7 @@ struct ConnectionComparisonTests {
     private func simulation(
         seed: UInt64 = 1,
         services: ServiceTargets = ServiceTargets(),
+        mayAskKubelets: Bool = true,
         appAnswer: @escaping @Sendable (SimulatedWorld, _ source: String) -> ConnectionResult? = { _, _ in .open },
         fault: @escaping @Sendable (String, SimulatedWorld) -> Fault?
     ) -> RunSimulation {
@@ -33,7 +34,8 @@ struct ConnectionComparisonTests {
                 try await time.sleep(until: time.now + .seconds(3600))
                 return .lost
             },
-            fault: { node in shared.state.withLock { fault(node, $0) } }
+            fault: { node in shared.state.withLock { fault(node, $0) } },
+            mayAskKubelets: mayAskKubelets
         )
         (simulation.probePods, simulation.connectionChecks) = (network, network.checks)
         return simulation
@@ -51,6 +53,8 @@ struct ConnectionComparisonTests {
         case .nodePort: "port 8000 of n00"
         case .database: "the probe pod cannot reach database:5432"
         case .sourceNAT: "the probe pod reaches database:5432 with its own address"
+        case .streams: "kubectl exec and port-forward do not work for its pods (connection/kubelet/stream)"
+        case .kubeconfig: "the machine cannot use the API with /etc/kubernetes/kubelet.conf"
         case .largePackets: "packets of full size from the probe pod do not reach the pod shop/"
         }
     }
@@ -77,6 +81,14 @@ struct ConnectionComparisonTests {
     ) throws {
         let simulation = try simulation { _, _ in fault }.finish()
         let named = simulation.events.compactMap { if case .checkSkipped(gap, _, let node) = $0 { node } else { nil } }
+        #expect(named.sorted() == simulation.outline.waves.flatMap(\.nodes).sorted())
+    }
+
+    @Test func `with the rights of an earlier release, logs and exec are named as not checked`() throws {
+        let simulation = try simulation(mayAskKubelets: false) { _, _ in nil }.finish()
+        let named = simulation.events.compactMap {
+            if case .checkSkipped(.kubeletRequests, _, let node) = $0 { node } else { nil }
+        }
         #expect(named.sorted() == simulation.outline.waves.flatMap(\.nodes).sorted())
     }
 

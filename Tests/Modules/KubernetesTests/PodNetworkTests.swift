@@ -31,6 +31,25 @@ struct PodNetworkTests {
         #expect(targets.secondFamily == [TCPEndpoint("fd00::5", port: 80)])
     }
 
+    @Test(arguments: [
+        (400, "X-Stream-Protocol-Version is required", Bool?.some(true)),
+        (405, "Debug endpoints are disabled.", false),
+        (500, "error dialing backend", false),
+        (403, "Forbidden (user=kube-apiserver-kubelet-client, verb=create, resource=nodes)", false),
+        (403, #"User "evenkeel" cannot create resource "pods/portforward""#, nil),
+    ])
+    func `only the runtime's answer shows that a stream would work`(
+        status: Int,
+        text: String,
+        works: Bool?
+    ) async throws {
+        let script: StubResponses = ["POST /api/v1/namespaces/probe/pods/one/portforward": [.failure(status, text)]]
+        let answer = try await StubAPIServer.withClient(script) { client, _ in
+            try await client.send(.stream, toProbePod: PodID(namespace: "probe", name: "one"), timeout: .seconds(60))
+        }
+        #expect(answer == works)
+    }
+
     @Test func `a node's facts leave out Ready and Evenkeel's conditions, and a missing node has none`() async throws {
         let node = """
             {"status":{"allocatable":{"cpu":"2","memory":"1Ki","nvidia.com/gpu":"1"},

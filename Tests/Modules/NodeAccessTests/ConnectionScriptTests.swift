@@ -35,6 +35,7 @@ struct ConnectionScriptTests {
                 (ConnectionTest(.tcp, "127.77.53.10", port: 53), .open),
                 (ConnectionTest(.tcp, "127.77.53.11", port: 53), .refused),
                 (ConnectionTest(.packet, "127.77.53.10"), .open),
+                (ConnectionTest(.speed, "127.77.53.10"), .open),
                 (ConnectionTest(.dns, "127.77.53.10", name: "a.test"), .open),
                 (ConnectionTest(.dns, "127.77.53.12", name: "a.test"), .lost),
                 (ConnectionTest(.dns, "127.77.53.13", name: "a.test"), .lost),
@@ -57,6 +58,28 @@ struct ConnectionScriptTests {
             let answers = try await machine.shell.run(batch, on: machine.node.target)
             let isNode = try await machine.shell.canTest(from: machine.node.target, ids: ["0-gone"], asRoot: true)
             #expect(answers[test]?.result == .untestable && !isNode)
+        }
+    }
+
+    @Test(arguments: [
+        ("", ConnectionResult.open), ("chmod 600 /pod/etc/hosts", .lost), ("truncate -s 0 /pod/etc/resolv.conf", .lost),
+    ])
+    func `each user of a pod must be able to read its files`(step: String, result: ConnectionResult) async throws {
+        try await DisposableMachine.run("kernel-reboot") { machine in
+            try await machine.command(
+                "umask 022; mkdir -p /pod/etc; echo x | tee /pod/etc/hosts /pod/etc/resolv.conf; \(step)"
+            )
+            let call = "root=/pod; pod_has_files && echo open || echo lost"
+            #expect(try await machine.shell.lines(of: call, on: machine.node.target, asRoot: true) == [result.rawValue])
+        }
+    }
+
+    @Test(arguments: [("-Sn 1024", true), ("-n 1024", false)])
+    func `only the hard limit of a pod counts`(limit: String, isEnough: Bool) async throws {
+        try await DisposableMachine.run("kernel-reboot") { machine in
+            let call = "ulimit \(limit); process=self; has_limit 'open files' 2048 && echo enough"
+            let lines = try await machine.shell.lines(of: call, on: machine.node.target, asRoot: true)
+            #expect(lines.contains("enough") == isEnough)
         }
     }
 

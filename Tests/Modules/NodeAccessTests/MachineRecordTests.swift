@@ -62,6 +62,37 @@ struct MachineRecordTests {
         }
     }
 
+    /// Starts a process with the name and the flags of a server, and prints its ID.
+    private static let scheduler = """
+        mkdir /pki && cd /pki
+        for name in own other; do
+          openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$name -keyout $name.key -out $name.crt
+        done 2>/dev/null
+        cp own.crt ca.crt && cp /bin/sh kube-scheduler && mkfifo never
+        echo 'read -r _ <never' >script
+        ./kube-scheduler script --client-ca-file=/pki/ca.crt --tls-cert-file=/pki/own.crt \
+          --tls-private-key-file=/pki/own.key </dev/null >/dev/null 2>&1 &
+        echo $!
+        """
+
+    @Test(arguments: [
+        ("cp other.key own.key", ["kube-scheduler/tls-cert-file/key"]),
+        ("cp other.key own.key; cp other.crt own.crt", ["kube-scheduler/tls-cert-file/trust"]),
+        ("rm own.crt", ["kube-scheduler/tls-cert-file"]),
+        ("cp other.key own.key; cp other.crt own.crt; cat other.crt >>ca.crt", []),
+    ])
+    func `the files of a running server must fit together at its next start`(step: String, codes: [String]) async throws
+    {
+        try await withMachine { machine, job in
+            let server = try await machine.command(Self.scheduler)
+            try #require(try await machine.shell.recordMachine(of: job, node: nil))
+            try await machine.command("cd /pki; \(step)")
+            let comparison = try await machine.shell.compareMachine(of: job, node: nil)
+            try await machine.command("kill \(server)")
+            #expect(comparison?.startProblems.map(\.code) == codes)
+        }
+    }
+
     @Test func `a record of an earlier release makes no old problem of the next start look new`() async throws {
         try await withMachine { machine, job in
             try await machine.command("echo 'NoSuchKey yes' >/etc/ssh/sshd_config")

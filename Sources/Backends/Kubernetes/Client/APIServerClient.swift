@@ -119,6 +119,7 @@ final class APIServerClient: Sendable {
             headers.append(("Authorization", "Bearer \(token)"))
         }
         if request.json != nil { headers.append(("Content-Type", request.contentType)) }
+        if let upgrade = request.upgrade { headers += [("Connection", "Upgrade"), ("Upgrade", upgrade)] }
         let message = HTTPRequest(
             request.method,
             baseURL + request.path,

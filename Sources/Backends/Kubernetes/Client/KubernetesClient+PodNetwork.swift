@@ -1,6 +1,7 @@
 package import BackendAPI
 package import ClusterModel
 import HTTP
+import Support
 
 extension KubernetesClient: PodNetworkAPI {
     /// A few Services are enough to show whether the second address family works.
@@ -36,6 +37,29 @@ extension KubernetesClient: PodNetworkAPI {
         let request = APITransport.Request(path: "/api/v1/nodes/\(node)", purpose: "get nodes")
         let read = try await retryPolicy.run { try await self.getIfExists(request) { try ParsedNodeFacts(json: &$0) } }
         return read?.values ?? [:]
+    }
+
+    /// The status 400 comes from the end of the way too. The kubelet answers so for the log of a container that has not
+    /// started. The runtime answers so because the request names no stream protocol, so no stream is ever opened.
+    package func send(_ kind: KubeletRequest, toProbePod pod: PodID, timeout: Duration) async throws -> Bool? {
+        var request = APITransport.Request(path: Self.path(of: pod), purpose: "get pods/log", accept: "*/*")
+        request.timeout = timeout
+        switch kind {
+        case .logs: request.path += "/log?tailLines=0"
+        case .stream:
+            request.path += "/portforward"
+            (request.method, request.purpose, request.upgrade) = (.POST, "create pods/portforward", "SPDY/3.1")
+        }
+        do {
+            // The transport would take the error of a kubelet for one of the API server, and change its route.
+            let response = try await transport.currentClient().exchange(request)
+            if response.isSuccess || response.status == 400 { return true }
+            return APIStatus(response).isForbidden ? nil : false
+        } catch let failure as RequestFailure {
+            guard failure.isUnanswered else { throw failure.error }
+            DebugLog.dropped(failure.error)
+            return false
+        }
     }
 
     package func watchedAddress(ofProbePod pod: PodID) -> PodAddress? {

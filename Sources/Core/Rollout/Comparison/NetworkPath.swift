@@ -1,4 +1,4 @@
-/// One thing that a machine or a pod can try on the network.
+/// One thing that a machine or a pod can try, mostly on the network.
 package struct ConnectionTest: Hashable, Sendable, Codable {
     /// The journal stores the raw values, and `library/connections.sh` reads them.
     package enum Kind: String, Hashable, Sendable, Codable {
@@ -10,6 +10,8 @@ package struct ConnectionTest: Hashable, Sendable, Codable {
         case arrival
         /// Sends an ICMP echo request that fills the MTU of its route.
         case packet
+        /// Requires some hundred round trips of large ICMP packets within the timeout.
+        case speed
         /// Asks for the address of a name of the cluster, and for a name that no cache can have.
         case dns
         /// Asks for that address over TCP, with a query that fills several packets.
@@ -18,8 +20,20 @@ package struct ConnectionTest: Hashable, Sendable, Codable {
         case resolver
         /// Resolves `name` as the machine's programs do.
         case name
+        /// Tries the addresses in `/etc/hosts` that differ from those in DNS.
+        case hostsFile
         /// Pulls the image `name` by its digest.
         case image
+        /// Asks the API with the credentials in the file `name`.
+        case kubeconfig
+        /// Sends the request `name` to the API server or the etcd of this machine.
+        case ownServer
+        /// Reads the log of the probe pod through the API.
+        case logs
+        /// Asks the API for a stream to the probe pod, as `kubectl exec` and `kubectl port-forward` do.
+        case stream
+        /// Reads whether the probe pod has got `name`, such as its token or enough processes.
+        case podEnvironment
     }
 
     package var kind: Kind
@@ -50,6 +64,8 @@ package struct NetworkPath: Hashable, Sendable, Codable {
         case pod(node: String, uid: String)
         /// The computer that executes the run.
         case `operator`
+        /// Any API server of the cluster, on its way to the kubelet.
+        case apiServer
     }
 
     package enum Destination: Hashable, Sendable, Codable {

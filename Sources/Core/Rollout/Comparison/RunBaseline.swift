@@ -46,7 +46,7 @@ private struct ProbePodConnections: Hashable, Sendable, Codable {
 
 /// A part of the comparison that a run could not make. The journal and the reports store the raw values.
 package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
-    case podStart, connectionsToPods, connectionsFromPods, realPod, machine, services, connectionsInUse
+    case podStart, connectionsToPods, connectionsFromPods, realPod, machine, services, connectionsInUse, kubeletRequests
 
     package var text: LocalizableMessage {
         switch self {
@@ -54,6 +54,7 @@ package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
         case .connectionsToPods: "connections to pods"
         case .connectionsFromPods: "connections from pods to DNS and the API"
         case .connectionsInUse: "the connections that the nodes have in use"
+        case .kubeletRequests: "kubectl logs and exec"
         case .machine: "the machines before and after"
         case .services: "probes and the servers of the load balancer"
         case .realPod: "a real pod on the first node"

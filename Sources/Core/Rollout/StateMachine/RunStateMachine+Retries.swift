@@ -13,7 +13,8 @@ struct RetryPolicy {
 
 /// The intervals and the deadlines of all repeated checks.
 extension RunStateMachine {
-    /// After a reboot, a service, a mount or a route can come later than the kubelet.
+    /// After a reboot, a service, a mount or a route can come later than the kubelet. So can the servers of the
+    /// control plane after a change of their manifests.
     private static let machineStartTimeout: Duration = .seconds(120)
     /// How long after the first report of a rebooted kubelet an early probe pod may take to start. Otherwise it has come
     /// before the network plugin's agent. The kubelet then retries only after 10 seconds, so a new pod is faster.
@@ -74,7 +75,9 @@ extension RunStateMachine {
             )
         case .compareMachine(let node):
             guard wantsChecks(on: node) else { return nil }
-            let isClear = last.kind == .loss && nodes[node]?.lastReboot == nil
+            let mightBeStarting =
+                nodes[node]?.lastReboot != nil || cluster?.snapshot.controlPlane.contains(node) == true
+            let isClear = last.kind == .loss && !mightBeStarting
             let limit = isAborting ? .zero : isClear ? lossTimeout : min(Self.machineStartTimeout, nodeReady)
             let events = [
                 .machineCompared(node: node, changes: last.changes, hasPassed: false),

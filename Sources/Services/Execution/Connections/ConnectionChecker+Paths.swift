@@ -172,13 +172,16 @@ extension ConnectionChecker {
         timeout: Int
     ) async -> [ConnectionTest: ConnectionAnswer] {
         guard let machine = places.machine(of: source) else { return [:] }
-        let origin: ConnectionTestBatch.Origin =
-            switch source {
-            case .machine: .machine
-            case .probePod: .pod(uid: places.probePod?.uid ?? "")
-            case .pod(_, let uid): .pod(uid: uid)
-            case .operator: .operator
-            }
+        let origin: ConnectionTestBatch.Origin
+        switch source {
+        case .machine: origin = .machine
+        case .probePod: origin = .pod(uid: places.probePod?.uid ?? "")
+        case .pod(_, let uid): origin = .pod(uid: uid)
+        case .operator: origin = .operator
+        case .apiServer:
+            guard let pod = places.probePod else { return [:] }
+            return await send(tests, toProbePod: pod.id, timeout: timeout)
+        }
         var answers = await run(tests, on: machine, from: origin, timeout: timeout)
         // The probe pod has no process while it starts. That is no reason to leave its tests out.
         if source == .probePod, mayBecomeRoot, answers.values.allSatisfy({ $0.result == .untestable }) { return [:] }
@@ -198,7 +201,7 @@ extension PathSources {
     fileprivate func machine(of source: NetworkPath.Source) -> Node? {
         switch source {
         case .probePod: probePod == nil ? nil : node
-        case .operator: node
+        case .operator, .apiServer: node
         case .machine(let name), .pod(let name, _): name == node.name ? node : others[name]
         }
     }
@@ -242,7 +245,9 @@ extension NetworkPath {
         switch destination {
         case .probePod: nil
         case .node: test.kind == .tcp ? peer.address.map { ConnectionTest(.tcp, $0, port: test.port) } : nil
-        default: test.kind == .udp ? nil : test
+        default:
+            [.udp, .hostsFile, .kubeconfig, .podEnvironment].contains(test.kind)
+                || OwnServerRequest(test)?.needsOtherPods == false ? nil : test
         }
     }
 }

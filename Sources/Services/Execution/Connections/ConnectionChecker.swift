@@ -71,12 +71,21 @@ package actor ConnectionChecker {
         let hostPorts = pods.flatMap(\.hostPorts).filter { $0.protocol == "TCP" }.map(\.port)
         declared.ports = [kubeletPort].compactMap(\.self) + Set(hostPorts).sorted()
         declared.nodePorts = await serviceTargets().nodePorts
+        declared.apiHost = await serviceTargets().api?.host ?? ""
         let lines = try await tester.listConnections(
             on: target,
             repositories: Set(repositories).sorted(),
             asRoot: mayBecomeRoot
         )
         return ConnectionsInUse(lines: lines, declared: declared)
+    }
+
+    func destinationsOfPods(on node: Node) async throws -> [ConnectionTest] {
+        let target = await target(of: node)
+        var declared = ConnectionsInUse.Declared()
+        declared.sshPort = target.ssh.port
+        let lines = try await tester.listConnections(on: target, repositories: nil, asRoot: mayBecomeRoot)
+        return ConnectionsInUse(lines: lines, declared: declared).ofPods
     }
 
     func address(of pod: PodID, on node: String) async -> PodAddress? {
@@ -163,6 +172,23 @@ package actor ConnectionChecker {
     private func run(_ batch: ConnectionTestBatch, on node: Node) async -> [ConnectionTest: ConnectionAnswer] {
         if batch.tests.isEmpty { return [:] }
         return await tryOrLog { try await tester.run(batch, on: target(of: node)) } ?? [:]
+    }
+
+    /// Sends each request through the API server to the kubelet of the probe pod.
+    func send(
+        _ tests: [ConnectionTest],
+        toProbePod pod: PodID,
+        timeout: Int
+    ) async -> [ConnectionTest: ConnectionAnswer] {
+        guard let api else { return [:] }
+        let results = await tests.concurrentMap(limit: tests.count) { test in
+            await tryOrLog {
+                let request: KubeletRequest = test.kind == .logs ? .logs : .stream
+                let hasArrived = try await api.send(request, toProbePod: pod, timeout: .seconds(4 * timeout))
+                return ConnectionAnswer(hasArrived.map { $0 ? .open : .lost } ?? .untestable)
+            }
+        }
+        return zip(tests, results).reduce(into: [:]) { $0[$1.0] = $1.1 }
     }
 
     func disconnect(_ node: Node) async { await tester.disconnect(resolve(node)) }

@@ -11,6 +11,8 @@ extension ConnectionsInUse {
         package var nodePorts: [Int] = []
         /// A connection without a login counts as an attack for fail2ban. The new login tests this port.
         package var sshPort = 22
+        /// The address at which pods reach the API.
+        package var apiHost = ""
 
         package init() {}
     }
@@ -77,6 +79,8 @@ extension ConnectionsInUse {
         ofMachine =
             destinations(of: "machine") + fields(of: "name", 1).map { ConnectionTest(.name, name: $0[0]) }
             + fields(of: "image", 1).map { ConnectionTest(.image, name: $0[0]) }
+        ofMachine += fields(of: "kubeconfig", 1).map { ConnectionTest(.kubeconfig, name: $0[0]) }
+        ofMachine += fields(of: "server", 1).map { ConnectionTest(.ownServer, declared.apiHost, name: $0[0]) }
     }
 
     private mutating func update(_ test: ConnectionTest, _ change: (inout Port) -> Void) {

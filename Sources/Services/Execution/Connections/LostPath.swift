@@ -33,16 +33,23 @@ struct LostPath: Sendable {
             return ports.count > 1
                 ? "the ports \(list) of \(to) do not answer \(from)" : "port \(list) of \(to) does not answer \(from)"
         case .tcp where path.lacksSourceNAT(answer):
-            return "\(from) reaches \(to) with its own address, and no longer through the NAT of the node"
+            return "\(from) reaches \(to) with its own address, instead of that of the node"
         case .tcp: return "\(from) cannot reach \(to)"
         case .udp, .arrival: return "UDP from \(from) does not reach port \(test.port ?? 0) of \(to)"
         case .packet: return "packets of full size from \(from) do not reach \(to)"
+        case .speed: return "the network from \(from) to \(to) is much slower"
         case .dns, .resolver:
             return "\(from) gets no real answer from the DNS server \(answer.details.first ?? test.host)"
         case .dnsOverTCP:
             return "\(from) gets no answer over TCP from the DNS server \(answer.details.first ?? test.host)"
         case .name: return "\(from) cannot resolve the name \(test.name ?? "")"
+        case .hostsFile: return "/etc/hosts gives a name an address that does not answer, and hides the one in DNS"
         case .image: return "\(from) cannot pull an image from \(path.registry ?? "")"
+        case .kubeconfig: return "\(from) cannot use the API with \(test.name ?? "")"
+        case .ownServer: return OwnServerRequest(test)?.failureText ?? path.title
+        case .podEnvironment: return test.name.flatMap(PodEnvironment.init)?.failureText ?? path.title
+        case .logs: return "kubectl logs does not work for its pods"
+        case .stream: return "kubectl exec and port-forward do not work for its pods"
         }
     }
 
@@ -51,6 +58,7 @@ struct LostPath: Sendable {
         case .machine(node): "the machine"
         case .machine(let other): "\(other)"
         case .operator: "this computer"
+        case .apiServer: "the API server"
         case .probePod: "the probe pod"
         case .pod(let other, _): "a pod on \(other)"
         }
@@ -59,6 +67,12 @@ struct LostPath: Sendable {
 
 extension NetworkPath {
     var registry: String? { test.kind == .image ? test.name.map { String($0.prefix { $0 != "/" }) } : nil }
+
+    /// The part of the comparison that has a gap if this path cannot be tried.
+    var check: SkippedCheck {
+        if sources == [.apiServer] { return .kubeletRequests }
+        return destination == .probePod ? .connectionsToPods : needsProbePod ? .connectionsFromPods : .connectionsInUse
+    }
 
     func lacksSourceNAT(_ answer: ConnectionAnswer) -> Bool {
         needsSourceNAT == true && answer.details.contains("untranslated")
@@ -71,6 +85,12 @@ extension NetworkPath {
         case (.name, _): "connection/name/\(test.name ?? "")"
         case (.image, _): "connection/image/\(registry ?? "")"
         case (.packet, _): "connection/packet"
+        case (.hostsFile, _): "connection/hosts-file"
+        case (.speed, _): "connection/speed"
+        case (.podEnvironment, _): "connection/new-pod/\(test.name ?? "")"
+        case (.kubeconfig, _): "connection/kubeconfig\(test.name ?? "")"
+        case (.ownServer, _): "connection/server/\(OwnServerRequest(test)?.rawValue ?? "")"
+        case (.logs, _), (.stream, _): "connection/kubelet/\(test.kind.rawValue)"
         case (_, .probePod), (_, .pod): "connection/pods"
         case (_, .node): "connection/port/\(test.port ?? 0)"
         default: "connection/to/\(test.host)/\(test.port ?? 0)"
@@ -84,8 +104,9 @@ extension NetworkPath {
         case .tcp where destination != .node && destination != .probePod: return "the connection to \(to)"
         case .tcp, .udp, .arrival: return "port \(test.port ?? 0) of \(to)"
         case .packet: return "a packet of full size to \(to)"
-        case .dns, .dnsOverTCP, .resolver, .name: return "a DNS query"
+        case .dns, .dnsOverTCP, .resolver, .name, .hostsFile: return "a DNS query"
         case .image: return "a pull from \(registry ?? "")"
+        case .speed, .kubeconfig, .ownServer, .logs, .stream, .podEnvironment: return "the test \(code)"
         }
     }
 

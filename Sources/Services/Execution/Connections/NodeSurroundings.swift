@@ -36,23 +36,33 @@ struct NodeSurroundings: Sendable {
         let own = [NetworkPath.Source.machine(node: node)]
         var paths = inUse.ports.flatMap(incomingPaths)
         paths += inUse.addresses.map { NetworkPath(from: machines(peers), to: .node, ConnectionTest(.packet, $0)) }
+        paths += inUse.addresses.prefix(1).map { NetworkPath(from: machines(peers), to: .node, .init(.speed, $0)) }
         for port in inUse.ports where port.isTunnel {
             let address = nodesByAddress.filter { $0.value == peers.first && $0.key.isIPv6 == port.test.host.isIPv6 }
             guard let (host, peer) = address.min(by: { $0.key < $1.key }) else { continue }
             paths.append(NetworkPath(from: own, to: .otherNode(name: peer), .init(.udp, host, port: port.test.port)))
         }
-        let tests = inUse.ofMachine + (hasProbePod ? [] : destinationsOfPods(inUse)) + [ConnectionTest(.resolver)]
+        let names = [ConnectionTest(.resolver), ConnectionTest(.hostsFile)]
+        let tests = inUse.ofMachine + (hasProbePod ? [] : destinationsOfPods(inUse)) + names
         paths += outgoingPaths(tests, from: .machine(node: node))
         paths += remotePods.prefix(1).flatMap { self.paths(to: $0, from: .machine(node: node)) }
         return paths.filter { !$0.sources.isEmpty }
     }
 
     /// Returns the paths into and out of the probe pod. Some of them might not work.
-    func podPaths(for inUse: ConnectionsInUse, of probePod: PodAddress) -> [NetworkPath] {
-        let dns = [ConnectionTest(.dns), ConnectionTest(.dnsOverTCP), ConnectionTest(.resolver)]
+    ///
+    /// - Parameter hasResolver: false if the machine has no DNS server, so that a pod's query for an outside name would
+    ///   only time out.
+    func podPaths(for inUse: ConnectionsInUse, of probePod: PodAddress, hasResolver: Bool) -> [NetworkPath] {
+        let dns =
+            [ConnectionTest(.dns), ConnectionTest(.dnsOverTCP)] + (hasResolver ? [ConnectionTest(.resolver)] : [])
         let secondFamily = services.secondFamily.map { ConnectionTest(.tcp, $0.host, port: $0.port) }
-        var paths = outgoingPaths(dns + destinationsOfPods(inUse) + secondFamily, from: .probePod)
+        let environment = PodEnvironment.allCases.map { ConnectionTest(.podEnvironment, name: $0.rawValue) }
+        var paths = outgoingPaths(dns + destinationsOfPods(inUse) + secondFamily + environment, from: .probePod)
         paths += remotePods.flatMap { self.paths(to: $0, from: .probePod) }
+        paths += [ConnectionTest(.logs), ConnectionTest(.stream)].map {
+            NetworkPath(from: [.apiServer], to: .probePod, $0)
+        }
         // A firewall can close the port of one application only, so the probe pod is tried on the ports of the Services.
         let ports = services.usualPorts.isEmpty ? [80] : Array(services.usualPorts.prefix(Self.maxPortsOfProbePod))
         let pods = remotePods.filter { peers.contains($0.node) }.map {
@@ -93,7 +103,7 @@ struct NodeSurroundings: Sendable {
             let destination: NetworkPath.Destination =
                 if test == api {
                     .api
-                } else if let name = services.names[test.host] {
+                } else if test.kind == .tcp, let name = services.names[test.host] {
                     .service(name: name)
                 } else if let other = nodesByAddress[test.host] {
                     other == node ? .node : .otherNode(name: other)

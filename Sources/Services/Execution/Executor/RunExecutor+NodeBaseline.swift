@@ -97,7 +97,8 @@ extension RunExecutor {
                 case .created(let pod) = try await startProbePod(on: node.name, for: effect, probePods),
                 let address = await connections.address(of: pod, on: node.name)
             else { return [] }
-            let candidates = around.podPaths(for: inUse, of: address)
+            let hasResolver = machinePaths[node.name]?.paths.contains { $0.test.kind == .resolver } ?? true
+            let candidates = around.podPaths(for: inUse, of: address, hasResolver: hasResolver)
             return try await workingPaths(among: candidates, on: node, probePod: address, connections)
         } catch is FailedAttempt where stateMachine.attempts(of: effect)?.isLast == true {
             return []
@@ -128,7 +129,11 @@ extension RunExecutor {
 
     private func reportGaps(in podPaths: [NetworkPath], on node: String, hasPeers: Bool) async throws {
         let reason: LocalizableMessage = "they could not be made before the maintenance, for \(node)"
-        if hasPeers, !podPaths.contains(where: { $0.destination == .probePod }) {
+        if !podPaths.contains(where: { $0.check == .kubeletRequests }), !isWaived(code: "connection/kubelet") {
+            let reason: LocalizableMessage = "they do not work for the probe pod, or need the present docs/rbac.yaml"
+            try await skip(.kubeletRequests, on: node, because: reason)
+        }
+        if hasPeers, !podPaths.contains(where: { $0.check == .connectionsToPods }) {
             try await skip(.connectionsToPods, on: node, because: reason)
         }
         if !podPaths.contains(where: { $0.test.kind == .dns }) || !podPaths.contains(where: { $0.destination == .api })

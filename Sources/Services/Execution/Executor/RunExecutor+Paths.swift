@@ -52,7 +52,9 @@ extension RunExecutor {
             let shown = Array(texts.prefix(3)).joined(separator: "; ")
             let list: LocalizableMessage = texts.count > 3 ? "\(shown); and \(texts.count - 3) more" : shown
             let reason: LocalizableMessage =
-                "a connection that worked before its maintenance fails: \(list) (\(first.path.code))"
+                first.path.test.kind == .podEnvironment
+                ? "its pods get less than before its maintenance: \(list) (\(first.path.code))"
+                : "a connection that worked before its maintenance fails: \(list) (\(first.path.code))"
             throw FailedAttempt(.loss, reason)
         }
         guard comparison.unanswered.isEmpty else {
@@ -62,11 +64,6 @@ extension RunExecutor {
         }
         // A node in service has had its comparison. Since then, the next drain has moved the pods that it was tried with.
         if stateMachine.isBackInService(name) { return }
-        for (path, reason) in comparison.notCompared {
-            let check: SkippedCheck =
-                path.destination == .probePod
-                ? .connectionsToPods : path.needsProbePod ? .connectionsFromPods : .connectionsInUse
-            try await skip(check, on: name, because: reason)
-        }
+        for (path, reason) in comparison.notCompared { try await skip(path.check, on: name, because: reason) }
     }
 }

@@ -58,8 +58,7 @@ extension RunExecutor {
         guard let cluster = stateMachine.cluster, let node = cluster.node(name) else { return [] }
         let senders = peers.filter { cluster.pods(on: $0.name).contains { cluster.allowsSuccessor(of: $0, on: node) } }
         return await senders.concurrentMap(limit: Self.maxPeers) { peer in
-            await tryOrLog { try await connections.connectionsInUse(on: peer, running: [], kubeletPort: nil).ofPods }
-                ?? []
+            await tryOrLog { try await connections.destinationsOfPods(on: peer) } ?? []
         }.flatMap(\.self)
     }
 

@@ -8,8 +8,8 @@ package protocol ConnectionTester: Sendable {
 
     /// Returns the lines of `connections_in_use` in `library/connections-in-use.sh`.
     ///
-    /// - Parameter repositories: those of the images that the node's pods use.
-    func listConnections(on node: NodeSSHTarget, repositories: [String], asRoot: Bool) async throws -> [String]
+    /// - Parameter repositories: those of the images that the node's pods use. Nil to list only sockets and flows.
+    func listConnections(on node: NodeSSHTarget, repositories: [String]?, asRoot: Bool) async throws -> [String]
 
     /// A test without an answer could not be tried, because of an error.
     func run(_ batch: ConnectionTestBatch, on node: NodeSSHTarget) async throws -> [ConnectionTest: ConnectionAnswer]

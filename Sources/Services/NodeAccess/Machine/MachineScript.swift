@@ -12,8 +12,10 @@ struct MachineScript {
         fileprivate var files: [String] {
             switch self {
             case .boot: ["machine-state", "reboot", "kernel-checks", "grub", "trial-boot", "preflight", "boot-checks"]
-            case .preflight: Self.boot.files + ["files", "services", "kubelet-checks"]
-            case .connections: ["connections", "connections-in-use", "files", "services", "preflight"]
+            case .preflight: Self.boot.files + ["files", "services", "kubelet-checks", "etcd", "static-pods"]
+            case .connections:
+                ["connections", "connections-in-use", "files", "services", "preflight"]
+                    + ["pod-environment", "own-servers", "etcd", "kubeadm", "static-pods"]
             }
         }
     }

@@ -259,8 +259,41 @@ enum KoreanRunMessages {
         "a packet of full size to …": "$1에 보내는 최대 크기의 패킷",
         "some tests have ended with an error for …": "$1 노드의 일부 검사가 오류로 끝났습니다",
         "this computer": "이 컴퓨터",
-        "… reaches … with its own address, and no longer through the NAT of the node":
+        "… reaches … with its own address, instead of that of the node":
             "$1에서 노드의 NAT 없이 자체 주소로 $2에 연결합니다",
+        "… cannot use the API with …": "$1에서 $2 파일로 API를 사용할 수 없습니다",
+        "kubectl logs does not work for its pods": "이 노드의 파드에 kubectl logs가 동작하지 않습니다",
+        "kubectl exec and port-forward do not work for its pods": "이 노드의 파드에 kubectl exec와 port-forward가 동작하지 않습니다",
+        "kubectl logs and exec": "kubectl logs와 exec",
+        "they do not work for the probe pod, or need the present docs/rbac.yaml":
+            "확인용 파드에 동작하지 않거나, 최신 docs/rbac.yaml의 권한이 필요합니다",
+        "its etcd accepts no new client, or has an alarm": "이 노드의 etcd가 새 클라이언트를 받지 않거나 경보 상태입니다",
+        "its API server does not serve admin.conf under the name of the cluster":
+            "이 노드의 API 서버가 클러스터 이름으로 접속한 admin.conf의 요청을 처리하지 않습니다",
+        "its API server does not serve a pod with its token": "이 노드의 API 서버가 파드의 토큰으로 보낸 요청을 처리하지 않습니다",
+        "its API server cannot read the log of a pod": "이 노드의 API 서버가 파드의 로그를 읽지 못합니다",
+        "its API server cannot list the APIs of other servers, such as metrics":
+            "이 노드의 API 서버가 metrics 같은 다른 서버의 API를 조회하지 못합니다",
+        "its API server does not admit a copy of a running pod": "이 노드의 API 서버가 실행 중인 파드의 복사본을 승인하지 않습니다",
+        "the API server": "API 서버",
+        "its API server signs tokens or encrypts Secrets with a key that the other API servers lack":
+            "이 노드의 API 서버가 다른 API 서버에 없는 키로 토큰에 서명하거나 Secret을 암호화합니다",
+        "/etc/hosts gives a name an address that does not answer, and hides the one in DNS":
+            "/etc/hosts가 응답하지 않는 주소를 지정하여 DNS의 주소를 가립니다",
+        "its pods get less than before its maintenance: … (…)": "파드가 점검 전에 받던 것을 받지 못합니다: $1 ($2)",
+        "the test …": "$1 검사",
+        "its API server does not let a kubelet read its Node": "이 노드의 API 서버가 kubelet의 Node 조회를 허용하지 않습니다",
+        "the network from … to … is much slower": "$1에서 $2까지의 네트워크가 크게 느려졌습니다",
+        "a new pod gets an empty volume instead of its token": "새 파드가 토큰 대신 빈 볼륨을 받습니다",
+        "a new pod cannot read /etc/hosts or /etc/resolv.conf without root":
+            "새 파드가 root 권한 없이는 /etc/hosts 또는 /etc/resolv.conf를 읽지 못합니다",
+        "a new pod may have fewer than 256 processes": "새 파드의 프로세스 수가 256개 미만으로 제한됩니다",
+        "a new pod may open fewer than 8192 files": "새 파드가 열 수 있는 파일이 8192개 미만으로 제한됩니다",
+        "the node gives its containers a low memory limit": "노드가 컨테이너의 메모리를 낮게 제한합니다",
+        "the container runtime cannot give a pod the usual capabilities": "컨테이너 런타임이 파드에 기본 capability를 부여하지 못합니다",
+        "a new pod has little room for its files or its log": "새 파드의 파일이나 로그를 위한 공간이 부족합니다",
+        "a new pod cannot run programs from an emptyDir volume": "새 파드가 emptyDir 볼륨의 프로그램을 실행하지 못합니다",
+        "a new pod cannot reach itself through a Service": "새 파드가 서비스를 통해 자신에게 연결하지 못합니다",
         "a DNS query": "DNS 질의",
         "a pull from …": "$1에서 이미지 가져오기",
         "the Service of the API": "API 서비스",

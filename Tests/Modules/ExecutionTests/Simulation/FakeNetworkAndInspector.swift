@@ -9,13 +9,16 @@ import Synchronization
 ///
 /// Each machine has clients on port 8000, and its pods use the server `database`.
 struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
-    enum Fault: CaseIterable { case incoming, dns, api, nodePort, database, sourceNAT, largePackets }
+    enum Fault: CaseIterable {
+        case incoming, dns, api, nodePort, database, sourceNAT, largePackets, streams, kubeconfig
+    }
 
     let services: ServiceTargets
     let pods: @Sendable (_ node: String) -> [Pod]
     let connectToApp: @Sendable (_ uids: [String], _ source: String) async throws -> ConnectionResult
     let fault: @Sendable (_ node: String) -> Fault?
     var startsPods: @Sendable (_ node: String) -> Bool = { _ in true }
+    var mayAskKubelets = true
 
     var checks: ConnectionChecks {
         let checker = ConnectionChecker(api: self, tester: self, mayBecomeRoot: true) {
@@ -38,6 +41,10 @@ struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
         startsPods(pod.name) ? .started : .waiting(reason: "no sandbox")
     }
 
+    func send(_ request: KubeletRequest, toProbePod pod: PodID, timeout: Duration) -> Bool? {
+        mayAskKubelets ? request == .logs || fault(pod.name) != .streams : nil
+    }
+
     func serviceTargets() -> ServiceTargets {
         var all = services
         all.api = TCPEndpoint("api", port: 443)
@@ -49,8 +56,9 @@ struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
             + pods(node).map { PodAddress(id: $0.id, uid: $0.uid, host: $0.uid) }
     }
 
-    func listConnections(on node: NodeSSHTarget, repositories: [String], asRoot: Bool) -> [String] {
+    func listConnections(on node: NodeSSHTarget, repositories: [String]?, asRoot: Bool) -> [String] {
         ["address \(node.node)", "in 9 tcp \(node.node) 8000 balancer direct", "pod 5 database 5432"]
+            + ["kubeconfig /etc/kubernetes/kubelet.conf"]
     }
 
     func run(_ batch: ConnectionTestBatch, on node: NodeSSHTarget) async throws -> [ConnectionTest: ConnectionAnswer] {
@@ -73,6 +81,7 @@ struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
             case .dns: isFromPod && test.kind == .dns
             case .api: isFromPod && test.host == "api"
             case .database: test.host == "database"
+            case .kubeconfig: test.kind == .kubeconfig
             case .largePackets: isFromPod && test.kind == .packet
             default: false
             }

@@ -1,0 +1,30 @@
+import ClusterModel
+import Rollout
+
+/// A request to the API server or the etcd of one machine. `library/own-servers.sh` reads the raw values.
+enum OwnServerRequest: String {
+    case etcd, clients, kubelets, tokens, logs, extensions, admission
+    /// In a test's name, a colon and the names or checksums of the server's earlier keys follow.
+    case keys
+
+    init?(_ test: ConnectionTest) {
+        guard test.kind == .ownServer, let name = test.name else { return nil }
+        self.init(rawValue: String(name.prefix { $0 != ":" }))
+    }
+
+    /// True if the answer depends on pods elsewhere in the cluster, such as a webhook.
+    var needsOtherPods: Bool { self == .extensions || self == .admission }
+
+    var failureText: LocalizableMessage {
+        switch self {
+        case .etcd: "its etcd accepts no new client, or has an alarm"
+        case .clients: "its API server does not serve admin.conf under the name of the cluster"
+        case .kubelets: "its API server does not let a kubelet read its Node"
+        case .tokens: "its API server does not serve a pod with its token"
+        case .keys: "its API server signs tokens or encrypts Secrets with a key that the other API servers lack"
+        case .logs: "its API server cannot read the log of a pod"
+        case .extensions: "its API server cannot list the APIs of other servers, such as metrics"
+        case .admission: "its API server does not admit a copy of a running pod"
+        }
+    }
+}

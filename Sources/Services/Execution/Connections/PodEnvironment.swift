@@ -1,0 +1,20 @@
+import ClusterModel
+
+/// Something that each new pod gets from its node. `library/pod-environment.sh` reads the raw values, and has the limits.
+enum PodEnvironment: String, CaseIterable {
+    case token, files, processes, descriptors, memory, privileges, disk, programs, hairpin
+
+    var failureText: LocalizableMessage {
+        switch self {
+        case .token: "a new pod gets an empty volume instead of its token"
+        case .files: "a new pod cannot read /etc/hosts or /etc/resolv.conf without root"
+        case .processes: "a new pod may have fewer than 256 processes"
+        case .descriptors: "a new pod may open fewer than 8192 files"
+        case .memory: "the node gives its containers a low memory limit"
+        case .privileges: "the container runtime cannot give a pod the usual capabilities"
+        case .disk: "a new pod has little room for its files or its log"
+        case .programs: "a new pod cannot run programs from an emptyDir volume"
+        case .hairpin: "a new pod cannot reach itself through a Service"
+        }
+    }
+}
