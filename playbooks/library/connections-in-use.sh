@@ -41,7 +41,7 @@ count_flows() {
     function short(address,    groups, run, i) {
       if (split(address, groups, ":") != 8 || length(address) != 39) return address
       address = ":"
-      for (i = 1; i <= 8; i++) { sub(/^0?0?0?/, "", groups[i]); address = address groups[i] ":" }
+      for (i = 1; i <= 8; i++) { sub(/^0+/, "", groups[i]); address = address (groups[i] == "" ? "0" : groups[i]) ":" }
       for (run = ":0:0:0:0:0:0:0:"; length(run) >= 5; run = substr(run, 3)) if (sub(run, "::", address)) break
       if (address !~ /^::/) sub(/^:/, "", address)
       if (address !~ /::$/) sub(/:$/, "", address)
