@@ -13,7 +13,7 @@ server_pid() (
 
 # Prints the servers that might run here. It is much faster than server_pid, and prints nothing on a worker.
 running_servers() {
-  if grep -q -s -x -E 'kube-apiserver|etcd(-v?[0-9].*)?|k3s(-server)?' /proc/[0-9]*/comm; then echo "$kubernetes_servers etcd"; fi
+  if grep -q -s -x -E 'kube-(apiserver|controller|scheduler)|etcd(-v?[0-9].*)?|k3s(-server)?' /proc/[0-9]*/comm; then echo "$kubernetes_servers etcd"; fi
 }
 
 # server_flags NAME: prints NAME=VALUE for each flag of the running server.
