@@ -28,7 +28,7 @@ DAMAGES = {
         f"{PKI}/apiserver.crt",
         f"cd {PKI}; openssl req -x509 -key apiserver.key -CA ca.crt -CAkey ca.key -subj /CN=kube-apiserver"
         " -addext subjectAltName=DNS:kubernetes,IP:10.96.0.1,IP:$NODE_ADDRESS -out apiserver.crt",
-        "does not serve admin.conf under the name of the cluster",
+        "cannot use the API with /etc/kubernetes/kubelet.conf",
     ),
 }
 
