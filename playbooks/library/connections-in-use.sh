@@ -106,4 +106,6 @@ report_missing_comparisons() {
   esac
   [ "$(id -u)" != 0 ] || has_conntrack || report_warning not-compared/conntrack \
     "a run will not compare UDP ports and short connections without the program conntrack" "install it"
+  [ ! -e /etc/kubernetes/kubelet.conf ] || command -v kubectl >/dev/null || report_warning not-compared/kubectl \
+    "a run will not compare the kubeconfig files of a node, and its own API server, without kubectl there" "install it"
 }

@@ -114,12 +114,12 @@ test_hosts_file() {
     while read -r address name; do
       {
         other=$(timeout "$TIMEOUT" getent -s dns ahostsv4 "$name" | awk 'NR == 1 { print $1 }')
-        [ "${other:-$address}" = "$address" ] || run_program "own,packet,$address,," "other,packet,$other,," | sort | tr '\n' ' '
-        echo
+        [ "${other:-$address}" = "$address" ] || run_program "own,packet,$address,," "other,packet,$other,," | sort | paste -s -
       } </dev/null &
     done
     wait
-  } | grep 'other open own untestable' >/dev/null && echo "$1 lost" || echo "$1 open"
+  } | awk -v number="$1" '/^other open.*own untestable/ { lost = 1 } /^other untestable.*own untestable/ { unknown = 1 }
+    END { print number, lost ? "lost" : unknown ? "untestable" : "open" }'
 }
 
 # Prints the table of conntrack. Newer kernels of Ubuntu lack the file.

@@ -76,9 +76,24 @@ struct ProbePodTests {
             try await StubAPIServer.withClient(script) { client, api in
                 let gap = try await client.comparisonGap(on: "n1", in: Cluster(nodes: []))
                 #expect(gap == expected)
-                let queries = api.requests.filter { $0.method != "GET" }.map(\.query)
+                let queries = api.requests.filter { $0.method != "GET" && !$0.path.hasSuffix("/portforward") }.map(
+                    \.query
+                )
                 #expect(queries == Array(repeating: "dryRun=All", count: count))
             }
+        }
+    }
+
+    @Test(arguments: [("GET", "log"), ("POST", "portforward")])
+    func `a dry run tells whether the user may ask the kubelet about the pod`(method: String, part: String) async throws
+    {
+        let refusal = StubResponse.failure(403, #"pods "p" is forbidden: User "e" cannot get resource "pods/\#(part)""#)
+        let script: StubResponses = [
+            "POST \(Self.pods)": [Self.created], "\(method) \(Self.pods)/\(Self.pod.name)/\(part)": [refusal],
+        ]
+        try await StubAPIServer.withClient(script) { client, _ in
+            let gap = try await client.comparisonGap(on: "n1", in: Cluster(nodes: []))
+            #expect(gap == .noRightToAskKubelet)
         }
     }
 

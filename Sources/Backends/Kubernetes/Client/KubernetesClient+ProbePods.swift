@@ -40,11 +40,24 @@ extension KubernetesClient: ProbePodAPI {
         let others = cluster.nodes.lazy.compactMap { ProbePodManifest.pauseImage(among: $0.images?.sorted() ?? []) }
         let listed = try await listedPauseImage(on: node)
         switch try await sendProbePod(on: node, image: listed ?? others.first, isDryRun: true) {
-        case .created: return nil
+        case .created(let pod): return try await mayAskKubelet(about: pod) ? nil : .noRightToAskKubelet
         case .noNamespace: return .probePodRefused(reason: Self.missingNamespaceReason)
         case .noRight: return .noRightToCreateProbePod
         case .refused(let reason): return .probePodRefused(reason: reason)
         }
+    }
+
+    /// The API server checks the right before it looks for the pod, which a dry run has not created.
+    private func mayAskKubelet(about pod: PodID) async throws -> Bool {
+        let logs = APITransport.Request(path: Self.path(of: pod) + "/log", purpose: "get pods/log", accept: "*/*")
+        var stream = logs
+        (stream.method, stream.path, stream.purpose) = (
+            .POST, Self.path(of: pod) + "/portforward", "create pods/portforward"
+        )
+        for request in [logs, stream] where APIStatus(try await transport.exchange(request)).isForbidden {
+            return false
+        }
+        return true
     }
 
     private func sendProbePod(on node: String, image: String?, isDryRun: Bool) async throws -> OwnPodCreation {

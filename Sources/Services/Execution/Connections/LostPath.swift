@@ -68,7 +68,7 @@ struct LostPath: Sendable {
 extension NetworkPath {
     var registry: String? { test.kind == .image ? test.name.map { String($0.prefix { $0 != "/" }) } : nil }
 
-    /// The part of the comparison that has a gap if this path cannot be tried.
+    /// The run reports this check as skipped if it cannot try the path.
     var check: SkippedCheck {
         if sources == [.apiServer] { return .kubeletRequests }
         return destination == .probePod ? .connectionsToPods : needsProbePod ? .connectionsFromPods : .connectionsInUse

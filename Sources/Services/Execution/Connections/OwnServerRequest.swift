@@ -4,7 +4,7 @@ import Rollout
 /// A request to the API server or the etcd of one machine. `library/own-servers.sh` reads the raw values.
 enum OwnServerRequest: String {
     case etcd, clients, kubelets, tokens, logs, extensions, admission
-    /// In a test's name, a colon and the names or checksums of the server's earlier keys follow.
+    /// The test has the name `keys:A+B`. A and B stand for the keys that the server had before the steps.
     case keys
 
     init?(_ test: ConnectionTest) {

@@ -30,7 +30,12 @@ struct ComparisonCoverage {
                 "you may not create the probe pod, with which a run compares pod start and connections from pods",
                 fix: "nothing, if the user of the run has the rights of the present docs/rbac.yaml"
             )
-        case .noProbePod?, .noConnections?, nil: return nil
+        case .noRightToAskKubelet? where settings.policy.checkConnections:
+            return Self.note(
+                "you may not use pods/log and pods/portforward of the probe pod, with which a run compares kubectl logs and exec",
+                fix: "nothing, if the user of the run has the rights of the present docs/rbac.yaml"
+            )
+        case .noRightToAskKubelet?, .noProbePod?, .noConnections?, nil: return nil
         }
     }
 

@@ -7,6 +7,8 @@ extension KoreanFindingTranslations {
             "docs/rbac.yaml을 적용하고, 정책과 쿼터가 evenkeel-probe 네임스페이스의 파드를 허용하게 하세요",
         "you may not create the probe pod, with which a run compares pod start and connections from pods":
             "프로브 파드를 만들 권한이 없습니다. 실행할 때 이 파드로 파드 시작과 파드에서 나가는 연결을 비교합니다",
+        "you may not use pods/log and pods/portforward of the probe pod, with which a run compares kubectl logs and exec":
+            "프로브 파드의 pods/log와 pods/portforward 권한이 없습니다. 실행할 때 이 권한으로 kubectl logs와 exec를 비교합니다",
         "nothing, if the user of the run has the rights of the present docs/rbac.yaml":
             "실행하는 사용자에게 현재 docs/rbac.yaml의 권한이 있다면 조치할 필요가 없습니다",
         "add `probes` to the settings, so that a run tests your services": "실행할 때 서비스를 검사하도록 설정에 `probes`를 추가하세요",
