@@ -6,6 +6,7 @@
 # The nodes must reach a package source, for example a mirror in your network. Packages that are on hold, locked or
 # excluded stay as they are (`apt-mark hold kubelet`). apt removes no package.
 # Nodes without updates are not drained. With --only-needed they are not in the plan either.
+# A node gets the versions that the plan lists. `undo` installs those that it had before.
 # You can run it again after an interruption.
 name: os-patch
 description: updates from the node's package sources, and a reboot if one is due
@@ -23,6 +24,8 @@ include:
   - library/services.sh
   - library/runtimes.sh
   - library/updates.sh
+  - library/repack.sh
+  - library/way-back.sh
   - library/reboot.sh
 
 inputs:
@@ -45,16 +48,19 @@ preflight:
     run: |
       check_sources
       check_updates
+      check_way_back_of_updates
     timeout: 10m
   - name: the machine is ready for a reboot
     run: check_reboot
 
-# All nodes download their updates while they are still in service.
+# All nodes download their updates and pack their present versions, while they are still in service.
 prepare:
   - name: fetch updates
     run: |
       updates_from_sources
       fetch_updates
+      keep_new_files
+      keep_old_files
     timeout: 30m
     retries: 2
 
@@ -64,12 +70,13 @@ stages:
     steps:
       - name: install updates
         check: |
-          updates_from_sources
+          updates_from_kept_files
           updates_are_installed
         run: |
-          updates_from_sources
-          install_updates
-        undo: finish_installation
+          updates_from_kept_files
+          install_updates record_way_back
+          name_newer_updates
+        undo: take_updates_back
         timeout: 30m
 
       - name: reboot

@@ -8,6 +8,7 @@
 #
 # A node gets newer versions of its own packages and of its kernel, and what these need. So one folder can serve several
 # kinds of machines. Packages on hold and those of Kubernetes stay as they are.
+# A node gets the versions that the plan lists. `undo` installs those that it had before.
 # You can run it again after an interruption.
 name: service-reboot
 description: OS updates from a folder, and a reboot if one is due
@@ -25,6 +26,8 @@ include:
   - library/services.sh
   - library/runtimes.sh
   - library/updates.sh
+  - library/repack.sh
+  - library/way-back.sh
   - library/reboot.sh
 
 inputs:
@@ -52,6 +55,7 @@ preflight:
       check_package_folder
       updates_from_folder
       check_updates
+      check_way_back_of_updates
     timeout: 10m
   - name: the machine is ready for a reboot
     run: check_reboot
@@ -61,7 +65,10 @@ prepare:
     upload:
       folder: ${PACKAGES}
       to: ${PACKAGE_DIR}
-    run: find_package_folder
+    run: |
+      updates_from_folder
+      require_planned_updates
+      keep_old_files
     timeout: 30m
 
 stages:
@@ -74,7 +81,8 @@ stages:
           updates_are_installed
         run: |
           updates_from_folder
-          install_updates
+          install_updates record_way_back
+        undo: take_updates_back
         timeout: 20m
 
       - name: reboot

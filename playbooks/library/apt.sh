@@ -28,6 +28,12 @@ deb_installed() { deb_states "$1" 2>/dev/null | awk '$3 == "installed" { print $
 
 deb_installed_names() { deb_states | awk '$3 == "installed" { print $1 }'; }
 
+# Prints `NAME VERSION ARCHITECTURE` for each package that has files on the machine, also if it is not configured.
+deb_packages() {
+  dpkg-query --show --showformat='${db:Status-Status} ${Package} ${Version} ${Architecture}\n' |
+    sed -En '/^(not-installed|config-files) /!s/^[^ ]* //p'
+}
+
 # `apt-mark showhold` would write apt's cache.
 deb_holds() { deb_states | awk '$4 == "hold" { print $1 }'; }
 
@@ -187,6 +193,7 @@ deb_check_space() (
 # apt-get with the settings that apt_use_files or apt_use_copy have written.
 apt_get() {
   touch "$scratch/apt.conf"
+  [ ! -e "$scratch/preferences" ] || set -- --option Dir::Etc::Preferences="$scratch/preferences" "$@"
   LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get --config-file "$scratch/apt.conf" --yes --quiet "$@"
 }
 
@@ -252,6 +259,13 @@ apt_refresh() {
   if [ -z "$(apt_get indextargets)" ]; then echo "the machine has no package source" >&2; return 100; fi
 }
 
+# The first pin of a version counts, and apt reads this file before the others. The machine's own pins still apply.
+apt_hide() {
+  awk '{ printf "Package: %s:any\nPin: version %s\nPin-Priority: -1\n\n", $1, $2 }' "$scratch/hidden" >"$scratch/preferences"
+  own=$(apt-config shell file Dir::Etc::Preferences/f | cut -d "'" -f 2)
+  [ ! -f "$own" ] || cat "$own" >>"$scratch/preferences"
+}
+
 apt_simulate() {
   if ! apt_request apt_dry "$@" --simulate >"$scratch/output" 2>&1; then
     apt_reason <"$scratch/output" >&2
@@ -298,7 +312,7 @@ apt_rehearse() (
     file:*) env printf '%b\n' "$(echo "${address#file:}" | sed 's/%/\\x/g')" ;;
     *) printf '%s\n' "$archives$file" ;;
     esac
-  done | deb_contents >"$scratch/contents"
+  done | tee "$scratch/downloads" | deb_contents >"$scratch/contents"
   ! deb_conflicts | grep . >&2
 )
 

@@ -26,6 +26,7 @@ record_machine() {
   # A record without services would hide their loss. Only root can ask systemd on a machine without D-Bus.
   [ "$(id -u)" != 0 ] || systemctl list-units --type service >/dev/null
   rm -rf "$record"
+  [ ! -w /run ] || rm -f /run/evenkeel-undone
   (umask 022 && mkdir -p "$record")
   state=$(machine_state)
   # The last line of an error reaches the user, and only that of cat names the cause.
@@ -62,6 +63,17 @@ compare_machine() {
   if [ -e "$record/booted" ]; then printf 'before\tkernel/%s\nafter\tkernel/%s\n' "$(cat "$record/booted")" "$(uname -r)"; fi
   if [ -e "$trial" ]; then echo trial; fi
   echo compared
+}
+
+# Prints `reboot` if an undo script has asked for it, and the machine still runs something of the undone step.
+check_reboot_after_undo() {
+  [ -e /run/evenkeel-undone ] || return 0
+  in_memory='^(before|after).(mount|link|route|address|module|driver|sysctl|setting|rule|service)/'
+  if [ -n "$(reboot_reason)" ] || [ -s "$record/reboots" ] || compare_machine | grep -E "$in_memory" | grep -qv 'optional$'; then
+    echo reboot
+  else
+    rm /run/evenkeel-undone
+  fi
 }
 
 # state_of_stopped UNIT: prints `failed`, `enabled` if it starts at the next boot, or `off`.

@@ -6,7 +6,8 @@
 #    MANAGER_use_files          makes the files in $scratch/offered the only source
 #    MANAGER_use_copy           switches to a copy of the package lists, so that the machine does not change
 #    MANAGER_refresh            updates the package lists, and fails if a source is unreachable
-#    MANAGER_simulate REQUEST   prints lines `install NAME VERSION`, `remove NAME` and `download MIB`
+#    MANAGER_simulate REQUEST   prints lines `install NAME VERSION`, `remove NAME`, `replace NAME` and `download MIB`
+#    MANAGER_hide               makes this script ignore the versions in $scratch/hidden: `NAME VERSION [unplanned]`
 #    MANAGER_stuck              prints why updates cannot be installed, unless a hold is the reason
 #    MANAGER_rehearse REQUEST   downloads the packages, and fails if their files conflict
 #    MANAGER_apply REQUEST      installs the packages

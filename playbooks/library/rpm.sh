@@ -22,6 +22,8 @@ rpm_installed() { rpm --query --queryformat 'version %{EVR}\n' "$1" 2>/dev/null 
 
 rpm_installed_names() { rpm --query --all --queryformat '%{NAME}\n'; }
 
+rpm_packages() { rpm --query --all --queryformat '%{NAME} %{EVR} %{ARCH}\n' | sed 's/ 0:/ /'; }
+
 rpm_installed_paths() { rpm --query --list "$@"; }
 
 rpm_owner() { rpm --query --queryformat 'name %{NAME}\n' --file "$1" 2>/dev/null | sed -n '1s/^name //p' | grep .; }
@@ -109,6 +111,7 @@ rpm_lines_as_xml() {
 # Runs dnf with the options that dnf_use_files or dnf_use_copy have set. An unreachable source is an error, unless its
 # own settings allow that. Metadata does not expire, so a step installs what `prepare` has downloaded and tested.
 dnf_call() (
+  [ ! -s "$scratch/excludes" ] || set -- "$@" --exclude="$(cat "$scratch/excludes")"
   if [ "$1" = install ]; then
     # Many repositories exclude the packages of Kubernetes, or a version lock holds them.
     if dnf --version 2>/dev/null | grep -q dnf5; then
@@ -162,6 +165,9 @@ dnf_refresh() (
 
 dnf_dry() { dnf_call "$@" --setopt=logdir="$scratch/log"; }
 
+# A source of Red Hat has many versions of a package, so one that is not planned at all is excluded by its name.
+dnf_hide() { awk '{ print $3 ? $1 : $1 "-" $2 }' "$scratch/hidden" | paste -s -d , - | tr -d '\n' >"$scratch/excludes"; }
+
 # With --assumeno, dnf exits with an error even if the transaction is valid. Its table wraps after a long package name.
 dnf_simulate() {
   if ! dnf_dry "$@" --assumeno >"$scratch/output" 2>&1 && ! grep -q '^Operation aborted' "$scratch/output"; then
@@ -173,6 +179,7 @@ dnf_simulate() {
     changes && (/^ [^ ]/ || row != "") {
       row = row " " $0
       if (split(row, field, " ") >= 3) { sub(/^0:/, "", field[3]); print "install", field[1], field[3]; row = "" } }
+    /^ +replacing / { sub(/\.[^.]*$/, "", $2); print "replace", $2 }
     /^Total download size:|Need to download/ {
       printf "download %d\n", $(NF - 1) * ($NF ~ /^G/ ? 1024 : $NF ~ /^M/) }' "$scratch/output"
 }
@@ -204,18 +211,33 @@ dnf_apply() { dnf_call "$@" --assumeyes; }
 # shellcheck disable=SC2086  # A variable may have several options.
 zypper_call() (
   case $1 in
-  upgrade) shift && set -- update --auto-agree-with-licenses ${zypper_mode:-} "$@" ;;
+  upgrade)
+    shift && set -- update --auto-agree-with-licenses ${zypper_mode:-} "$@"
+    [ ! -e "$scratch/locks" ] || zypper_use_setting "locksfile.path = $scratch/locks"
+    ;;
   install)
     shift && set -- install --auto-agree-with-licenses ${zypper_mode:-} ${downgrades:+--oldpackage} "$@"
     # Ignore locks for explicitly named packages. The locks stay in place.
-    { cat /etc/zypp/zypp.conf 2>/dev/null || :; printf '[main]\nlocksfile.apply = false\n'; } >"$scratch/zypp.conf"
-    export ZYPP_CONF="$scratch/zypp.conf"
+    zypper_use_setting 'locksfile.apply = false'
     ;;
   esac
   [ "$1" = refresh ] || set -- --no-refresh "$@"
   LC_ALL=C ZYPP_LOCK_TIMEOUT=${LOCK_WAIT:-120} zypper --non-interactive ${zypper_options:-} "$@" ||
     case $? in 10[0-3]) ;; *) exit 2 ;; esac
 )
+
+zypper_use_setting() {
+  { cat /etc/zypp/zypp.conf 2>/dev/null || :; printf '[main]\n%s\n' "$1"; } >"$scratch/zypp.conf"
+  export ZYPP_CONF="$scratch/zypp.conf"
+}
+
+zypper_hide() {
+  {
+    cat /etc/zypp/locks 2>/dev/null || :
+    awk '{ printf "\ntype: package\nmatch_type: exact\ncase_sensitive: on\nsolvable_name: %s\n", $1 }
+      !$3 { print "version: == " $2 }' "$scratch/hidden"
+  } >"$scratch/locks"
+}
 
 zypper_dry() (
   export ZYPP_LOGFILE=/dev/null
@@ -249,7 +271,8 @@ zypper_simulate() (
   awk '
     function value(key, text) { text = $0; sub(".* " key "=\"", "", text); sub(/".*/, "", text); return text }
     /^<install-summary/ { printf "download %d\n", value("download-size") / 1048576 }
-    /^<to-/ { changes = /^<to-(install|upgrade|downgrade|reinstall)/ }
+    /^<to-/ { changes = /^<to-(install|upgrade|downgrade|reinstall)/; replaces = /^<to-remove/ }
+    replaces && /^<solvable .*"package"/ { print "replace", value("name") }
     changes && /^<solvable .*"package"/ { print "install", value("name"), value("edition") }' "$scratch/output"
 )
 

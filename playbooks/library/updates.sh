@@ -1,7 +1,10 @@
 # shellcheck shell=sh
 # Updates of the operating system, from the machine's package sources or from a folder. Needs packages.sh and reboot.sh.
 #
-# A script first chooses where the updates come from, with one of the three functions `updates_from_…`.
+# A script first chooses where the updates come from, with one of the functions `updates_from_…`.
+#
+# Evenkeel limits the updates with $EVENKEEL_UPDATES. With `exact`, the machine gets the planned versions and no others.
+# With `preferred`, it gets the planned version of a package if it can, and the newest one of all other packages.
 
 # Uses the machine's current package lists. fetch_updates refreshes them.
 updates_from_sources() { open_package_manager; }
@@ -39,7 +42,7 @@ newer_kernel_packages() (
   kinds() { sed -En 's/^((linux-[a-z-]*-)[0-9]+\.[0-9.]+(-[0-9]+|\+[a-z0-9+]+)?([^ ]*)) ([^ ]*).*/\2\4 \1 \5/p'; }
   installed=$(deb_states | grep ' installed ' | kinds)
   for kind in $(echo "$installed" | cut -d ' ' -f 1 | sort -u); do
-    { echo "$installed" | sed 's/$/ installed/'; kinds <"$scratch/offered"; } | awk -v kind="$kind" '$1 == kind' |
+    { echo "$installed" | sed 's/$/ installed/'; planned_files | kinds; } | awk -v kind="$kind" '$1 == kind' |
       sort -V | tail -n 1 | awk '$4 == "" { print $2 }'
   done
 )
@@ -48,12 +51,74 @@ newer_kernel_packages() (
 # shellcheck disable=SC2086  # Each name is one argument.
 with_updates() { "$1" upgrade ${new_kernels:-}; }
 
+# Prints lines `NAME VERSION OLD-VERSION`. A variable has a maximum size, so the list comes in parts.
+planned_updates() (
+  part=0
+  while printenv "EVENKEEL_UPDATES_$part"; do part=$((part + 1)); done
+)
+
+# Prints the lines of $scratch/offered that the plan allows.
+planned_files() {
+  planned_updates | awk -v limit="${EVENKEEL_UPDATES:-}" '
+    FILENAME == "-" { planned[$1, $2]; next } limit != "exact" || ($1, $2) in planned' - "$scratch/offered"
+}
+
+# Hides the versions that the plan does not allow from all later calls, and writes what is left to $scratch/changes.
+choose_updates() {
+  planned_updates >"$scratch/planned"
+  hide_unplanned_versions || return
+  [ "${EVENKEEL_UPDATES:-}" = preferred ] && [ -s "$scratch/hidden" ] || return 0
+  # If the source lacks the preferred version, the plan must show the one that it has.
+  { "${format}_packages"; sed -n 's/^install //p' "$scratch/changes"; } >"$scratch/available"
+  planned_updates | awk 'FILENAME != "-" { available[$1, $2]; next } ($1, $2) in available' "$scratch/available" - >"$scratch/planned"
+  hide_unplanned_versions
+}
+
+# Hiding a version can bring up an older one, so this repeats the dry run.
+hide_unplanned_versions() {
+  : >"$scratch/hidden"
+  rm -f "$scratch/preferences" "$scratch/excludes" "$scratch/locks"
+  for _ in $(seq 50); do
+    with_updates "${manager}_simulate" >"$scratch/changes" || return
+    awk -v limit="${EVENKEEL_UPDATES:-}" 'FILENAME ~ /planned$/ { names[$1]; planned[$1, $2]; next }
+      $1 != "install" || ($2, $3) in planned { next }
+      $2 in names { print $2, $3; next }
+      limit == "exact" { print $2, $3, "unplanned" }' "$scratch/planned" "$scratch/changes" >"$scratch/others"
+    [ -s "$scratch/others" ] || return 0
+    ! grep -qxFf "$scratch/others" "$scratch/hidden" || break
+    cat "$scratch/others" >>"$scratch/hidden"
+    "${manager}_hide"
+  done
+  echo "$manager insists on versions that the plan does not have: $(list_of_versions <"$scratch/others")" >&2
+  return 2
+}
+
+# Reads lines that begin with a name and a version, and prints the first of them in one line.
+list_of_versions() {
+  awk '!seen[$1]++ && ++count <= 5 { printf "%s%s %s", (count > 1 ? ", " : ""), $1, $2 }
+    END { if (count > 5) printf " and %d more", count - 5 }'
+}
+
+# Prints the planned updates that the machine still needs, and cannot get. Call choose_updates first.
+missing_updates() {
+  [ "${EVENKEEL_UPDATES:-}" = exact ] || return 0
+  "${format}_packages" | sort -V | awk 'FILENAME == "-" { newest[$1] = $2; next }
+    FILENAME ~ /changes$/ { comes[$2, $3]; next }
+    newest[$1] "" == $3 "" && !(($1, $2) in comes)' - "$scratch/changes" "$scratch/planned" | list_of_versions
+}
+
+require_planned_updates() {
+  choose_updates || return
+  missing=$(missing_updates)
+  [ -z "$missing" ] || { echo "error: the planned updates are not offered any more: $missing; plan again" >&2; return 2; }
+}
+
 # Succeeds if nothing is left to install. Ends the script with 2 if that cannot be known.
 updates_are_installed() {
   "${format:?}_unfinished" >"$scratch/reason"
   [ ! -s "$scratch/reason" ] || return 1
-  with_updates "${manager}_simulate" >"$scratch/changes" || exit 2
-  ! grep -q '^install ' "$scratch/changes"
+  choose_updates || exit 2
+  ! grep -q '^install ' "$scratch/changes" && [ -z "$(missing_updates)" ]
 }
 
 # answer_whether_needed FUNCTION: implements a playbook's `needed`. FUNCTION is one of the `updates_from_…` functions.
@@ -70,6 +135,8 @@ answer_whether_needed() {
     echo "an update cannot be installed: $(as_one_line <"$scratch/reason")" >&2
     exit 2
   fi
+  # Only preflight has report_line.
+  if command -v report_line >/dev/null; then report_updates; fi
   # shellcheck disable=SC2034  # It is read at the exit.
   is_sure=yes
   exit 1
@@ -91,9 +158,23 @@ unusable_files() (
 # fetch_request REQUEST: downloads the packages, and tests them as far as that is possible without installing them.
 fetch_request() { wait_for_lock && "${manager}_refresh" && "${manager}_rehearse" "$@"; }
 
-fetch_updates() { with_updates fetch_request; }
+fetch_updates() { wait_for_lock && "${manager}_refresh" && require_planned_updates && with_updates "${manager}_rehearse"; }
 
-install_updates() { with_updates apply_request; }
+# install_updates [FUNCTION]: calls the function when $scratch/changes is known, right before the first change.
+install_updates() {
+  wait_for_lock || return
+  # If dpkg cannot finish an interrupted attempt, apt installs those packages again.
+  finish_installation || :
+  require_planned_updates && "${1:-true}" && with_updates apply_request
+}
+
+# Names the updates that have appeared since the plan was made.
+name_newer_updates() (
+  unset dnf_options zypper_options
+  updates_from_sources
+  with_updates "${manager}_simulate" 2>/dev/null | sed -n 's/^install //p' | list_of_versions |
+    sed 's/.*/evenkeel-notice: newer updates wait for the next plan: &\n/'
+)
 
 # For preflight, in place of updates_from_copy_of_sources. If a source is unreachable, reports it and ends the script.
 check_sources() {
@@ -105,8 +186,9 @@ check_sources() {
 # For preflight. Reports what would stop install_updates, and updates that must not be installed.
 check_updates() {
   unusable_files | while IFS= read -r file; do check_package_file "$file" || :; done
+  if ! choose_updates 2>"$scratch/reason"; then report_refusal && return; fi
   with_updates check_request
-  report_pending_updates
+  report_updates
   [ -s "$scratch/changes" ] || return 0
   check_kubernetes_stays
   check_containerd_update
@@ -118,13 +200,22 @@ check_updates() {
   $report update-kept-back "an update cannot be installed: $stuck" "bring the packages that it needs too"
 }
 
-# For the estimate of the run's length: the number of updates, and whether a reboot will probably follow them.
-report_pending_updates() (
-  [ -e "$scratch/changes" ] || exit 0
-  core='linux-image|linux-firmware|kernel|libc6 |glibc |systemd |dbus |dbus-broker |[a-z0-9-]*microcode'
-  next=
-  if grep -Eq "^install ($core)" "$scratch/changes" || [ -n "$(reboot_reason)" ]; then next=reboot; fi
-  report_line updates "$(grep -c '^install ' "$scratch/changes" || :)" "$next"
+# Reports each update, and whether a reboot will probably follow them.
+report_updates() (
+  missing=$(missing_updates)
+  [ -z "$missing" ] || report_problem update-not-offered "the planned updates are not offered any more: $missing" \
+    "put these versions back, or plan again"
+  [ ! -s "$scratch/hidden" ] || report_warning update-waits \
+    "newer updates wait for the next plan: $(list_of_versions <"$scratch/hidden")" "plan again after this run"
+  core='^(linux-image|linux-firmware|kernel|(libc6|glibc|systemd|dbus|dbus-broker)$|[a-z0-9-]*microcode)'
+  "${format}_packages" | sort -V | awk -v OFS='\t' -v core="$core" -v is_due="$(reboot_reason | head -c 1)" '
+    FILENAME == "-" { newest[$1] = $2; next }
+    $1 == "install" && !seen[$2, $3]++ {
+      count++
+      if ($2 ~ core) is_due = "yes"
+      print "evenkeel-check", "update", $2, $3, newest[$2], ($2 ~ core ? "reboot" : "")
+    }
+    END { print "evenkeel-check", "updates", count + 0, (is_due == "" ? "" : "reboot"), "listed" }' - "$scratch/changes"
 )
 
 package_minor() { echo "$1" | sed -E 's/^([0-9]+:)?([0-9]+\.[0-9]+).*/\2/'; }

@@ -175,6 +175,9 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/reboot.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/reboot.sh" suffix(, 0)
     }},
+    {"library/repack.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/repack.sh" suffix(, 0)
+    }},
     {"library/rke2-rpm.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/rke2-rpm.sh" suffix(, 0)
     }},
@@ -183,6 +186,9 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"library/runtimes.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/runtimes.sh" suffix(, 0)
+    }},
+    {"library/self-updates.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/self-updates.sh" suffix(, 0)
     }},
     {"library/services.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/services.sh" suffix(, 0)
@@ -204,6 +210,9 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"library/updates.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/updates.sh" suffix(, 0)
+    }},
+    {"library/way-back.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/way-back.sh" suffix(, 0)
     }},
 };
 
