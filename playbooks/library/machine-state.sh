@@ -69,11 +69,18 @@ compare_machine() {
 check_reboot_after_undo() {
   [ -e /run/evenkeel-undone ] || return 0
   in_memory='^(before|after).(mount|link|route|address|module|driver|sysctl|setting|rule|service)/'
-  if [ -n "$(reboot_reason)" ] || [ -s "$record/reboots" ] || compare_machine | grep -E "$in_memory" | grep -qv 'optional$'; then
+  if [ -n "$(reboot_reason; services_started_by_steps)" ] || [ -s "$record/reboots" ] ||
+    compare_machine | grep -E "$in_memory" | grep -qv 'optional$'; then
     echo reboot
   else
     rm /run/evenkeel-undone
   fi
+}
+
+# Prints the services that the steps have started, and the undo has not. systemd makes a link at each start of a unit.
+services_started_by_steps() {
+  find /run/systemd/units -name 'invocation:*.service' -newer "$record/before" ! -newer /run/evenkeel-undone 2>/dev/null |
+    while read -r link; do if is_enabled "${link#*:}"; then echo "${link#*:}"; fi; done
 }
 
 # state_of_stopped UNIT: prints `failed`, `enabled` if it starts at the next boot, or `off`.

@@ -19,6 +19,8 @@ package struct Plan: Hashable, Sendable {
     package var tasks: [BetweenWavesTask] = []
     /// The control-plane nodes in this plan. Their waves determine when each entry of `tasks` runs.
     package var controlPlaneNodes: Set<String> = []
+    /// The package versions that a run installs. Nil if the machines were not asked, or if the playbook lists none.
+    package var updates: PlannedUpdates?
     package var findings: [Finding]
     package var bounds: WaveAndEvictionLowerBounds
     /// The estimated duration of a run. Nil if it was not computed.

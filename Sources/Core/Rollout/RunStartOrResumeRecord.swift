@@ -27,6 +27,8 @@ package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {
     package var lockFolders: [String]?
     /// All approvals of the run so far, also those of earlier sessions. Nil if there is none.
     package var approvals: [RunApproval]?
+    /// The kinds of the machines, and their updates. Nil in journals of older releases.
+    package var changes: PlannedChanges?
 
     package init(
         user: String,
@@ -48,7 +50,7 @@ package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {
 
     private enum CodingKeys: String, CodingKey {
         case user = "who"
-        case process, release, plan, steps, inputs, files, requiredNodes, lockFolders, approvals
+        case process, release, plan, steps, inputs, files, requiredNodes, lockFolders, approvals, changes
         case conditions = "terms"
     }
 }

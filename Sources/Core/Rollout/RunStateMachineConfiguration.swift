@@ -82,8 +82,10 @@ package struct RunStateMachineConfiguration: Hashable, Sendable {
     /// The options for checking that a node can start pods after its maintenance. Nil if the run does not check this,
     /// as in a simulation.
     package var podCheck: PodStartCheckOptions?
-    /// True if no second worker gets the playbook before the first one is back in service.
+    /// True if a node gets the playbook alone, until a node of its kind is back in service with the same changes.
     package var startsWithOneNode = false
+    /// Tells which nodes can be the test for which others.
+    package var testGroups = TestGroups()
     /// How long further drains wait at most until the cluster shows an uncordoned node as schedulable.
     package var reopeningTimeout: Duration = .zero
     /// The shortest time between two searches for nodes that can start before their wave.

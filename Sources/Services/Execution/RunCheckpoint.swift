@@ -239,7 +239,7 @@ extension RunEvent {
         switch (self, later) {
         case (.sessionStarted(var session), .sessionStarted):
             session.steps = []
-            session.files = nil
+            (session.files, session.changes) = (nil, nil)
             self = .sessionStarted(by: session)
         case (.waveAdmitted(let wave, _), .waveAdmitted): self = .waveAdmitted(wave: wave, healthy: [])
         default: break

@@ -38,6 +38,9 @@ package struct NodeFacts: Hashable, Sendable, Codable {
     package var certificates: [Certificate] = []
     /// True if installed updates require a reboot.
     package var rebootRequired = false
+    /// The programs and cron files that patch the machine by itself, and those that reboot it. Nil if there is none.
+    package var patchedBy: [String]?
+    package var rebootedBy: [String]?
 
     /// Parses the output of ``script``. Each line has a key and its values, separated by tabs.
     package init(_ text: String, sentAt: Instant, receivedAt: Instant) {
@@ -58,6 +61,8 @@ package struct NodeFacts: Hashable, Sendable, Codable {
         case "boot": bootID = values[0]
         case "uptime": uptimeSeconds = Int(values[0].prefix { $0.isNumber }) ?? 0
         case "reboot": rebootRequired = values[0] == "yes"
+        case "patches": patchedBy = (patchedBy ?? []) + [values[0]]
+        case "reboots": rebootedBy = (rebootedBy ?? []) + [values[0]]
         case "version" where values.count == 2: versions[values[0]] = values[1]
         case "disk" where values.count == 3:
             guard let total = UInt64(values[0]), let free = UInt64(values[1]) else { return }
@@ -91,6 +96,8 @@ package struct NodeFacts: Hashable, Sendable, Codable {
         say uptime "$(cut -d. -f1 /proc/uptime 2>/dev/null)"
         \#(BuiltInPlaybooks.text(of: "library/reboot.sh") ?? "")
         if test -n "$(reboot_reason </dev/null)"; then say reboot yes; else say reboot no; fi
+        \#(BuiltInPlaybooks.text(of: "library/self-updates.sh") ?? "")
+        self_updaters </dev/null | while read -r effect program; do say "$effect" "$program"; done
         for program in kubelet kubeadm containerd k3s rke2 dockerd; do
             if command -v "$program" >/dev/null 2>&1; then
                 say "version$tab$program" "$("$program" --version 2>/dev/null </dev/null | head -n 1)"
@@ -115,7 +122,7 @@ package struct NodeFacts: Hashable, Sendable, Codable {
     private enum CodingKeys: String, CodingKey {
         case os, kernel, architecture, bootID, uptimeSeconds, versions, disks, clockSkewMilliseconds
         case clockUncertaintyMilliseconds = "clockBlurMilliseconds"
-        case certificates, rebootRequired
+        case certificates, rebootRequired, patchedBy, rebootedBy
     }
 }
 

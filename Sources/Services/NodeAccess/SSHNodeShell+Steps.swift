@@ -101,7 +101,7 @@ extension SSHNodeShell {
         let end = try await executeRetryingOnce(script, work, tail)
         if case .connectionLost(let error) = end { throw error }
         if case .exited(code: 1, _) = end {
-            return PlaybookStepResult(name: step.name, outcome: .alreadyDone)
+            return PlaybookStepResult(name: step.name, outcome: .alreadyDone, output: tail.text)
         }
         return PlaybookStepResult(work, attempts: 1, output: tail.text, failure: end.failure(limit: step.timeout))
     }

@@ -8,8 +8,10 @@ package struct ChangeOnMachines: Hashable, Sendable, Codable {
     /// Nil if the run has compared no machine.
     static func all(in events: [TimestampedRunEvent]) -> [ChangeOnMachines]? {
         var (order, nodes) = ([MachineChange](), [MachineChange: Set<String>]())
+        var undone: [String: UndoneChanges] = [:]
         for entry in events {
-            guard case .machineCompared(let node, let changes, _) = entry.event else { continue }
+            guard let node = entry.event.node, let changes = undone[node, default: UndoneChanges()].apply(entry.event)
+            else { continue }
             for change in changes {
                 if nodes[change] == nil { order.append(change) }
                 nodes[change, default: []].insert(node)

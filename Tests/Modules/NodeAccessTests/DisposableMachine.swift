@@ -17,6 +17,7 @@ struct DisposableMachine: Sendable {
     var playbook: Playbook
     var environment: ScriptEnvironmentVariables
     var inputs: [String: String]
+    var limit: UpdateLimit?
 
     /// - Parameter name: the name of the built-in playbook to run.
     static func run(
@@ -137,6 +138,12 @@ struct DisposableMachine: Sendable {
         try await perform(playbook.steps(for: environment.role), more)
     }
 
+    /// Runs the undo script of the first step.
+    func undo() async throws -> PlaybookStepResult {
+        let script = playbook.steps(for: environment.role)[0].undo
+        return try await shell.perform(PlaybookStep(name: "undo", run: script), on: node.target, variables([:]))
+    }
+
     /// Runs the preparation steps, which come before any node leaves service.
     func prepare(_ more: [String: String] = [:]) async throws -> [PlaybookStepResult] {
         try await perform(playbook.preparations(for: environment.role), more)
@@ -153,6 +160,7 @@ struct DisposableMachine: Sendable {
 
     private func variables(_ more: [String: String]) throws -> [String: String] {
         playbook.variables(environment, inputs: try playbook.resolveInputs(provided: inputs.merging(more) { $1 }))
+            .merging(limit?.variables ?? [:]) { $1 }
     }
 
     /// Checks the machine as `plan --ssh` does.

@@ -120,6 +120,18 @@ struct PackageScripts {
         }
     }
 
+    /// Prints the installed packages with their versions.
+    var listing: String { manager == .apt ? "dpkg-query --show\n" : "rpm --query --all | sort\n" }
+
+    /// Updates the package lists, as a daily timer does.
+    var refresh: String {
+        switch manager {
+        case .apt: "apt-get update; apt-get clean\n"
+        case .dnf: "dnf clean all\n"
+        case .zypper: "zypper --non-interactive refresh --force\n"
+        }
+    }
+
     /// Makes the folder /source the machine's package repository.
     var publish: String {
         guard manager == .apt else {

@@ -71,6 +71,22 @@ struct EvidenceTests {
         #expect([evidence[0].from, evidence[0].to] == [60, 360].map { "\(TestJournal.at($0))" })
     }
 
+    @Test func `a node that has gone back shows both ways`() {
+        let report = PlaybookStepResult(name: "undo", outcome: .done)
+        let events: [RunEvent] = [
+            .machineRecorded(node: "a"), .nodeFailed(node: "a", phase: .verifying, reason: "x"),
+            .machineCompared(
+                node: "a",
+                changes: [MachineChange(.package, name: "tool", before: "1", after: "2")],
+                hasPassed: false
+            ),
+            .undoing(node: "a", step: 0), .undone(node: "a", step: 0, report: report),
+            .machineCompared(node: "a", changes: [], hasPassed: true),
+        ]
+        let changes = Self.report(events, waves: ["a"]).evidence?.first?.changes
+        #expect(changes?.map(\.text) == ["package tool: 1 -> 2", "package tool: 2 -> 1"])
+    }
+
     @Test func `a period has only the work that falls into it`() {
         #expect(Self.night(minutes: 8..<12).evidence?.map(\.node) == ["worker-2"])
     }

@@ -76,11 +76,11 @@ struct RunLauncher: Sendable {
         at context: RunBackendAndJournal
     ) async throws -> (PreparedRun, RunExecutor, RunExitResult) {
         let shell = prepared.machines.shell()
-        let (files, unreached, lastBoots) =
+        let (files, unreached, observations) =
             action.maintainsNodes
             ? try await prepared.prepareMachines(through: shell, in: context.cluster, isQuiet: verbosity == .quiet)
             : ([:], [:], [:])
-        let run = prepared.afterPreparation(lastBoots: lastBoots)
+        let run = prepared.afterPreparation(observations)
         for note in run.uploads.changes(in: files, abort: commands.abort) { Console.printNote("evenkeel: \(note)") }
         let gates = try await gates(at: context)
         let progress = RunProgressDisplay.forTerminal(verbosity, of: run.choice.plan, commands: commands)
@@ -138,6 +138,9 @@ struct RunLauncher: Sendable {
                     try await executeWithProgress(executor, run, context, progress, hooks)
                 }
             }
+        }
+        if [.finished, .aborted].contains(conclusion.conclusion) {
+            await run.removeKeptPackages(besides: executor.cordonedNodes, through: shell)
         }
         await puller.close()
         await tester.close()

@@ -20,6 +20,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var versionsWithoutWaves: [String]?
     private var tasks: [BetweenWavesTask]?
     private var controlPlaneNodes: [String]?
+    private var updates: PlannedUpdates?
     private var findings: [PlanFileFinding]
     private var bounds: WaveAndEvictionLowerBounds
     private var estimate: EstimatedDurationRange?
@@ -38,6 +39,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         tasks = plan.tasks.isEmpty ? nil : plan.tasks
         controlPlaneNodes = plan.controlPlaneNodes.isEmpty ? nil : plan.controlPlaneNodes.sorted()
         versionsWithoutWaves = plan.versionsWithoutWaves.isEmpty ? nil : plan.versionsWithoutWaves.map { "\($0)" }
+        updates = plan.updates
         findings = plan.findings.map(PlanFileFinding.init)
         bounds = plan.bounds
         estimate = plan.estimate
@@ -58,6 +60,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         case versionsWithoutWaves
         case tasks
         case controlPlaneNodes
+        case updates
         case findings
         case bounds
         case estimate
@@ -83,6 +86,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         versionsWithoutWaves = try container.decodeIfPresent([String].self, forKey: .versionsWithoutWaves)
         tasks = try container.decodeIfPresent([BetweenWavesTask].self, forKey: .tasks)
         controlPlaneNodes = try container.decodeIfPresent([String].self, forKey: .controlPlaneNodes)
+        updates = try container.decodeIfPresent(PlannedUpdates.self, forKey: .updates)
         findings = try container.decodeIfPresent([PlanFileFinding].self, forKey: .findings) ?? []
         // These keys are optional, because a handwritten plan might omit them.
         bounds =
@@ -109,6 +113,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         try container.encodeIfPresent(versionsWithoutWaves, forKey: .versionsWithoutWaves)
         try container.encodeIfPresent(tasks, forKey: .tasks)
         try container.encodeIfPresent(controlPlaneNodes, forKey: .controlPlaneNodes)
+        try container.encodeIfPresent(updates, forKey: .updates)
         try container.encode(findings, forKey: .findings)
         try container.encode(bounds, forKey: .bounds)
         try container.encodeIfPresent(estimate, forKey: .estimate)
@@ -148,7 +153,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
             estimate: estimate
         )
         (plan.tasks, plan.controlPlaneNodes) = (tasks ?? [], Set(controlPlaneNodes ?? []))
-        plan.expectedProgress = expectedProgress ?? []
+        (plan.expectedProgress, plan.updates) = (expectedProgress ?? [], updates)
         for text in versionsWithoutWaves ?? [] {
             guard let version = Version(text) else {
                 throw .value(at: "versionsWithoutWaves", found: text, expected: "a version as v1.35.6")

@@ -16,9 +16,9 @@ extension WaveDurationEstimates {
             total = total + steps.overlappedTime(group, plan.policy, in: cluster, slow)
             group = []
         }
-        let firstWorkerWaves = plan.firstWorkerWaves(in: cluster)
+        let firstWorkers = plan.firstWorkers(in: cluster)
         for (index, (wave, time)) in zip(plan.waves, times).enumerated() {
-            if wave.isCanary || firstWorkerWaves.contains(index) || wave.nodes.contains(where: controlPlane.contains) {
+            if wave.isCanary || firstWorkers[index] != nil || wave.nodes.contains(where: controlPlane.contains) {
                 close()
                 total = total + time
                 continue

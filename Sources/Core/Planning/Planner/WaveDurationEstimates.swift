@@ -79,11 +79,12 @@ package struct WaveDurationEstimates: Hashable, Sendable {
     ) -> [EstimatedDurationRange] {
         let steps = adjusted(for: plan)
         let slow = ExtendedGracePeriodsByPod(in: cluster, drainLimit: drainTimeout)
-        let firstWorkerWaves = plan.firstWorkerWaves(in: cluster)
+        let firstWorkers = plan.firstWorkers(in: cluster)
         return plan.waves.enumerated().map { index, wave in
             let time = steps.estimate(of: wave, policy: policy, in: cluster, slow: slow)
-            guard firstWorkerWaves.contains(index), wave.nodes.count > 1 else { return time }
-            return time + steps.round + steps.maintenance(of: wave.nodes[0])
+            return firstWorkers[index, default: []].prefix(max(0, wave.nodes.count - 1)).reduce(time) {
+                $0 + steps.round + steps.maintenance(of: $1)
+            }
         }
     }
 

@@ -196,6 +196,7 @@ package struct NodeProgress: Hashable, Sendable {
             beginUndo(of: step)
             stepBegan = report.outcome == .failed
             endStep(hasChangedNode: true, at: instant)
+            recordReboot(in: report, at: instant)
         case .verified: (isVerified, hasFailedVerification, failedWorkload) = (true, false, nil)
         case .firstNodeTested: isTested = true
         case .nodeFailed(_, let phase, _):
@@ -223,12 +224,15 @@ package struct NodeProgress: Hashable, Sendable {
         stepBegan = report.outcome == .failed && !isStepUndone
         if !stepBegan { rebootedFrom = nil }
         machineID = report.machineID ?? machineID
-        if let id = report.bootID {
-            (lastReboot, rebootRequestedAt) = (LastReboot(bootID: id, at: instant, requestedAt: rebootRequestedAt), nil)
-        }
+        recordReboot(in: report, at: instant)
         if report.outcome == .failed { return }
         if report.outcome == .done || report.wasBegunEarlier == true { changedSteps.append(step) }
         stepsDone = step + 1
+    }
+
+    private mutating func recordReboot(in report: PlaybookStepResult, at instant: Instant) {
+        guard let id = report.bootID else { return }
+        (lastReboot, rebootRequestedAt) = (LastReboot(bootID: id, at: instant, requestedAt: rebootRequestedAt), nil)
     }
 
     private mutating func endStep(hasChangedNode: Bool, at instant: Instant) {

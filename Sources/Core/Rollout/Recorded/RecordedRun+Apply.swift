@@ -110,6 +110,9 @@ extension RecordedRun {
 
     private mutating func applySession(_ session: RunStartOrResumeRecord) {
         requiredNodes = session.requiredNodes.map { Set($0) }
+        if let changes = session.changes, changes != self.changes {
+            (self.changes, spec.testGroups) = (changes, TestGroups(changes, nodes: Array(nodes.keys)))
+        }
         for list in session.steps {
             for node in list.nodes {
                 spec.steps[node] = list.steps

@@ -32,6 +32,16 @@ extension RecordedRun {
     /// True if the settings or a user ask to undo the node's steps after a failure.
     func wantsUndo(on node: String) -> Bool { spec.undoesFailures || nodeToUndo == node }
 
+    /// The failed node whose undo a crash has interrupted, if the stopping run had nothing else left to do. A resume
+    /// finishes that undo, because the step that it would run instead has just made the node fail.
+    package var nodeWithInterruptedUndo: String? {
+        guard conclusion == nil, stopReason != nil, !isAborting, cordonedNodes.count == 1,
+            let node = cordonedNodes.first,
+            let progress = nodes[node], progress.hasFailed, progress.remark == nil, wantsUndo(on: node)
+        else { return nil }
+        return reasonNotToUndo(node) == nil ? node : nil
+    }
+
     /// True if a script has run on the node, so that it must be fit before its uncordon.
     package func needsChecks(_ node: String) -> Bool {
         nodes[node]?.lastStepEnd != nil || machinesToCompare.contains(node)

@@ -72,6 +72,8 @@ package struct RecordedRun: Sendable {
     var permanentSkips: [String: String] = [:]
     /// See ``RunStartOrResumeRecord/requiredNodes``.
     package internal(set) var requiredNodes: Set<String>?
+    /// See ``RunStartOrResumeRecord/changes``.
+    package internal(set) var changes: PlannedChanges?
     /// The pods that the run has evicted, by node.
     var evictedPods: [String: [EvictedPod]] = [:]
     /// The pending nodes that a user has asked to skip until the next resume, with the reasons.
@@ -130,6 +132,15 @@ package struct RecordedRun: Sendable {
     /// because they do not show that the playbook works.
     func maintainedNodes(of wave: Wave) -> [String] {
         wave.nodes.filter { [.returned, .recovered].contains(nodes[$0]?.phase) }
+    }
+
+    /// What the machines have tested that were changed and have passed without a failure. Nil if the journal does not tell.
+    package var testedChanges: ChangesByKind? {
+        let passed = nodes.filter { _, progress in
+            [.returned, .recovered].contains(progress.phase) && !progress.changedSteps.isEmpty && !progress.hasFailed
+        }
+        let machines = spec.tasks.filter { progress(of: $0).startedAt != nil && !remainingTasks.contains($0) }
+        return changes?.byKind(of: passed.keys + machines.compactMap(\.machine?.name))
     }
 
     /// True if an automatically started run has halted to wait for the next maintenance window. A new Evenkeel process

@@ -10,7 +10,7 @@ struct FirstNodeTest: Sendable {
     var unfitSince: Instant?
 }
 
-/// Tests the first maintained node with real pods, before a second node gets the playbook.
+/// Tests the first maintained node of each kind with real pods, before the next node gets the playbook.
 ///
 /// The node gets a pod, is watched for some time, and must then still be fit.
 struct TestFirstNode: BackgroundRule {

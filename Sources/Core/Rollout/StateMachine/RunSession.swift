@@ -53,8 +53,10 @@ struct RunSession: Sendable {
     var returnedPods: [String: PodsRescheduledOntoCordonedNode] = [:]
     /// The time since which each maintained node has been NotReady.
     var notReadySince: [String: Instant] = [:]
-    /// The only node that may start its playbook, while no worker has tested the playbook.
+    /// The only one of `untestedNodes` that may start its playbook.
     var firstNode: String?
+    /// The unfinished nodes of the wave whose changes no node of their kind has tested. Only they wait for `firstNode`.
+    var untestedNodes: Set<String> = []
     /// The cordoned nodes whose drain waits until `firstNode` is back.
     var nodesKeepingPods: Set<String> = []
     /// The run's nodes that belong to the control plane.

@@ -1,10 +1,10 @@
 import ClusterModel
 import Planning
 
-/// Lets the first worker go alone, so that a bad playbook harms one node, whatever the limit on nodes out is.
+/// Lets the first node of each kind go alone, so that a bad playbook harms one node, whatever the limit on nodes out is.
 ///
-/// The other nodes of its wave are cordoned, as the wave's proof assumes. They keep their pods until the first node is
-/// back, so these pods can move to that node, and need not move again.
+/// The other untested nodes of its wave are cordoned, as the wave's proof assumes. They keep their pods until the first
+/// node is back, so these pods can move to that node, and need not move again.
 extension RunStateMachine {
     /// If the first node is not empty after this time, the other nodes are drained too. The node that is empty first
     /// then gets the playbook first.
@@ -21,12 +21,14 @@ extension RunStateMachine {
         }
     }
 
-    /// Updates `firstNode` and `nodesKeepingPods`.
+    /// Updates `untestedNodes`, `firstNode` and `nodesKeepingPods`.
     mutating func trackFirstNode(in wave: Wave, _ cluster: WatchedClusterCache) {
         let before = session.nodesKeepingPods
-        session.firstNode = isPlaybookUntested(for: wave) ? chooseFirstNode(in: wave, cluster) : nil
+        let untested = untestedNodes(in: wave)
+        session.untestedNodes = Set(untested)
+        session.firstNode = chooseFirstNode(among: untested, cluster)
         if let firstNode = session.firstNode {
-            let others = wave.nodes.filter { $0 != firstNode && isDraining($0) && !hasBegunEvictions(on: $0) }
+            let others = untested.filter { $0 != firstNode && isDraining($0) && !hasBegunEvictions(on: $0) }
             // A repaired node needs a pod for its test too. It gets one from the others only if the first node had none.
             let needsPod =
                 !isDraining(firstNode)
@@ -39,7 +41,7 @@ extension RunStateMachine {
         }
         // The wait for the first node must not count toward the timeouts of a drain. A drain can also wait for a pod
         // that comes back only with a held node.
-        let isHolding = wave.nodes.contains(where: isStepHeldByFirstNode)
+        let isHolding = untested.contains(where: isStepHeldByFirstNode)
         let waiting = before.union(session.nodesKeepingPods).union(
             isHolding ? wave.nodes.filter { $0 != session.firstNode } : []
         )
@@ -56,7 +58,9 @@ extension RunStateMachine {
 
     /// True if the node is drained, and its first step must wait for the first node. This also holds while the run stops.
     func isStepHeldByFirstNode(_ node: String) -> Bool {
-        guard let firstNode = session.firstNode, firstNode != node, isWaitingForFirstStep(node) else { return false }
+        guard let firstNode = session.firstNode, firstNode != node, session.untestedNodes.contains(node),
+            isWaitingForFirstStep(node)
+        else { return false }
         return ![.pending, .returned, .recovered, .skipped].contains(nodes[firstNode]?.phase)
     }
 
@@ -78,24 +82,32 @@ extension RunStateMachine {
         return progress
     }
 
-    private func chooseFirstNode(in wave: Wave, _ cluster: WatchedClusterCache) -> String? {
-        let withSteps = wave.nodes.filter { spec.steps[$0]?.isEmpty == false }
+    private func chooseFirstNode(among untested: [String], _ cluster: WatchedClusterCache) -> String? {
+        let withSteps = untested.filter { spec.steps[$0]?.isEmpty == false }
         let started = withSteps.filter { node in
             guard let progress = nodes[node], ![.pending, .failed].contains(progress.phase) else { return false }
             let hasChanges = !progress.changedSteps.isEmpty || progress.rebootedFrom != nil
             return !isFinished(node) && (!isDraining(node) || hasChanges)
         }
-        if let firstNode = session.firstNode, started.contains(firstNode) { return firstNode }
+        let atWork = started.filter(hasReachedSteps)
+        if let firstNode = session.firstNode, atWork.contains(firstNode) { return firstNode }
         // The repair of a node might not have worked, so the others wait for that node.
         if let repaired = started.first(where: { nodes[$0]?.hasFailed == true }) { return repaired }
-        // After a crash, the journal does not show on which node a step had begun. It was the node that was empty first.
+        if let node = atWork.first { return node }
+        // After a crash, the journal might not show on which node a step had begun. It was the node that was empty first.
         if let node = started.min(by: { recorded.drainedAt[$0] ?? now < recorded.drainedAt[$1] ?? now }) { return node }
         if let firstNode = session.firstNode, isDraining(firstNode) { return firstNode }
-        // All other nodes wait for the first one, so it should be quick.
+        // The first node should test the most updates. The others wait for it, so it should also be quick.
         let slow = spec.expected.slowNodes
         return withSteps.filter(isDraining).map { node in
-            (node: node, cost: (slow[node] ?? .zero, cluster.pods(on: node).count(where: \.isEvictable)))
+            let pods = cluster.pods(on: node).count(where: \.isEvictable)
+            return (node: node, cost: (-spec.testGroups.updateCount(of: node), slow[node] ?? .zero, pods))
         }.min { $0.cost < $1.cost }?.node
+    }
+
+    /// `stepBegan` does not tell this, because a resume sets it for all drained nodes.
+    private func hasReachedSteps(_ node: String) -> Bool {
+        nodes[node]?.awaitsFirstStep == false || recorded.machinesToCompare.contains(node) || isPerforming(on: node)
     }
 
     /// False if the drain of the first node is slow, or might need the drain of another node.

@@ -6,9 +6,11 @@ extension RunStateMachine {
     /// Returns nil if the node is fit. Otherwise it returns the next check, and the wait that gives the node up.
     func awaitFitness(of node: String, _ cluster: WatchedClusterCache) -> Decision? {
         guard let progress = nodes[node], let blocker = uncordonBlocker(of: node, cluster) else { return nil }
-        // After an undo and in an abort, a person waits for the answer.
+        // After an undo and in an abort, a person waits for the answer. But a node needs its usual time after a reboot.
         let isVerifying = isVerifying(node)
-        let limit = isVerifying ? spec.timeouts.nodeReady : min(.seconds(60), spec.timeouts.nodeReady)
+        let hasJustRebooted = progress.isUntouched && progress.lastReboot.map { $0.at == progress.lastStepEnd } == true
+        let limit =
+            isVerifying || hasJustRebooted ? spec.timeouts.nodeReady : min(.seconds(60), spec.timeouts.nodeReady)
         let start = isVerifying ? progress.phaseStartedAt : progress.lastStepEnd ?? progress.phaseStartedAt
         var end: Instant? = deadline(for: limit, since: start)
         var (effects, recheckAt) = ([RunEffect](), [slowProbeTime(on: node)].compactMap(\.self))

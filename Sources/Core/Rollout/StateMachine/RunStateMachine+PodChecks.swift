@@ -99,7 +99,7 @@ extension RunStateMachine {
         let withoutPod = recorded.podStartTracker.nodesAwaitingFirstPod.filter {
             [.returned, .recovered].contains(nodes[$0]?.phase)
         }
-        return withoutPod.sorted() + [nodeUnderTest ?? onlyChangedNode].compactMap(\.self)
+        return withoutPod.sorted() + (nodeUnderTest.map { [$0] } ?? onlyChangedNodes)
     }
 
     /// True if a replacement pod is not scheduled yet. That pod could be the first test of a maintained node.

@@ -45,9 +45,10 @@ extension RunStateMachine {
         let grace = min(.seconds(pods.lazy.map(\.gracePeriod).max() ?? 0), spec.timeouts.drain)
         time += max(.zero, grace - .seconds(30))
         if case .wait(let limit) = spec.jobs, pods.contains(where: \.isBatch) { time += limit }
-        guard wave.nodes.count > 1, isPlaybookUntested(for: wave) else { return time }
-        // The first node goes alone. Its time is left out if the wave could then start in no window at all.
-        let withFirstNode = time + spec.expected.round + (maintenanceTimes.min() ?? spec.expected.maintenance)
+        guard wave.nodes.count > 1 else { return time }
+        // The first nodes go alone. Their time is left out if the wave could then start in no window at all.
+        let alone = min(Set(untestedNodes(in: wave).map(spec.testGroups.group)).count, wave.nodes.count - 1)
+        let withFirstNode = time + (spec.expected.round + (maintenanceTimes.min() ?? spec.expected.maintenance)) * alone
         return nextWindowStart(for: withFirstNode) == nil ? time : withFirstNode
     }
 

@@ -1,3 +1,5 @@
+package import Planning
+
 /// What a machine has told over SSH about itself, and about the work that awaits it.
 package struct MachineObservation: Hashable, Sendable {
     /// The parts of the machine's last boot, in seconds.
@@ -15,11 +17,34 @@ package struct MachineObservation: Hashable, Sendable {
     package var boot: Boot?
     /// The number of packages that the playbook will install.
     package var updates: Int?
+    /// Those packages. Nil if the playbook does not list them, as in plans of older releases.
+    package var packages: [PackageUpdate]?
     /// Whether a reboot will be due after the updates.
     package var willReboot: Bool?
     package var needsMaintenance = true
+    /// The updates count only when the line after the last one has arrived.
+    private var unfinishedList: [PackageUpdate] = []
 
     package init() {}
+
+    /// Reads a line of `report_updates` or of `check_way_back_of_updates`. `values` has at least four fields.
+    package mutating func readUpdates(_ kind: String, _ values: [String]) {
+        switch kind {
+        case "update":
+            let from = values[2].isEmpty ? nil : values[2]
+            unfinishedList.append(
+                PackageUpdate(values[0], from: from, to: values[1], needsReboot: values[3] == "reboot")
+            )
+        case "updates":
+            (updates, willReboot) = (UInt16(values[0]).map { Int($0) }, values[1] == "reboot")
+            if values[2] == "listed" { packages = unfinishedList }
+            unfinishedList = []
+        default:
+            for (index, update) in (packages ?? []).enumerated() where update.name == values[0] {
+                packages?[index].cannotGoBack = true
+            }
+        }
+    }
 }
 
 extension MachineObservation.Boot {

@@ -15,6 +15,8 @@ package struct RunLengthEstimator {
     package var overlapsWaves = false
     /// How long the first node and the first worker are watched before the next node gets a step.
     package var firstNodeWatch = Duration.zero
+    /// True to estimate the run as if one worker could be the test for all others.
+    package var treatsNodesAlike = false
 
     /// Reading the cluster and taking the Lease.
     private static let startOfRun = 1.0
@@ -126,14 +128,15 @@ package struct RunLengthEstimator {
         _ times: inout PlaybookTimes?
     ) -> [TimedWave] {
         let maxMoves = max(50, Self.maxMovesRead / max(1, plan.waves.count))
-        let firstWorkerWaves = plan.firstWorkerWaves(in: cluster)
+        let firstWorkers = plan.firstWorkers(in: cluster, treatsNodesAlike: treatsNodesAlike)
         var result: [TimedWave] = []
         for (index, wave) in plan.waves.enumerated() {
             let nodes = wave.nodes.filter { roles[$0] != nil }
-            let hasFirstWorker = firstWorkerWaves.contains(index)
-            let parts = hasFirstWorker ? [Array(nodes.prefix(1)), Array(nodes.dropFirst())] : [nodes]
-            for part in parts where !part.isEmpty {
-                let isAlone = hasFirstWorker && part.first == nodes.first || part.contains { roles[$0] != .worker }
+            let hasFirstWorker = firstWorkers[index] != nil
+            let aloneCount = firstWorkers[index]?.count ?? 0
+            let parts = nodes.prefix(aloneCount).map { [$0] } + [Array(nodes.dropFirst(aloneCount))]
+            for (position, part) in parts.enumerated() where !part.isEmpty {
+                let isAlone = position < aloneCount || part.contains { roles[$0] != .worker }
                 let isObserved = wave.isCanary && part.last == nodes.last
                 let isFirst = hasFirstWorker || index == 0 || plan.waves[index - 1].version != wave.version
                 let hasNext =

@@ -135,16 +135,26 @@ extension RunExecutor {
 
     /// Adds what the steps have changed among firewall rules, kernel settings, units and files.
     func addingSuspects(to reason: LocalizableMessage, on name: String) async -> LocalizableMessage {
-        guard let machines, let job = setup.jobs[name], job.logsIn else { return reason }
-        let node = stateMachine.cluster?.node(name)
-        // The whole run waits for this answer, and the machine might be down.
-        let names = await tryOrLog {
-            try await time.withTimeout(.seconds(8)) {
-                try await machines.compareMachine(of: job, node: node)?.suspects ?? []
-            }
-        }
-        guard let names, !names.isEmpty else { return reason }
+        guard let names = await quickComparison(of: name)?.suspects, !names.isEmpty else { return reason }
         return "\(reason); the steps have changed: \(names.joined(separator: ", "))"
+    }
+
+    /// Records the changes for the evidence, before and after an undo. A node can fail before its machine is compared.
+    func recordChanges(on name: String) async throws {
+        guard stateMachine.recorded.machinesToCompare.contains(name), let comparison = await quickComparison(of: name)
+        else { return }
+        try await recordEvent(.machineCompared(node: name, changes: comparison.changes, hasPassed: false))
+    }
+
+    /// The run waits for this answer, and the machine might be down. So this gives up soon.
+    private func quickComparison(of name: String) async -> MachineComparison? {
+        guard let machines, let job = setup.jobs[name], job.logsIn else { return nil }
+        let node = stateMachine.cluster?.node(name)
+        return await tryOrLog { () -> MachineComparison? in
+            try await time.withTimeout(.seconds(8)) { try await machines.compareMachine(of: job, node: node) }.flatMap(
+                \.self
+            )
+        }
     }
 
     private var waivedCodes: Set<String> {

@@ -1,11 +1,11 @@
 import BackendAPI
 import ClusterModel
-package import Config
+import Config
 import Planning
 import Rollout
 import Support
 
-/// Runs the steps of a playbook on a node, and undoes them.
+/// Runs the steps of a playbook on a node.
 extension RunExecutor {
     func performStep(_ step: Int, on node: String, rebootedFrom: String?) async throws -> [RunEvent] {
         guard let job = setup.jobs[node], step < job.steps.count else {
@@ -37,6 +37,12 @@ extension RunExecutor {
                     rebootedFrom: rebootedFrom,
                     stepGuard: skipGuard
                 )
+            }
+            // A failed step has run its undo script itself. The reboot is only for a node that is to return to service.
+            if report.isUndone == true, stateMachine.spec.undoesFailures, shouldRunSteps(on: node),
+                let reboot = try await rebootIfNeeded(afterUndoOf: step, job)
+            {
+                (report.bootID, report.isUndone) = (reboot.bootID, reboot.outcome == .failed ? nil : true)
             }
             guard report.outcome != .failed else { return events(forFailedStep: step, on: node, report) }
             if wasBegun, report.outcome == .alreadyDone { report.wasBegunEarlier = true }
@@ -97,80 +103,16 @@ extension RunExecutor {
         lease.fencingToken = next
         return []
     }
-
-    /// Runs the step's undo script. If the step has no undo script, there is nothing to undo.
-    func undo(_ step: Int, on node: String) async throws -> [RunEvent] {
-        func notUndone(_ name: String, _ reason: LocalizableMessage) -> [RunEvent] {
-            let report = PlaybookStepResult(name: name, outcome: .failed, failure: reason)
-            return [.undone(node: node, step: step, report: report), .leftCordoned(node: node, reason: reason)]
-        }
-        guard let job = setup.jobs[node], step < job.steps.count else {
-            return notUndone("undo", "its steps are not known any more")
-        }
-        let done = job.steps[step]
-        let name = "undo of \(done.name)"
-        guard let script = done.undo else {
-            return [.undone(node: node, step: step, report: PlaybookStepResult(name: name, outcome: .alreadyDone))]
-        }
-        let stepGuard = makeStepGuard(for: "\(step)/undo", step: step, on: node)
-        do {
-            try await stepGuard.requestPermission()
-            _ = try await requireMachine(of: job)
-            if stateMachine.nodes[node]?.hasFailedInService == true {
-                try await control.closeForMaintenance(node: node, owner: setup.run.id)
-            }
-            try await recordEvent(.undoing(node: node, step: step))
-            let undo = PlaybookStep(
-                name: name,
-                run: script,
-                timeout: done.timeout,
-                become: done.become,
-                location: done.location
-            )
-            let variables = job.variables(
-                towards: stateMachine.currentWave?.version,
-                from: stateMachine.cluster?.node(node)?.kubeletVersion
-            )
-            let report = try await runSkippableStep(undo, on: node, at: job.target) { [shell] in
-                try await shell.perform(
-                    undo,
-                    on: job.target,
-                    variables: variables,
-                    rebootTimeout: job.rebootTimeout,
-                    rebootedFrom: nil,
-                    stepGuard: stepGuard
-                )
-            }
-            let undone = RunEvent.undone(node: node, step: step, report: report)
-            guard report.outcome == .failed else { return [undone] }
-            return [
-                undone, .leftCordoned(node: node, reason: "\u{201C}\(name)\u{201D}: \(report.failure ?? "failed")"),
-            ]
-        } catch is PlaybookStepSkippedError {
-            return notUndone(name, "it was ended before it had begun, or its machine does not answer")
-        } catch let refusedError as PlaybookStepRefusedError {
-            return refusedError.events
-        } catch let error where error is CancellationError || error is FatalRunError || error is ClusterAPIError {
-            throw error
-        } catch {
-            return notUndone(name, "\(error)")
-        }
-    }
 }
 
 extension PlaybookStepResult {
     /// Records the node's machine ID and boot ID after a playbook step. A boot ID that differs from `before` means a
     /// reboot.
-    fileprivate mutating func recordIdentity(_ identity: MachineIdentity?, after before: MachineIdentity) {
+    mutating func recordIdentity(_ identity: MachineIdentity?, after before: MachineIdentity) {
         guard let identity else { return }
         if !identity.machineID.isEmpty { machineID = identity.machineID }
         if !before.bootID.isEmpty, !identity.bootID.isEmpty, identity.bootID != before.bootID {
             bootID = identity.bootID
         }
     }
-}
-
-extension PlaybookStep {
-    /// True if the step can be undone: it has an undo script, or makes no permanent change.
-    package var isUndoable: Bool { undo != nil || (run == nil && uploads.isEmpty) }
 }

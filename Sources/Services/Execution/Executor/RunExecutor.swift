@@ -216,7 +216,9 @@ package actor RunExecutor {
         if stateMachine.conclusion == .finished || stateMachine.conclusion == .aborted { return }
         if let session = setup.session { try await recordEvent(.sessionStarted(by: session)) }
         let user = setup.session?.user ?? setup.run.startedBy
-        if let node = setup.nodeToUndo { return try await recordEvent(.undoRequested(node: node, by: user)) }
+        if let node = setup.nodeToUndo ?? (setup.abortsRun ? nil : stateMachine.recorded.nodeWithInterruptedUndo) {
+            return try await recordEvent(.undoRequested(node: node, by: user))
+        }
         try await removeLeftoverOutOfServiceTaints()
         if let (node, proof) = setup.poweredOffNode {
             try await recordEvent(.declaredPoweredOff(node: node, evidence: proof))

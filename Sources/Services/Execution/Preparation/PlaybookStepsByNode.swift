@@ -90,6 +90,23 @@ package struct PlaybookStepsByNode: Sendable {
         }
     }
 
+    private mutating func limitUpdates(on nodes: [String], to limit: UpdateLimit) {
+        let variables = limit.variables
+        for node in nodes { byNode[node]?.variables.merge(variables) { $1 } }
+    }
+
+    /// Gives each machine exactly its planned updates.
+    package mutating func limitUpdates(to updates: PlannedUpdates?) {
+        for list in updates?.lists ?? [] { limitUpdates(on: list.nodes, to: .exact(list.packages)) }
+    }
+
+    /// Lets each machine prefer the versions that its kind has tested.
+    package mutating func preferUpdates(_ tested: ChangesByKind, kinds: [String: String]) {
+        for (kind, nodes) in Dictionary(grouping: kinds.keys, by: { kinds[$0, default: ""] }) {
+            limitUpdates(on: nodes, to: .preferred(tested.preferredTargets(for: kind)))
+        }
+    }
+
     /// The playbook steps of each node, sorted by node name. Omits the nodes that have no command to run.
     package var jobsWithWork: [NodePlaybookSteps] {
         byNode.values.filter(\.hasWork).sorted { $0.target.node < $1.target.node }

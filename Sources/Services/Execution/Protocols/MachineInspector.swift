@@ -18,6 +18,9 @@ package protocol MachineInspector: Sendable {
     /// Returns the image with which the container runtime starts each pod. Nil if the runtime does not tell.
     func sandboxImage(of job: NodePlaybookSteps) async throws -> String?
 
+    /// True if an undo script has asked for a reboot, and the machine still runs something of the undone step.
+    func needsRebootAfterUndo(_ job: NodePlaybookSteps) async throws -> Bool
+
     /// Makes the kernel on trial the default, if it runs.
     func finishKernelTrial(of job: NodePlaybookSteps) async throws
 }

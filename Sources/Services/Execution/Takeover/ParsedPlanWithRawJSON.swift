@@ -59,7 +59,8 @@ extension Plan {
     /// before each wave. Nil if encoding fails.
     package var storedText: String? {
         var plan = self
-        plan.findings = []
+        // The record of the session has the updates.
+        (plan.findings, plan.updates) = ([], nil)
         for index in plan.waves.indices {
             plan.waves[index].moves = []
             plan.waves[index].budgets = []

@@ -7,7 +7,7 @@ struct MachineScript {
 
     /// The files of `library/` that a script needs.
     enum Library {
-        case boot, preflight, connections
+        case boot, preflight, connections, wayBack
 
         fileprivate var files: [String] {
             switch self {
@@ -15,13 +15,14 @@ struct MachineScript {
             case .preflight: Self.boot.files + ["files", "services", "kubelet-checks", "etcd", "static-pods"]
             case .connections:
                 ["connections", "connections-in-use", "files", "services", "preflight"]
-                    + ["pod-environment", "own-servers", "etcd", "kubeadm", "static-pods"]
+                    + ["pod-environment", "own-servers", "etcd", "kubeadm", "static-pods", "self-updates"]
+            case .wayBack: ["way-back"]
             }
         }
     }
 
     private static let passedVariables: Set = [
-        "NODE", "NODE_ADDRESS", "ROLE", "TRIAL_BOOT", "KUBELET_VERSION", "RUNTIME_VERSION",
+        "NODE", "NODE_ADDRESS", "ROLE", "RUN_ID", "TRIAL_BOOT", "KUBELET_VERSION", "RUNTIME_VERSION",
     ]
 
     /// - Parameter needsSystemd: true if the script does nothing on a machine without systemd.

@@ -56,6 +56,24 @@ extension SSHNodeShell: MachineInspector {
             .first { $0.hasPrefix("image ") }.map { String($0.trimmingPrefix("image ")) }
     }
 
+    package func needsRebootAfterUndo(_ job: NodePlaybookSteps) async throws -> Bool {
+        let script = Self.script("check_reboot_after_undo", "check for a reboot", job, needsSystemd: false)
+        return try await output(of: script.step, on: job.target, script.variables)
+            .split(whereSeparator: \.isNewline).contains("reboot")
+    }
+
+    /// Removes the folder of `library/way-back.sh`, unless a later run has taken it.
+    package func removeKeptPackages(of job: NodePlaybookSteps) async throws {
+        let script = MachineScript(
+            "remove the kept packages",
+            "! is_kept_for_this_run || rm -rf \"$kept\"",
+            from: .wayBack,
+            needsSystemd: false,
+            variables: job.variables
+        )
+        _ = try await output(of: script.step, on: job.target, script.variables)
+    }
+
     package func finishKernelTrial(of job: NodePlaybookSteps) async throws {
         let script = Self.script("finish_trial", "keep the new kernel", job)
         _ = try await output(of: script.step, on: job.target, script.variables)

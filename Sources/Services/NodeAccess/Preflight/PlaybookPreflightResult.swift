@@ -89,9 +89,8 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
                 hasObstacle = hasObstacle || kind != .warning
             } else if fields[1] == "settings" {
                 for finding in Self.lostSettings(in: fields[2]) { add(finding) }
-            } else if fields[1] == "updates" {
-                observation.updates = UInt16(fields[2]).map { Int($0) }
-                observation.willReboot = fields[3] == "reboot"
+            } else if ["update", "updates", "irreversible"].contains(fields[1]) {
+                observation.readUpdates(fields[1], Array(fields[2...]))
             } else if let kind = RequiredArtifact.Kind(rawValue: fields[1]) {
                 let item = RequiredArtifact(
                     kind: kind,

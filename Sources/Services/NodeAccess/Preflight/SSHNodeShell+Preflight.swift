@@ -21,7 +21,7 @@ package struct NodePreflightChecks: Sendable {
     package var keepsUploads: Bool
     /// True to ask the machine how long its last boot took.
     package var readsBootTime = false
-    /// True to ask the machine which parts of a run's comparison it does not allow.
+    /// True to ask the machine which parts of a run's comparison it does not allow, and whether it patches itself.
     package var reportsComparisonGaps = false
     /// A folder on this computer, in which the checks of all nodes can share an expensive answer.
     package var sharedFolder: String?
@@ -57,10 +57,10 @@ extension SSHNodeShell {
             // the same reason.
             guard result.findings.isEmpty else { return result }
             try await checkNeeded(job, &result)
+            try await checkMachine(of: job, &result)
             guard !result.needsNoMaintenance else { return result }
             try await runChecks(of: job, &result)
             try await checkNextBoot(of: job, &result)
-            try await checkComparison(of: job, &result)
             if job.readsBootTime { result.observation.boot = await lastBoot(of: job) }
         } catch {
             try Task.checkCancellation()
@@ -88,12 +88,12 @@ extension SSHNodeShell {
         }
     }
 
-    private func checkComparison(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
+    private func checkMachine(of job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
         let steps = job.steps.filter { $0.location == .node }
         guard job.reportsComparisonGaps, !steps.isEmpty else { return }
         let script = MachineScript(
             "what can be compared",
-            "report_missing_comparisons",
+            (result.needsNoMaintenance ? "" : "report_missing_comparisons; ") + "report_self_updaters",
             from: .connections,
             become: steps.contains(where: \.become),
             needsSystemd: false,
@@ -153,14 +153,12 @@ extension SSHNodeShell {
 
     private func checkNeeded(_ job: NodePreflightChecks, _ result: inout PlaybookPreflightResult) async throws {
         if job.needed.isEmpty { return }
+        let variables = (job.variablesPerVersion.first ?? [:]).merging(PlaybookShellLibrary.preflightVariables) { $1 }
         let answer = try await PlaybookStepResult.needed(by: job.needed) {
-            try await runNeededScript(
-                $0,
-                on: job.target,
-                variables: job.variablesPerVersion.first ?? [:],
-                takesLock: false
-            )
+            try await runNeededScript($0, on: job.target, variables: variables, takesLock: false)
         }
+        // No check runs on a node that needs nothing, so only this script can report its empty list of updates.
+        if answer.outcome == .alreadyDone { _ = result.parse(answer.output, version: "") }
         result.observation.needsMaintenance = answer.outcome != .alreadyDone
         if answer.outcome == .failed { result.add(.neededFailed(answer.cause.description)) }
     }

@@ -9,6 +9,7 @@ extension ClusterDiagnosis {
         for (node, facts) in machines.facts.sorted(by: { $0.key < $1.key }) {
             checkDisks(node, facts)
             checkClock(node, facts)
+            checkSelfUpdates(node, facts)
             checkCertificates(node, facts, now)
         }
         checkEtcd(
@@ -51,6 +52,15 @@ extension ClusterDiagnosis {
         let direction = facts.clockSkewMilliseconds > 0 ? "ahead of" : "behind"
         let message = "its clock is about \(skewMilliseconds) ms \(direction) this machine's"
         add("clock", skewMilliseconds > 30_000 ? .broken : .warning, node, message, "synchronise both with NTP")
+    }
+
+    private mutating func checkSelfUpdates(_ node: String, _ facts: NodeFacts) {
+        for (verb, programs) in [("patches", facts.patchedBy), ("reboots", facts.rebootedBy)] {
+            for program in programs ?? [] {
+                let message = "\(program) \(verb) the machine by itself, without a drain and without a test"
+                add("self-update", .warning, node, message, "turn that off, and let `evenkeel maintain` do it")
+            }
+        }
     }
 
     private mutating func checkCertificates(_ node: String, _ facts: NodeFacts, _ now: Instant) {

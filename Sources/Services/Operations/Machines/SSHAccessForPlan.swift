@@ -10,7 +10,7 @@ import Support
 
 /// The nodes of a plan, with the playbook steps for each node and the SSH options to reach them.
 package struct SSHAccessForPlan: Sendable {
-    package let jobs: PlaybookStepsByNode
+    package internal(set) var jobs: PlaybookStepsByNode
     let context: OperationContext
     let requires: PlaybookRequirements
     /// The SSH options. Keys and known hosts are needed only if the playbook runs something on the nodes.

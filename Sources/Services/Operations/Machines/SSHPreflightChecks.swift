@@ -10,6 +10,8 @@ struct SSHPreflightChecks: Sendable {
     private let become: SSHSettings.PrivilegeEscalation
     private let sudoPassword: String?
     private let asksNeeded: Bool
+    /// The versions that earlier sites have tested. The machines prefer them to newer ones.
+    var testedChanges: ChangesByKind?
 
     /// - Parameter asksNeeded: true to first run the playbook's `needed` script, which finds nodes that need no
     ///   maintenance.
@@ -37,7 +39,7 @@ struct SSHPreflightChecks: Sendable {
         )
         let work = playbook?.work ?? PlaybookWithInputs(playbook: login, inputs: [:])
         try everything.addTasks(of: work.playbook, in: cluster)
-        let machines = try await SSHAccessForPlan(
+        var machines = try await SSHAccessForPlan(
             everything,
             work,
             in: cluster,
@@ -46,6 +48,10 @@ struct SSHPreflightChecks: Sendable {
             sudoPassword: sudoPassword,
             context
         )
+        if let testedChanges {
+            let kinds = PlannedChanges(of: everything, in: cluster).kinds(of: Array(machines.jobs.byNode.keys))
+            machines.jobs.preferUpdates(testedChanges, kinds: kinds)
+        }
         let shell = machines.shell()
         let loginFailures = try await machines.loginFailures(through: shell)
         var results = try await machines.preflight(

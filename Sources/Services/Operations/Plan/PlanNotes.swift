@@ -50,6 +50,8 @@ package struct PlanNotes: Codable {
     package var estimateDetails: String?
     /// The different versions that the planned nodes had at planning. Nil in plans of older releases.
     package var presentVersions: PresentVersions?
+    /// Nil if the first worker is the test for all others.
+    package var firstNodes: FirstNodes?
     /// A hash of the waves as the planner validated them, to detect later edits.
     private var provenFingerprint: String?
 
@@ -60,6 +62,7 @@ package struct PlanNotes: Codable {
         case objectives, windows, inherited, rebalance, terms, runOptions, machinesChecked, requiredFiles,
             suggestedPlaybook, plannedBy, upToDate
         case cluster, clusterFolder, measuredNodes, estimateBasis, notChecked, presentVersions, windowSettings
+        case firstNodes
         case provenFingerprint = "proven"
     }
 }

@@ -19,6 +19,8 @@ package struct PlanOperation: Sendable {
     package var usesSSH = false
     /// True to skip the nodes on which the playbook's `needed` script finds nothing to do.
     package var onlyNeeded = false
+    /// The versions that earlier sites have tested. With `usesSSH`, the plan prefers them to newer ones.
+    package var testedChanges: ChangesByKind?
     /// The node that the user asks about. A wrong name is refused before the search.
     package var explainedNode: String?
     /// The folder with the earlier runs that the estimate rests on. Nil for that of the cluster.
@@ -69,6 +71,7 @@ package struct PlanOperation: Sendable {
                 sudoPassword: password,
                 asksNeeded: !onlyNeeded
             )
+            builder.preflight?.testedChanges = testedChanges
         }
         var document = try await builder.document(of: request, policy, at: now, runOptions: runOptions, in: context)
         if let name {

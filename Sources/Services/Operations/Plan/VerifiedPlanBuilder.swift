@@ -91,6 +91,10 @@ struct VerifiedPlanBuilder: Sendable {
             plan.estimate = plan.estimate.map { durations.reduce($0, +) }
         }
         estimator.observations = checked?.observations ?? [:]
+        let machines = Set(plan.nodes + plan.request.machines.map(\.name))
+        plan.updates = PlannedUpdates(
+            byNode: estimator.observations.compactMapValues(\.packages).filter { machines.contains($0.key) }
+        )
         let length = estimateLength(of: &plan, with: estimator)
         var notes = try PlanNotes(
             on: plan,
@@ -105,6 +109,7 @@ struct VerifiedPlanBuilder: Sendable {
         )
         notes.estimateDetails = length?.details ?? measured.assumptions.description
         notes.machinesChecked = checked != nil
+        notes.firstNodes = FirstNodes(of: plan, in: cluster, estimator)
         let unchecked = UncheckedTopic.allCases.filter { $0.applies(to: plan, in: cluster) }
         notes.notChecked = unchecked.isEmpty ? nil : unchecked.map(\.rawValue)
         notes.requiredFiles = checked.flatMap { $0.requiredFiles.isEmpty ? nil : $0.requiredFiles }

@@ -8,14 +8,14 @@ extension PreparedRun {
     /// Runs the playbook's preflight checks on the remaining nodes, and reports the findings.
     ///
     /// - Parameter unreached: the nodes where SSH or sudo failed.
-    /// - Returns: the nodes to skip, each with the reason, and how long the last boot of each machine took.
+    /// - Returns: the nodes to skip, each with the reason, and what the other machines have told.
     /// - Throws: ``CommandError`` if a new run would skip all nodes, or would leave an upgrade incomplete.
     func preflight(
         through shell: SSHNodeShell,
         in cluster: Cluster,
         without unreached: Set<String>,
         isQuiet: Bool
-    ) async throws -> (skips: [String: String], lastBoots: [String: Duration]) {
+    ) async throws -> (skips: [String: String], observations: [String: MachineObservation]) {
         let plan = choice.plan
         let nodes = Set(machines.jobs.byNode.keys).subtracting(startedNodes).subtracting(preparedNodes).subtracting(
             unreached
@@ -24,12 +24,12 @@ extension PreparedRun {
         if hasChecks, !isQuiet {
             context.note("checking \(nodes.count.counted("machine")), before any is cordoned")
         }
-        let results = try await machines.preflight(
+        let results = try await machines.preflightBeforeRun(
             of: nodes,
             in: plan,
+            changes,
             through: shell,
-            asksNeeded: hasChecks,
-            keepsUploads: true
+            asksNeeded: hasChecks
         )
         let now = context.time.now
         let findings = MachinePreflightFindings(results, of: playbook, in: cluster).findings.filter {
@@ -37,13 +37,11 @@ extension PreparedRun {
         }
         if !findings.isEmpty { context.notify(.machineFindings(findings)) }
         let obstacles = Dictionary(grouping: findings.filter { $0.severity == .obstacle }) { $0.node ?? "" }
-        let lastBoots = results.compactMapValues(\.observation.boot).mapValues { boot in
-            Duration.seconds((boot.firmware ?? 0) + boot.kernel + boot.services)
-        }
-        if obstacles.isEmpty { return ([:], lastBoots) }
+        let observations = results.filter { obstacles[$0.key] == nil }.mapValues(\.observation)
+        if obstacles.isEmpty { return ([:], observations) }
         let isAnyLeft = results.contains { !$0.value.needsNoMaintenance && obstacles[$0.key] == nil }
         if choice.isNew, plan.request.installedVersion != nil || !isAnyLeft { throw Self.preflightFailure(obstacles) }
-        return (obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }, lastBoots)
+        return (obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }, observations)
     }
 
     /// Returns the error for failed preflight checks. It names the first cause, because a webhook or log might get only

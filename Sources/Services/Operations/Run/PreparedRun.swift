@@ -13,10 +13,12 @@ import Support
 package struct PreparedRun {
     package private(set) var choice: NewOrResumedRun
     package let playbook: Playbook
-    package let machines: SSHAccessForPlan
+    package private(set) var machines: SSHAccessForPlan
     package private(set) var spec: RunStateMachineConfiguration
     /// The node that the plan replaces, if its machine is powered off. Otherwise nil.
     package let poweredOffNode: PoweredOffNode?
+    /// The kinds of the machines and their updates. A resumed run keeps those from its journal.
+    private(set) var changes: PlannedChanges
     private let inputs: [String: String]
     private let conditions: RunStartSettings
     private let approvals: [RunApproval]
@@ -77,6 +79,8 @@ package struct PreparedRun {
         let logs = StepLogFolder(of: choice.record.id, beside: environment.journal.file)
         logs.removeOldRuns()
         machines.options.logFolder = logs.path
+        changes = events.compactMap(\.event.session?.changes).last ?? PlannedChanges(of: plan, in: environment.cluster)
+        machines.jobs.limitUpdates(to: changes.updates)
         self.machines = machines
         let measured = await DurationHistoryLoader(playbook: plan.playbook).load(in: request.context) {
             environment.journal
@@ -128,12 +132,13 @@ package struct PreparedRun {
 
     /// Checks all nodes over SSH and uploads the playbook's files, to find problems before the first cordon.
     ///
-    /// - Returns: the digests of the files, the nodes to skip with their reasons, and how long the last boots took.
+    /// - Returns: the digests of the files, the nodes to skip with their reasons, and what each machine has told.
     package func prepareMachines(
         through shell: SSHNodeShell,
         in cluster: Cluster,
         isQuiet: Bool
-    ) async throws -> (files: [String: String], unreached: [String: String], lastBoots: [String: Duration]) {
+    ) async throws -> (files: [String: String], unreached: [String: String], observations: [String: MachineObservation])
+    {
         if machines.jobs.jobsWithWork.contains(where: \.usesSSH), !isQuiet {
             context.note(
                 "logging in to \(machines.jobs.byNode.values.count(where: \.usesSSH).counted("node"))"
@@ -146,7 +151,7 @@ package struct PreparedRun {
         unreached.merge(found.skips) { $1 }
         let done = startedNodes.union(unreached.keys)
         let files = try await machines.uploadAllFiles(through: shell, skipping: done, isQuiet: isQuiet)
-        return (files, unreached, found.lastBoots)
+        return (files, unreached, found.observations)
     }
 
     /// Returns the run for the time after ``prepareMachines(through:in:isQuiet:)``.
@@ -154,12 +159,26 @@ package struct PreparedRun {
     /// A new run begins only now. Nothing observes the workloads during the checks and uploads, so its report would have
     /// no data for that time.
     ///
-    /// - Parameter lastBoots: how long the last boot of each machine took. Slow machines start early.
-    package func afterPreparation(lastBoots: [String: Duration]) -> PreparedRun {
+    /// - Parameter observations: slow machines start early. Each machine gets, and tests, the updates that it has listed
+    ///   now. These are its planned ones that it still needs, if the plan has any.
+    package func afterPreparation(_ observations: [String: MachineObservation]) -> PreparedRun {
         var run = self
         if choice.isNew { run.choice.record.startedAt = context.time.now }
-        run.spec.expected.lastBootByNode = lastBoots
+        run.spec.expected.lastBootByNode = observations.compactMapValues(\.boot).mapValues { boot in
+            .seconds((boot.firmware ?? 0) + boot.kernel + boot.services)
+        }
+        let found = observations.compactMapValues(\.packages)
+        run.changes.updates = PlannedUpdates(byNode: found.merging(changes.updates?.byNode ?? [:]) { now, _ in now })
+        run.machines.jobs.limitUpdates(to: run.changes.updates)
         return run
+    }
+
+    /// Call this when the run has ended for good. A node that stays cordoned keeps its files for a person.
+    package func removeKeptPackages(besides cordoned: [String], through shell: SSHNodeShell) async {
+        let nodes = Set(changes.updates?.groups.filter { !$0.packages.isEmpty }.flatMap(\.nodes) ?? [])
+        let failed = await machines.removeKeptPackages(on: nodes.subtracting(cordoned), through: shell)
+        if failed.isEmpty { return }
+        context.note("/var/lib/evenkeel/updates stays until the next patch on: \(failed.joined(separator: ", "))")
     }
 
     /// Refuses a new run if SSH fails on a required host. A host is required if it runs a run-once step. A machine
@@ -195,7 +214,7 @@ package struct PreparedRun {
             files: uploads.digestsToStore(of: files),
             release: ProgramVersion.version
         )
-        session.conditions = conditions
+        (session.conditions, session.changes) = (conditions, changes)
         session.approvals = approvals.isEmpty ? nil : approvals
         session.requiredNodes = requiredNodes(in: environment.cluster)
         if !playbook.operatorSteps.isEmpty { session.lockFolders = machines.options.operatorComputer.lockFolders }

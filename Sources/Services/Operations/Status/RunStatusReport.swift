@@ -1,6 +1,6 @@
 package import ClusterModel
 package import Execution
-import Planning
+package import Planning
 package import Reporting
 package import Rollout
 
@@ -137,6 +137,8 @@ package struct RunStatusReport: Encodable {
     package let nodeOfLastUndo: String?
     /// Nil unless the run has stopped, and a step may have caused the failure of a node.
     package let suspectSteps: SuspectSteps?
+    /// See ``RecordedRun/testedChanges``.
+    package let testedChanges: ChangesByKind?
     /// True if the end of the run cannot be estimated now.
     package let isDelayed: Bool
 
@@ -166,7 +168,7 @@ package struct RunStatusReport: Encodable {
         (wave, waves) = stateMachine.recorded.waveNumbers
         nodes = Self.entries(history, commands)
         versionStep = stateMachine.recorded.versionStep
-        isAborting = stateMachine.isAborting
+        (isAborting, testedChanges) = (stateMachine.isAborting, stateMachine.recorded.testedChanges)
         (nodeOfLastUndo, suspectSteps) = (history.nodeOfLastUndo, SuspectSteps(of: history))
         isDelayed = history.status.map { $0.isDelayed(at: $0.at) } ?? false
         let taskEntries = Self.taskEntries(history)

@@ -15,6 +15,7 @@ struct NodeWork {
     private(set) var reason: LocalizableMessage?
     /// The last comparison with each saved state of the machine.
     private(set) var comparisons: [[MachineChange]] = []
+    private var undone = UndoneChanges()
     private var hasNewState = true
     private var finishedTurns = 0
     private var isVerified = false
@@ -53,17 +54,19 @@ struct NodeWork {
 
     /// Returns false for an event that is no work on the node.
     private mutating func apply(_ event: RunEvent) -> Bool {
+        let changes = undone.apply(event)
         switch event {
         // A node that has failed in service is cordoned again, and stays failed.
         case .cordoned: if result != .failed { end(.unfinished) }
         case .taskStarted, .drained, .stepFinished, .taskStepFinished: end(.unfinished)
         case .undone: break
-        case .machineRecorded:
+        // The comparison from before an undo stays, to show both ways.
+        case .machineRecorded, .undoing:
             hasNewState = true
             return false
-        case .machineCompared(_, let changes, _):
+        case .machineCompared:
             if !hasNewState { comparisons.removeLast() }
-            comparisons.append(changes)
+            comparisons.append(changes ?? [])
             hasNewState = false
         case .verified: isVerified = true
         case .uncordoned, .leftCordoned: if isVerified { finishTurn() }

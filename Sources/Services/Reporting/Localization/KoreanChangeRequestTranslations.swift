@@ -13,6 +13,14 @@ enum KoreanChangeRequestTranslations {
             "이 계획의 이름은 익명화되어 있습니다. 현장에서 evenkeel verify --names 명령으로 복원하세요.",
         "This plan is not saved: plan again with --save plan.json.":
             "이 계획은 저장되지 않았습니다. --save plan.json 옵션을 넣어 다시 계획하세요.",
+        "Updates": "업데이트", "Reboot": "재부팅", "Kinds of workers": "워커 종류", "Before": "이전", "After": "이후", "yes": "예",
+        "no": "아니요", "1 package": "패키지 1개", "… packages": "패키지 $1개", "Go alone": "단독 진행",
+        "No update is installed.": "설치할 업데이트가 없습니다.",
+        "Updates: … on ….": "업데이트: $1, 대상 $2.",
+        "Updates: … on …, with a reboot on ….": "업데이트: $1, 대상 $2, 그중 $3대는 재부팅합니다.",
+        "… workers go alone, to test their kind or their updates. That adds about ….":
+            "종류나 업데이트를 시험하기 위해 워커 $1대가 단독으로 진행됩니다. 약 $2이 더 걸립니다.",
+        "The updates of a node that gets one of these: ….": "다음 중 하나를 받는 노드의 업데이트: $1.",
         "The change": "변경 내용",
         "What was checked": "사전 확인",
         "Stopping and going back": "중지와 원상 복구",

@@ -119,6 +119,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             expected: expected
         )
         outline.startsWithOneNode = true
+        outline.testGroups = TestGroups(PlannedChanges(of: plan, in: input.cluster), nodes: plan.nodes)
         let jobs = plan.nodes.map { name in
             let target = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
             return (

@@ -49,6 +49,27 @@ struct PlanTextRendererTests {
         #expect(try expectFit(name, TextLayoutOptions(width: width)) <= 60)
     }
 
+    @Test func `a plan for 1,000 nodes with 300 updates is one screen, and its file has each update once`() throws {
+        let nodes = (1...1000).map {
+            Node(name: "worker-\($0)", allocatable: ResourceAmounts(cpu: 1, memory: 1, pods: 1))
+        }
+        var plan = Self.plan(Cluster(nodes: nodes))
+        let updates = (1...300).map { PackageUpdate("package-\($0)", from: "1.0-1", to: "1.0-2", needsReboot: $0 == 7) }
+        plan.updates = PlannedUpdates(byNode: Dictionary(uniqueKeysWithValues: nodes.map { ($0.name, updates) }))
+        let text = Self.text(plan)
+        #expect(text.split(separator: "\n", omittingEmptySubsequences: false).count < 24, "\(text)")
+        #expect(
+            text.contains(
+                "300 packages on 1000 nodes, with a reboot on 1000.\n    package-7 1.0-1 -> 1.0-2: 1000 nodes, reboot"
+            )
+        )
+        let document = PlanFileContent(plan: plan, notes: PlanNotes())
+        let file = try document.text
+        #expect(file.ranges(of: "package-").count == 300)
+        #expect(try JSONDecoder().decode(PlanFile.self, from: Data(file.utf8)).plan().updates == plan.updates)
+        #expect(ChangeRequestDocument(document, file: nil).markdown.ranges(of: "1.0-2").count == 300)
+    }
+
     @Test func `the verbose output fits the terminal width`() throws {
         _ = try expectFit("blocked", TextLayoutOptions(width: 100, isVerbose: true))
     }

@@ -107,6 +107,8 @@ final class FakeInspector: MachineInspector {
     func recordPodSettings(of job: NodePlaybookSteps) {}
     func logInAgain(for job: NodePlaybookSteps) {}
     func sandboxImage(of job: NodePlaybookSteps) -> String? { nil }
+    func needsRebootAfterUndo(_ job: NodePlaybookSteps) -> Bool { false }
+
     func finishKernelTrial(of job: NodePlaybookSteps) { keptKernels.withLock { _ = $0.insert(job.target.node) } }
 
     func recordMachine(of job: NodePlaybookSteps, node: Node?) throws -> Bool {

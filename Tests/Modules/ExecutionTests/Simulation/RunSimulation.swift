@@ -40,6 +40,8 @@ struct RunSimulation {
     var wrapShell: @Sendable (any NodeShell) -> any NodeShell = { $0 }
     /// Lets a test add features to the cluster.
     var wrapControl: @Sendable (any ClusterMaintenanceAPI) -> any ClusterMaintenanceAPI = { $0 }
+    /// The kinds of the nodes and their updates.
+    var changes: PlannedChanges?
     var unreachableNodes: [String: String] = [:]
     var gateSettings: [HealthGateSettings] = []
     /// True if the run state is also stored in the cluster.
@@ -179,13 +181,14 @@ struct RunSimulation {
         takesOver: Bool = false,
         report: @escaping @Sendable (RunProgressUpdate) -> Void = { _ in }
     ) -> RunExecutor {
-        let hand = RunStartOrResumeRecord(
+        var hand = RunStartOrResumeRecord(
             user: "ops@a",
             process: 1,
             release: "1",
             plan: "",
             steps: PlaybookStepsForNodeGroup.lists(of: outline.steps)
         )
+        hand.changes = changes
         var setup = RunExecutorConfiguration(
             run: .first,
             spec: outline,

@@ -89,6 +89,22 @@ struct ChangeRequestDocument {
         blocks += [heading("What was checked"), block(facts.checks)] + order + playbook
         blocks += [heading("Stopping and going back"), block(facts.wayBack)] + execution
         return blocks + [.signatures(["Requested by", "Approved by", "Ticket", "Date"].map(language.localize))]
+            + changes
+    }
+
+    /// These tables can be long, so they come after the signatures.
+    private var changes: [ChangeRequestBlock] {
+        let updates = PlannedChangesRenderer(plan, notes).rows.map { update, nodes in
+            [
+                update.name, update.from ?? "—", update.to, "\(nodes)",
+                language.text(update.needsReboot == true ? "yes" : "no"),
+            ]
+        }
+        let kinds = (notes.firstNodes?.kinds ?? []).map { [$0.kind, "\($0.nodes)", "\($0.alone)"] }
+        return
+            (updates.isEmpty
+            ? [] : [heading("Updates"), table(["Name", "Before", "After", "Nodes", "Reboot"], updates)])
+            + (kinds.isEmpty ? [] : [heading("Kinds of workers"), table(["Kind", "Nodes", "Go alone"], kinds)])
     }
 
     // MARK: Findings

@@ -14,6 +14,8 @@ struct ChangeRequestFacts {
     /// Nil without a playbook, or if this release cannot read it.
     private let playbook: Playbook?
 
+    private var changes: PlannedChangesRenderer { PlannedChangesRenderer(plan, notes) }
+
     private static let maxListed = 3
 
     init(_ plan: Plan, _ notes: PlanNotes, _ language: ReportLanguage) {
@@ -22,7 +24,9 @@ struct ChangeRequestFacts {
 
     // MARK: The change
 
-    var change: [Fact] { [("Version", version), ("Time", time), ("Canary", canary)] }
+    var change: [Fact] {
+        [("Version", version), ("Time", time), ("Canary", canary + [changes.firstNodesSummary].compactMap(\.self))]
+    }
 
     private var version: [LocalizableMessage] {
         let present = notes.presentVersions.flatMap { list($0.kubelets) }
@@ -36,7 +40,7 @@ struct ChangeRequestFacts {
         let sentences: [LocalizableMessage?] = [
             notes.terms == nil ? present.map { "Present Kubernetes: \($0)." } : nil,
             notes.presentVersions.flatMap { list($0.kernels) }.map { "Present kernel: \($0)." },
-            plan.request.returnsNodes ? "The playbook decides the new versions." : nil,
+            changes.summary ?? (plan.request.returnsNodes ? "The playbook decides the new versions." : nil),
         ]
         return sentences.compactMap(\.self)
     }
@@ -137,6 +141,11 @@ struct ChangeRequestFacts {
         var cannot: [LocalizableMessage] = []
         if !undoable.isEmpty {
             can.append("On an unfinished node, these steps can be taken back: \(names(of: undoable)).")
+        }
+        if !changes.irreversible.isEmpty {
+            cannot.append(
+                "The updates of a node that gets one of these: \(changes.irreversible.joined(separator: ", "))."
+            )
         }
         if plan.request.trialPhase?.kind == .trial {
             can.append("This is a trial: evenkeel run --rollback brings the old version back.")

@@ -15,6 +15,9 @@ struct WaveTableRenderer {
     /// How many rows are shown at the start and end of a long section. Run-once steps and other work between waves
     /// separate the sections. That work is never hidden.
     private static let shownRowsOfSection = (first: 3, last: 1)
+    /// A plan with updates needs a part of the screen for them.
+    private static let maxRowsBesideUpdates = 4
+    private static let shownRowsBesideUpdates = (first: 2, last: 1)
     /// A placeholder in the rows for work between waves. The real text replaces it after the columns are aligned.
     private static let workMark = "*"
 
@@ -39,8 +42,10 @@ struct WaveTableRenderer {
         ]
         var table = TextTable(columns)
         let groups = sequence.sections.map { waveGroups($0.waves) }
-        let isLong = !style.isVerbose && groups.joined().count > Self.maxRows
-        let shown = groups.count == 1 ? Self.shownRows : Self.shownRowsOfSection
+        let hasUpdates = plan.updates != nil
+        let isLong = !style.isVerbose && groups.joined().count > (hasUpdates ? Self.maxRowsBesideUpdates : Self.maxRows)
+        let shown =
+            hasUpdates ? Self.shownRowsBesideUpdates : groups.count == 1 ? Self.shownRows : Self.shownRowsOfSection
         var workByRow: [Int: String] = [:]
         for (section, rows) in zip(sequence.sections, groups) {
             for work in section.work {

@@ -1,0 +1,77 @@
+import ClusterModel
+import Execution
+package import NodeAccess
+import Planning
+import Support
+
+extension SSHAccessForPlan {
+    private static let maxConcurrentRemovals = 32
+
+    /// Runs the preflight checks of a run. For machines whose updates are not planned, the first machine of each kind
+    /// decides the versions. A machine that is offered other ones is checked again with those.
+    func preflightBeforeRun(
+        of nodes: Set<String>,
+        in plan: Plan,
+        _ changes: PlannedChanges,
+        through shell: SSHNodeShell,
+        asksNeeded: Bool
+    ) async throws -> [String: PlaybookPreflightResult] {
+        let results = try await preflight(
+            of: nodes,
+            in: plan,
+            through: shell,
+            asksNeeded: asksNeeded,
+            keepsUploads: true
+        )
+        let planned = changes.updates?.byNode ?? [:]
+        let unplanned = results.compactMapValues(\.observation.packages).filter { planned[$0.key] == nil }
+        if unplanned.isEmpty { return results }
+        let names = plan.nodes + plan.request.machines.map(\.name)
+        let kinds = changes.kinds(of: names)
+        var first: [String: [String: String]] = [:]
+        var differing: [String: String] = [:]
+        for node in names.filter({ planned[$0] != nil }) + names.filter({ unplanned[$0] != nil }) {
+            let kind = kinds[node, default: ""]
+            for update in planned[node] ?? unplanned[node] ?? [] {
+                let target = first[kind]?[update.name] ?? update.target
+                first[kind, default: [:]][update.name] = target
+                if target != update.target, planned[node] == nil { differing[node] = kind }
+            }
+        }
+        if differing.isEmpty { return results }
+        var limited = self
+        limited.jobs.preferUpdates(ChangesByKind(first.mapValues { Set($0.values) }), kinds: differing)
+        let again = try await limited.preflight(
+            of: Set(differing.keys),
+            in: plan,
+            through: shell,
+            asksNeeded: asksNeeded,
+            keepsUploads: true
+        )
+        return results.merging(again) { $1 }
+    }
+
+    /// Removes the package files that the machines have kept for an undo.
+    ///
+    /// - Returns: the machines that still have them, sorted.
+    package func removeKeptPackages(on nodes: Set<String>, through shell: SSHNodeShell) async -> [String] {
+        await withTaskGroup(of: String?.self) { group in
+            var waiting = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }[...]
+            func add() {
+                guard let job = waiting.popFirst() else { return }
+                group.addTask {
+                    let removal: Void? = await tryOrLog { try await shell.removeKeptPackages(of: job) }
+                    await shell.closeConnection(job.target)
+                    return removal == nil ? job.target.node : nil
+                }
+            }
+            for _ in 0..<Self.maxConcurrentRemovals { add() }
+            var failed: [String] = []
+            while let result = await group.next() {
+                if let result { failed.append(result) }
+                add()
+            }
+            return failed.sorted()
+        }
+    }
+}
