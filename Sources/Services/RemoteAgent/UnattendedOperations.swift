@@ -37,7 +37,14 @@ package struct UnattendedOperations: Sendable {
     }
 
     /// Plans a staged order, with the checks of the machines.
-    func plan(_ work: StagedWork, _ settings: Settings, runOptions: [String]) async throws -> PlanFileContent {
+    ///
+    /// - Parameter tested: the versions that the plan prefers to newer ones.
+    func plan(
+        _ work: StagedWork,
+        _ settings: Settings,
+        tested: ChangesByKind?,
+        runOptions: [String]
+    ) async throws -> (PlanFileContent, ChangesByKind) {
         let playbook = try ChosenPlaybook(work.playbook)
         let policy = try work.policy(from: MaintenancePolicy(settings.policy, file: access.settingsFileName))
         var operation = PlanOperation(try work.goal(), settings, policy: policy, playbook: playbook)
@@ -45,13 +52,15 @@ package struct UnattendedOperations: Sendable {
             playbook.playbook.needsSSH, work.to == nil && playbook.hasNeededScript
         )
         (operation.runOptions, operation.stateFolder) = (runOptions, hasFile("journal.sqlite") ? stateFolder : nil)
+        operation.testedChanges = tested
         let (document, cluster) = try await operation.run(on: access, in: context)
         // A site without such a node must not count as proof for the next stage.
         if !document.plan.hasWork, !cluster.nodes.contains(where: { document.plan.request.selector.matches($0.labels) })
         {
             throw WorkOrderRejectedError("no node has the labels of its selector")
         }
-        return document
+        let machines = document.plan.nodes + document.plan.request.machines.map(\.name)
+        return (document, PlannedChanges(of: document.plan, in: cluster).byKind(of: machines))
     }
 
     /// Nil if the cluster cannot be read.

@@ -1,4 +1,5 @@
 import ClusterModel
+import Config
 import Planning
 import TestSupport
 
@@ -20,6 +21,9 @@ struct SimulatedSites {
         var hasOrder = false
         var signal: StageSignal?
         var starts: [Instant] = []
+        /// The versions of one package that the site's mirror has, with the newest last. Nil for an agent that lists nothing.
+        var mirror: [String]?
+        var installed: String?
         var doneAt: Instant?
         /// The report that has last arrived at the desk. A late file replaces a newer one.
         var reportAtDesk: RemoteSiteReport?
@@ -39,6 +43,7 @@ struct SimulatedSites {
 
     var sites: [Site]
     var isDryRun = false
+    var untested = StagedOrderSettings.Untested.hold
     /// True if files are lost, late and repeated.
     var isUnreliable = false
     var isDeskRunning = true
@@ -139,6 +144,15 @@ struct SimulatedSites {
             switch record.nextStep(now: clock, silentAfter: Self.silentAfter, isWindowOpen: site.isWindowOpen) {
             case .nothing: break
             case .start where site.fault != .blocked:
+                let tested = record.testedByEarlierSites?.preferredTargets(for: "worker") ?? []
+                let version = site.mirror?.last(where: tested.contains) ?? site.mirror?.last
+                let changes = ChangesByKind(version.map { ["worker": [$0]] } ?? [:])
+                let obstacles = site.mirror == nil ? [] : record.admit(changes, untested: untested)
+                guard obstacles.isEmpty else {
+                    record.set(.blocked, obstacles)
+                    break
+                }
+                site.installed = version
                 record.begin(plan: "plan", problems: SiteProblems(down: ["old/broken"]))
                 site.starts.append(now)
             default: record.set(site.fault == .blocked ? .blocked : .ready)

@@ -1,4 +1,5 @@
 import ClusterModel
+import Config
 import TestSupport
 import Testing
 
@@ -28,6 +29,39 @@ struct StageRuleTests {
             let waits = world.sites.filter { $0.stage < site.stage }.map { start.since($0.doneAt ?? start) }
             #expect(waits.allSatisfy { $0 >= SimulatedSites.wait }, "\(site.name)")
         }
+    }
+
+    @Test(arguments: 1...UInt64(10))
+    func `whenever the mirrors change, a later stage gets only a version that an earlier one has passed`(
+        seed: UInt64
+    ) throws {
+        var random = SplitMix(seed: seed)
+        var world = SimulatedSites(stages: [2, 3, 5], seed: seed)
+        world.isUnreliable = true
+        for index in world.sites.indices { world.sites[index].mirror = ["tool 2"] }
+        for hour in 3..<40 {
+            // A mirror gets a new version, and sometimes drops the others.
+            let index = random.below(world.sites.count)
+            world.sites[index].mirror = (random.below(8) == 0 ? [] : world.sites[index].mirror ?? []) + ["tool \(hour)"]
+            try world.pass(hours: 1)
+        }
+        for site in world.sites where site.stage > 1 && site.installed != nil {
+            #expect(world.sites.contains { $0.stage < site.stage && $0.installed == site.installed }, "\(site.name)")
+        }
+        #expect(world.sites.contains { $0.stage == 2 && $0.installed != nil })
+    }
+
+    @Test(arguments: StagedOrderSettings.Untested.allCases)
+    func `a site that needed nothing has tested nothing, and the order says whether the next one goes on`(
+        untested: StagedOrderSettings.Untested
+    ) throws {
+        var world = SimulatedSites(stages: [1, 1])
+        (world.untested, world.sites[0].mirror, world.sites[1].mirror) = (untested, [], ["tool 2"])
+        try world.pass(hours: 10)
+        #expect(world.startCounts == [1, untested == .allow ? 1 : 0])
+        let site = world.decision.sites[1]
+        #expect(site.reasons.first == "no earlier site has tested \("tool 2") on this kind of node: \("worker")")
+        #expect(site.needsPerson == (untested == .hold))
     }
 
     /// The first site has passed, and the second is released but waits for its window.

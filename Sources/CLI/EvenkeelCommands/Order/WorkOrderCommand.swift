@@ -166,6 +166,9 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             "\(work.title)\(stops), on \(work.selector.map { "the nodes with \($0)" } ?? "all nodes"). Each site makes its own plan.",
             work.maxOut.map { "At most \($0) of the nodes are out at a time." } ?? "The limits of each site count.",
             "A stage starts when the sites before it have been healthy for \(DurationFormatter.text(.seconds(work.waitSeconds))).",
+            work.untested == .hold
+                ? "A site waits if it has a kind of node or an update that no earlier site has tested."
+                : "A site goes on also with a kind of node or an update that no earlier site has tested.",
         ] + PlaybookSourceRenderer(work.playbook).lines
     }
 

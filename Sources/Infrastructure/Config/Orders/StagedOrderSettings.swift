@@ -2,6 +2,11 @@ package import ClusterModel
 
 /// The file from which `evenkeel order make` makes one order for many sites.
 package struct StagedOrderSettings: Sendable {
+    /// What a site does if no earlier site has tested one of its kinds of nodes, or one of its updates.
+    package enum Untested: String, CaseIterable, Sendable, Codable {
+        case hold, allow
+    }
+
     package var playbook: String
     /// The names of the sites of each stage.
     package var stages: [[String]]
@@ -13,8 +18,11 @@ package struct StagedOrderSettings: Sendable {
     package var maxOut: CountOrPercent?
     package var waivers: [String] = []
     package var wait = Duration.seconds(86_400)
+    package var untested = Untested.hold
 
-    private static let keys = ["to", "through", "playbook", "inputs", "selector", "maxOut", "waive", "stages", "wait"]
+    private static let keys = [
+        "to", "through", "playbook", "inputs", "selector", "maxOut", "waive", "stages", "wait", "untested",
+    ]
 
     package static func load(file: String, text: String) throws(YAMLValidationError) -> Self {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .refused)
@@ -37,6 +45,7 @@ package struct StagedOrderSettings: Sendable {
         order.maxOut = keys["maxOut"]?.countOrPercent(zeroMeans: "no node could ever leave service")
         order.waivers = keys["waive"]?.oneOrMore(of: "waivers") { $0.singleLine("a waiver") } ?? []
         order.wait = keys["wait"]?.duration(min: .zero) ?? order.wait
+        order.untested = keys["untested"]?.choice(Untested.self) ?? order.untested
         return order
     }
 

@@ -67,8 +67,11 @@ extension RemoteSiteAgent {
         var obstacles: [LocalizableMessage]
         record.stagedOrders[index].needsCheck = false
         do {
-            let document = try await plan(verified, record)
-            obstacles = document.plan.obstacleTexts
+            let tested = record.stagedOrders[index].testedByEarlierSites
+            let (document, changes) = try await plan(verified, tested: tested, record)
+            obstacles =
+                document.plan.obstacleTexts
+                + record.stagedOrders[index].admit(changes, untested: verified.order.staged?.untested)
             if obstacles.isEmpty {
                 if step != .check, document.plan.hasWork { try await save(plan: document.text, of: verified.order) }
                 record.stagedOrders[index].isPrepared = step != .check
@@ -89,7 +92,11 @@ extension RemoteSiteAgent {
         return nil
     }
 
-    private func plan(_ verified: VerifiedWorkOrder, _ record: PersistedAgentState) async throws -> PlanFileContent {
+    private func plan(
+        _ verified: VerifiedWorkOrder,
+        tested: ChangesByKind?,
+        _ record: PersistedAgentState
+    ) async throws -> (PlanFileContent, ChangesByKind) {
         guard var work = verified.order.staged else { throw WorkOrderRejectedError("has no plan in it") }
         try verified.order.validate(validationContext(record))
         try requirePermissions(for: verified.order)
@@ -99,7 +106,12 @@ extension RemoteSiteAgent {
         work.playbook = try await unpackFiles(of: verified, for: work.playbook) ?? work.playbook
         let uploads = try work.uploads()
         try requirePermission(toUpload: uploads.paths.map(uploads.localPath))
-        return try await maintenance.operations.plan(work, maintenance.settings(), runOptions: program.clusterOptions)
+        return try await maintenance.operations.plan(
+            work,
+            maintenance.settings(),
+            tested: tested,
+            runOptions: program.clusterOptions
+        )
     }
 
     // MARK: Running
@@ -136,6 +148,7 @@ extension RemoteSiteAgent {
                 record.stagedOrders[index].progress.hasBegun = true
                 let (state, reasons) = Self.outcome(of: status)
                 record.stagedOrders[index].set(state, reasons)
+                if state == .done { record.stagedOrders[index].progress.changes = status.testedChanges }
             } else if staged.progress.state == .running, record.work == nil {
                 record.stagedOrders[index].set(.failed, [record.failures?.last?.reason ?? "the run has stopped"])
             }
@@ -162,6 +175,7 @@ extension RemoteSiteAgent {
             guard time.now < staged.notAfter else {
                 record.stagedOrders[index].set(.done)
                 record.stagedOrders[index].progress.healthySeconds = nil
+                record.stagedOrders[index].progress.changes = nil
                 continue
             }
             let unchecked = staged.progress.healthySeconds.map { _ in Duration.seconds(staged.secondsSinceHealthCheck) }

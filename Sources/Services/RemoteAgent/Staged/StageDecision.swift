@@ -1,4 +1,5 @@
 package import ClusterModel
+import Planning
 
 /// The desk's decision on which sites may start a staged order now. It follows from the reports alone, so the desk keeps
 /// no state.
@@ -20,6 +21,8 @@ package struct StageDecision {
     /// The first stage that has not passed, or the last one.
     package let stage: Int
     package let isDryRun: Bool
+    /// What the sites of the earlier stages have passed, or plan. A stage has no entry if one of them does not tell.
+    private var changesBeforeStage: [Int: ChangesByKind] = [:]
     private let digest: String
     private let now: Instant
 
@@ -49,11 +52,22 @@ package struct StageDecision {
             )
         }
         stage = sites.filter { !$0.hasPassed }.map(\.recipient.stage).min() ?? stageCount
+        for later in 2..<max(2, stageCount + 1) {
+            let earlier = sites.filter { $0.recipient.stage < later }.map(\.progress?.changes)
+            changesBeforeStage[later] = earlier.reduce(ChangesByKind()) { all, own in own.flatMap { all?.union($0) } }
+        }
         hold = Self.stop(of: order, among: others) ?? sites.lazy.compactMap(\.reasonToHoldAll).first
         if now >= order.notAfter { hold = "the order has expired at \(order.notAfter)" }
         for (index, site) in sites.enumerated()
         where [nil, .ready].contains(site.progress?.state) && !site.needsPerson && !isDryRun {
             sites[index].state = signal(for: site)?.instruction == .start ? "may start" : "waits for its turn"
+        }
+        // A blocked site names these itself.
+        for (index, site) in sites.enumerated() where site.progress?.state != .blocked {
+            guard let own = site.progress?.changes, let earlier = changesBeforeStage[site.recipient.stage] else {
+                continue
+            }
+            sites[index].reasons += own.subtracting(earlier).untestedTexts
         }
     }
 
@@ -69,7 +83,8 @@ package struct StageDecision {
                 site: site.recipient.name,
                 instruction: isDryRun ? .check : mayStart ? .start : .hold,
                 sentAt: now,
-                answers: $0
+                answers: $0,
+                tested: mayStart && !isDryRun ? changesBeforeStage[site.recipient.stage] : nil
             )
         }
     }

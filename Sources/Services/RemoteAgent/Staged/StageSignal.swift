@@ -1,4 +1,5 @@
 import ClusterModel
+import Planning
 
 /// The file with which `evenkeel order deliver` tells one site whether it may start a staged order.
 ///
@@ -20,4 +21,6 @@ struct StageSignal: Hashable, Sendable, Codable {
     var sentAt: Instant
     /// The time of the site's last report that the desk had. So the site can tell the age of this file by its own clock.
     var answers: Instant
+    /// What the earlier stages have passed. Nil in the first stage, and if the desk or an earlier agent is too old to tell.
+    var tested: ChangesByKind?
 }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Planning
 
 /// What a site reports about a staged order.
 struct StagedOrderProgress: Hashable, Sendable, Codable {
@@ -26,6 +27,8 @@ struct StagedOrderProgress: Hashable, Sendable, Codable {
     /// The desk's clock showed at least this time when the site wrote the report. A wrong clock at the site cannot make
     /// it later.
     var deskTime: Instant?
+    /// What the site's last plan changes. When the site is done: what has passed there. Nil for older agents.
+    var changes: ChangesByKind?
 
     var needsPerson: Bool { [.blocked, .failed, .paused].contains(state) || state == .done && !reasons.isEmpty }
 
@@ -38,6 +41,21 @@ struct StagedOrderProgress: Hashable, Sendable, Codable {
         case .failed: "failed"
         case .paused: "paused"
         case .cancelled: "cancelled"
+        }
+    }
+}
+
+extension ChangesByKind {
+    private static let maxNamed = 3
+
+    /// Names these changes as untested, with one message for each kind.
+    var untestedTexts: [LocalizableMessage] {
+        targets.sorted { $0.key < $1.key }.map { kind, targets in
+            if targets.isEmpty { return "no earlier site has tested the playbook on this kind of node: \(kind)" }
+            let first = targets.sorted().prefix(Self.maxNamed).joined(separator: ", ")
+            let names: LocalizableMessage =
+                targets.count > Self.maxNamed ? "\(first) and \(targets.count - Self.maxNamed) more" : "\(first)"
+            return "no earlier site has tested \(names) on this kind of node: \(kind)"
         }
     }
 }

@@ -1,4 +1,6 @@
 import ClusterModel
+import Config
+import Planning
 
 /// What a site remembers about a staged order, and its rules for starting it. The record is never deleted, so that the
 /// order never runs twice.
@@ -59,6 +61,18 @@ struct StagedOrderRecord: Codable {
     }
 
     var isReleased: Bool { signal?.instruction == .start }
+
+    /// See ``StageSignal/tested``.
+    var testedByEarlierSites: ChangesByKind? { signal?.tested }
+
+    /// Records what the site's plan changes, and returns why the order does not allow that.
+    mutating func admit(_ changes: ChangesByKind, untested: StagedOrderSettings.Untested?) -> [LocalizableMessage] {
+        progress.changes = changes
+        guard untested == .hold, let texts = testedByEarlierSites.map(changes.subtracting)?.untestedTexts,
+            !texts.isEmpty
+        else { return [] }
+        return texts + ["to go on without that test, make the order again with `untested: allow`"]
+    }
 
     /// An earlier stage may have failed since an old signal, and the file that says so may be lost.
     func isSignalRecent(now: Instant, silentAfter: Duration) -> Bool {

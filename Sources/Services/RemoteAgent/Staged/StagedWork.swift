@@ -18,6 +18,8 @@ package struct StagedWork: Hashable, Sendable, Codable {
     package var waivers: [String] = []
     /// How long the sites of a stage must stay healthy before the next stage starts.
     package var waitSeconds: Int
+    /// Nil in orders of older releases, whose signers have allowed what is untested.
+    package var untested: StagedOrderSettings.Untested?
 }
 
 extension StagedWork {
@@ -44,7 +46,8 @@ extension StagedWork {
             selector: settings.selector,
             maxOut: settings.maxOut?.description,
             waivers: settings.waivers,
-            waitSeconds: Int(settings.wait.components.seconds)
+            waitSeconds: Int(settings.wait.components.seconds),
+            untested: settings.untested
         )
         do { _ = try (ChosenPlaybook(playbook), goal(), policy(from: MaintenancePolicy(maxOut: .count(1)))) } catch {
             throw UserError("\(file): \(error)")

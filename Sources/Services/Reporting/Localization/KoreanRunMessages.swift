@@ -621,6 +621,11 @@ enum KoreanRunMessages {
         "its health cannot be checked": "상태를 확인할 수 없습니다",
         "… was healthy before the order, and is not now": "$1: 지시 전에는 정상이었으나 지금은 아닙니다",
         "it was aborted, or is older than this agent: make it again": "중단되었거나 이 에이전트보다 오래된 지시입니다. 다시 만드세요",
+        "no earlier site has tested the playbook on this kind of node: …":
+            "앞 단계의 어느 사이트도 이 종류의 노드에서 플레이북을 시험하지 않았습니다: $1",
+        "no earlier site has tested … on this kind of node: …": "앞 단계의 어느 사이트도 이 종류의 노드에서 $1 업데이트를 시험하지 않았습니다: $2",
+        "to go on without that test, make the order again with `untested: allow`":
+            "시험 없이 진행하려면 `untested: allow`를 넣어 지시를 다시 만드세요",
         "a newer order has replaced it": "더 새로운 지시로 대체되었습니다",
         "order … has paused it: send `resume` or `abort`": "지시 $1에 의해 일시 중지되었습니다. `resume` 또는 `abort`를 보내세요",
         "it waits for the next window": "다음 작업 시간대를 기다립니다",
