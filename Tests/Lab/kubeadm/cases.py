@@ -32,6 +32,7 @@ from single_pod import start_first
 from staged_order import staged_order
 from unattended import maintain_pod, maintain_service
 from upgrades import two_minors, upgrade, upgrade_and_reboot
+from way_back import way_back
 from whole_site import whole_site
 
 
@@ -72,6 +73,7 @@ CASES = [
         Case(f"broken-{name}-without-probe", SMALL, partial(broken_node, damage, "75s"), WITHOUT_PROBE)
         for name, damage in DAMAGES.items()
     ),
+    Case("way-back", THREE_WORKERS, way_back),
     Case("bad-steps-cordoned", THREE_WORKERS, partial(bad_steps, BEFORE_UNCORDON, WORKERS)),
     Case("bad-steps-in-service", THREE_WORKERS, partial(bad_steps, AFTER_UNCORDON, WORKERS)),
     Case("bad-steps-in-use", THREE_WORKERS, partial(bad_steps_in_use, WORKERS)),
