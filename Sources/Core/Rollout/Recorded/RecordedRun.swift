@@ -72,7 +72,7 @@ package struct RecordedRun: Sendable {
     var permanentSkips: [String: String] = [:]
     /// See ``RunStartOrResumeRecord/requiredNodes``.
     package internal(set) var requiredNodes: Set<String>?
-    /// See ``RunStartOrResumeRecord/changes``.
+    /// The kind of each machine, and the updates that it gets. Nil in journals of older releases.
     package internal(set) var changes: PlannedChanges?
     /// The pods that the run has evicted, by node.
     var evictedPods: [String: [EvictedPod]] = [:]

@@ -4,7 +4,7 @@ import Planning
 /// Tells which nodes have tested the playbook. Only a node that has passed without a failure has done so, and only for its
 /// own kind and its own updates. After a repair, the earlier tests do not count any more.
 extension RunStateMachine {
-    /// Nodes with the same key test the same.
+    /// Nodes with the same key are of one kind and get the same updates, so one can be the test for the others.
     private struct TestKey: Hashable {
         var group: Int
         var isControlPlane: Bool
@@ -68,7 +68,7 @@ extension RunStateMachine {
         guard spec.startsWithOneNode, recorded.baseline != nil, let version = currentWave.map(\.version) else {
             return []
         }
-        // Two nodes for each key are enough to tell that neither is the only one.
+        // The search needs at most two changed nodes for each key, because it looks for keys with exactly one.
         var changed: [TestKey: [String]] = [:]
         var groupsLeft = spec.testGroups.count(besides: session.liveControlPlaneNodes)
         for wave in spec.waves.prefix(waveIndex + 1) where wave.version == version {

@@ -13,7 +13,7 @@ package struct FirstNodes: Codable {
 
     /// The kinds of the workers, with the largest first.
     package var kinds: [Kind]
-    /// How much longer the run takes than with one test for all workers.
+    /// How much longer the run takes than if only its first worker went alone.
     package var addedSeconds: Int
 
     /// Returns nil if the first worker is the test for all others.

@@ -27,7 +27,8 @@ struct StagedOrderProgress: Hashable, Sendable, Codable {
     /// The desk's clock showed at least this time when the site wrote the report. A wrong clock at the site cannot make
     /// it later.
     var deskTime: Instant?
-    /// What the site's last plan changes. When the site is done: what has passed there. Nil for older agents.
+    /// The kinds of nodes and the package versions in the site's last plan. When the site is done, it has only those
+    /// that have passed there. Nil for older agents.
     var changes: ChangesByKind?
 
     var needsPerson: Bool { [.blocked, .failed, .paused].contains(state) || state == .done && !reasons.isEmpty }
