@@ -144,6 +144,7 @@ orders:                           # for `evenkeel agent`, at a closed site
   uploadFolders:                  # the folders of this site from which orders may upload; default: all
   allowedFiles:                   # secrets or keys of this site that orders may upload; default: none
   silentAfter: 2h                 # after this time without a report, the desk counts the site as silent
+  sendLogs: false                 # true: the log of a failed node leaves the site, with secrets masked
   sendReports: false              # true: the report and the evidence of each month leave the site
   timeZone:                       # of those months; default: that of this computer
   approvals: 1                    # how many of them must have signed

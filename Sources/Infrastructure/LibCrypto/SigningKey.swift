@@ -1,6 +1,6 @@
 import CLibCrypto
 
-/// A private key with which an SSH client signs its login request.
+/// A private key, such as the one with which an SSH client signs its login request.
 package struct SigningKey: Sendable {
     package enum Algorithm: Sendable, Hashable {
         case ed25519
@@ -49,6 +49,14 @@ package struct SigningKey: Sendable {
         guard secret.count == algorithm.length || algorithm == .rsa else { return nil }
         guard let pointer = Self.makeKey(algorithm, secret) else { return nil }
         (self.algorithm, self.key) = (algorithm, LibCryptoKey(pointer))
+    }
+
+    /// The 32 bytes of the public key. Nil unless this is an Ed25519 key.
+    package var ed25519PublicKey: [UInt8]? {
+        var (bytes, length) = ([UInt8](repeating: 0, count: 32), 32)
+        return withExtendedLifetime(key) {
+            algorithm == .ed25519 && EVP_PKEY_get_raw_public_key(key.pointer, &bytes, &length) == 1 ? bytes : nil
+        }
     }
 
     /// Signs data. The result is 64 bytes for Ed25519, two numbers in DER for ECDSA, and one number for RSA.

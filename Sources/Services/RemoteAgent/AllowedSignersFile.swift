@@ -53,6 +53,30 @@ struct AllowedSignersFile {
         return nil
     }
 
+    /// Returns the fingerprints of each person's keys, for a file with any options. It omits only keys that surely
+    /// cannot sign an order. Nil if a certificate authority can add people.
+    ///
+    /// - Parameter day: today, as `YYYYMMDD`.
+    static func keysOfEachPerson(in text: String, on day: String) -> [[String]]? {
+        var keys: [Substring: [String]] = [:]
+        for line in text.split(whereSeparator: \.isNewline) {
+            let fields = line.split(whereSeparator: \.isWhitespace)
+            guard let index = fields.firstIndex(where: { $0.hasPrefix("AAAA") }), index > 1, !fields[0].hasPrefix("#"),
+                let key = Data(base64Encoded: String(fields[index]))
+            else { continue }
+            let options = fields[1..<index].joined(separator: " ")
+            if options.lowercased().contains("cert-authority") { return nil }
+            if let end = options.firstMatch(of: /valid-before="(\d{8})/), String(end.1) < day { continue }
+            if parseNamespaces(String(fields[1]))?.contains(WorkOrderSignatures.SignatureNamespace.order.rawValue)
+                == false
+            {
+                continue
+            }
+            keys[fields[0], default: []].append(SSHSignature.fingerprint(ofKey: Array(key)))
+        }
+        return keys.values.sorted { $0.lexicographicallyPrecedes($1) }
+    }
+
     /// Parses `namespaces="…"`. Nil for any other option.
     private static func parseNamespaces(_ option: String) -> [String]? {
         let start = "namespaces=\""

@@ -9,11 +9,16 @@ enum AtomicFile {
         }
     }
 
-    static func write(_ data: Data, to path: String) throws {
+    static func write(_ data: Data, to path: String, mode: Int? = nil) throws {
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
         let draft = path + ".part"
         try createFolder(folder)
-        guard FileManager.default.createFile(atPath: draft, contents: nil),
+        guard
+            FileManager.default.createFile(
+                atPath: draft,
+                contents: nil,
+                attributes: mode.map { [.posixPermissions: $0] }
+            ),
             let file = FileHandle(forWritingAtPath: draft)
         else { throw UserError("\(path): cannot be written: make room there, or name another folder") }
         do {

@@ -19,6 +19,7 @@ struct LastAgentReportHashes: Codable {
         report.stagedOrders = report.stagedOrders?.map { progress in
             var progress = progress
             (progress.deskTime, progress.healthySeconds) = (nil, progress.healthySeconds.map { _ in 0 })
+            progress.lastSignal = nil
             return progress
         }
         contentDigest = try SignedDocument(report).digest

@@ -73,12 +73,18 @@ struct PersistedAgentState: Codable {
     var cancelledSerial: Int?
     /// The serial number of the last `pause`, until a `resume` follows.
     var pausedSerial: Int?
+    /// `pause` or `abort`, by the digest of the staged order that such an order has named.
+    var stopsByOrder: [String: WorkOrder.Action]?
+    /// The digests of the last accepted orders, for the desk.
+    var acceptedOrders: [String]?
     var facts: SiteFacts?
     /// What `facts` and the monthly reports were last computed for.
     var factsOccasion: String?
     var monthsOccasion: String?
     /// The times of incidents with a new note. Their months are sent again.
     var notedIncidents: [Instant]?
+
+    private static let maxAcceptedOrders = 20
 
     static func read(from file: String) throws -> PersistedAgentState {
         guard let data = FileManager.default.contents(atPath: file) else {
@@ -94,6 +100,7 @@ struct PersistedAgentState: Codable {
             record.lastStartSerial = record.lastStartSerial ?? record.serial
             record.cancelledSerial = record.cancelledSerial ?? record.serial
             record.stopOrderDigests = record.stopOrderDigests ?? Set([record.lastOrderDigest].compactMap(\.self))
+            record.acceptedOrders = record.acceptedOrders ?? [record.lastOrderDigest].compactMap(\.self)
             return record
         } catch {
             DebugLog.dropped(error)
@@ -128,7 +135,8 @@ struct PersistedAgentState: Codable {
         case fetchError = "deafness"
         case needsSnapshot = "needsPicture"
         case lastSnapshotRun = "pictured"
-        case staged, cancelledSerial, pausedSerial, facts, factsOccasion, monthsOccasion, notedIncidents
+        case staged, cancelledSerial, pausedSerial, stopsByOrder, acceptedOrders, facts, factsOccasion, monthsOccasion,
+            notedIncidents
     }
 }
 
@@ -155,10 +163,18 @@ extension PersistedAgentState {
     mutating func markAccepted(_ order: WorkOrder, _ text: SignedDocument) {
         if order.serial > serial { (serial, lastOrderDigest) = (order.serial, text.digest) }
         if order.action.startsWork { lastStartSerial = order.serial }
-        if order.action == .abort { cancelledSerial = max(cancelledSerial ?? 0, order.serial) }
-        if order.action == .pause { pausedSerial = max(pausedSerial ?? 0, order.serial) }
-        if order.action == .resume { pausedSerial = nil }
         if order.action.isStopOrder { stopOrderDigests?.insert(text.digest) }
+        acceptedOrders = Array(((acceptedOrders ?? []) + [text.digest]).suffix(Self.maxAcceptedOrders))
+        switch (order.action, order.recipient?.targetOrder) {
+        case (.abort, nil): cancelledSerial = max(cancelledSerial ?? 0, order.serial)
+        case (.pause, nil): pausedSerial = max(pausedSerial ?? 0, order.serial)
+        case (.abort, let target?), (.pause, let target?):
+            if stopsByOrder?[target] != .abort { stopsByOrder.set(order.action, for: target) }
+        case (.resume, let target):
+            pausedSerial = nil
+            stopsByOrder = stopsByOrder?.filter { $0.value == .abort || $0.key != target ?? $0.key }
+        default: break
+        }
     }
 }
 

@@ -107,29 +107,14 @@ extension RemoteSiteAgent {
     func execute(_ work: PersistedAgentState.ActiveWorkOrder, _ record: inout PersistedAgentState) async throws -> Bool
     {
         var result: EvenkeelSubprocessRunner.CommandResult?
-        let isIdle = try await status().map { [.finished, .aborted].contains($0.state) } ?? true
-        // A stop for many sites, or for a staged order that waits, also reaches sites without a run. That is no failure.
-        let needsNoRun = work.order.sites != nil || record.stagedOrders.contains(where: \.isOpen)
         switch work.order.action {
-        case .pause where isIdle && needsNoRun: if standingSerial != nil { _ = try await pause(by: work.order) }
-        case .resume where isIdle && needsNoRun, .abort where isIdle && needsNoRun: break
         case .note: result = try await addIncidentNote(of: work, &record)
         case .run:
             result = try await withStopOrderPolling(
                 &record,
                 ["run", planFile(work.order.serial), "--quiet"] + program.runOptions + work.approval.arguments
             )
-        case .pause: result = try await pause(by: work.order)
-        case .resume:
-            result = try await withStopOrderPolling(
-                &record,
-                ["resume", "--quiet"] + program.runOptions + work.approval.arguments
-            )
-        case .abort:
-            // A run is still active, for example one that a user at the site has started. Pause the run before aborting
-            // it.
-            if try await status()?.state == .running { _ = try await pause(by: work.order, waits: true) }
-            result = try await program.run(["abort", "--quiet"] + program.runOptions + work.approval.arguments)
+        case .pause, .resume, .abort, .skip, .undo: result = try await actOnTarget(of: work, &record)
         case .check:
             let diagnosis = try await maintenance.operations.diagnose(maintenance.settings)
             record.findings = DoctorReportSummary(diagnosis?.findings).lines
@@ -161,7 +146,7 @@ extension RemoteSiteAgent {
         _ record: inout PersistedAgentState
     ) async throws -> EvenkeelSubprocessRunner.CommandResult {
         guard let incidentNote = work.order.incidentNote, let id = IncidentID(incidentNote.incident) else {
-            return EvenkeelSubprocessRunner.CommandResult(output: "", failure: "names no incident")
+            return .failed("names no incident")
         }
         record.notedIncidents = (record.notedIncidents ?? []) + [id.time.start]
         let author = "--author=\((work.approval?.approvers ?? []).joined(separator: ", "))"
@@ -185,16 +170,13 @@ extension RemoteSiteAgent {
         try record.write(to: recordFile)
         let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == .person
         let mayResume = [.service, .crash].contains(now?.stoppedBy) || wasInterrupted
+        let hasRun = hasBegun && work.order.action.executesRun
         switch (work.order.action, now?.state) {
-        case (.run, _) where hasBegun && mayResume, (.resume, _) where hasBegun && mayResume:
+        case _ where hasRun && mayResume:
             // Do not resume the run if a `pause` or `abort` instruction arrived while the agent was down.
-            let stops = await stopOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
-            if stops.contains(where: \.order.action.stopsRun) { return }
-            _ = try await withStopOrderPolling(
-                &record,
-                ["resume", "--quiet"] + program.runOptions + work.approval.arguments
-            )
-        case (.run, .running) where hasBegun, (.resume, .running) where hasBegun:
+            if try await hasPendingStop(record) { return }
+            _ = try await resume(for: work, &record)
+        case (_, .running) where hasRun:
             // The previous agent process has died, but its child process is still executing the run. Wait until the
             // child process ends.
             _ = try await withStopOrderPolling(&record, ["status", "--wait"] + program.stateOptions)
@@ -203,14 +185,14 @@ extension RemoteSiteAgent {
             if let work = record.work, try await status()?.stoppedBy == .crash {
                 try await resumeInterrupted(work, &record)
             }
-        case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, .aborted), (.abort, .finished): return
+        case _ where hasRun, (.abort, .aborted), (.abort, .finished): return
         // The desk may have stopped the order while the agent was down, so the order waits for its signal again.
         case (.run, _) where work.order.staged != nil: record.reopenStagedOrder()
         default:
             _ = try await execute(work, &record)
             // A leftover child process might have just started the same run. Then `execute` above has failed, so wait
             // for the child's run instead.
-            guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
+            guard work.order.action.executesRun, let after = try await status() else { return }
             if after.state == .running, after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }
     }
@@ -218,7 +200,7 @@ extension RemoteSiteAgent {
     /// Removes a run's unpacked files once the run has finished or was aborted. A halted run needs them again when it
     /// is resumed.
     func removeFilesIfRunEnded() async throws {
-        guard let state = try await status()?.state, [.finished, .aborted].contains(state) else { return }
+        guard try await status()?.hasEnded == true else { return }
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where name.hasPrefix("files-") {
             try FileManager.default.removeItem(atPath: "\(folder)/\(name)")
         }

@@ -14,6 +14,7 @@ extension RemoteSiteAgent {
     /// creates a commit there.
     private static let commitInterval = Duration.seconds(1800)
     private static let maxReportedOrders = 10
+    private static let (maxLogLines, maxLogLineLength) = (200, 600)
 
     /// Writes a status report to the outbox folder, and delivers it. The report stays there until it is delivered, so a
     /// network outage loses nothing.
@@ -21,8 +22,8 @@ extension RemoteSiteAgent {
         let outbox = "\(folder)/outbox"
         try FileManager.default.createDirectory(atPath: outbox, withIntermediateDirectories: true)
         let status = try await status()
-        recordStagedRun(status, &record)
-        try await checkHealthAfterStagedOrders(&record)
+        try await recordStagedRun(status, &record)
+        try await checkHealthAfterStagedOrders(status, &record)
         do {
             try await updateFacts(status, &record)
             try await writeMonthlyReports(to: outbox, status, &record)
@@ -78,7 +79,10 @@ extension RemoteSiteAgent {
         (report.certificateExpiry, report.clusterError) = (cluster.certificateExpiry, cluster.connectionError)
         let standing = standingOrder
         (report.standingOrderSerial, report.standingOrderExpiry) = (standing?.serial, standing?.until)
-        report.limits = SiteLimits(tryOrLog { try maintenance.settings().remoteAgent } ?? settings)
+        let present = tryOrLog { try maintenance.settings() }
+        report.limits = SiteLimits(present?.remoteAgent ?? settings)
+        report.rules = SiteOrderRules(settings, allowsOperatorSteps: present?.allowOperatorSteps == true, now: time.now)
+        report.acceptedOrders = record.acceptedOrders ?? []
         (report.facts, report.silentAfterSeconds) = (record.facts, Int(settings.silentAfter.components.seconds))
         // The failure of an expired order must not keep the site red for ever.
         let staged = record.staged?.filter { time.now < $0.notAfter || !$0.progress.needsPerson }
@@ -97,7 +101,31 @@ extension RemoteSiteAgent {
             report.maintenance?.undeliveredNotices += deadMachineNotices
         }
         report.run = status.map { Self.runReport($0, pause: windows?.pause) }
+        if let status, status.stoppedBy != nil { report.run?.failedNodes = await failedNodes(of: status) }
         return report
+    }
+
+    /// The journal and the logs have no secrets, because the run has masked them.
+    private func failedNodes(of status: RunStatusReport) async -> [RemoteSiteReport.FailedNode]? {
+        let failures = status.failures
+        let tasks = (status.tasks ?? []).map(\.summary).filter { $0.state == .failed }
+        var nodes: [RemoteSiteReport.FailedNode] = []
+        for name in (failures.keys.sorted() + tasks.map(\.name)).prefix(Self.maxReportedObstacles) {
+            var node = RemoteSiteReport.FailedNode(name: name)
+            node.canBeUndone =
+                status.suspectSteps?.nodes.contains { $0.name == name && $0.reasonNotToUndo == nil } == true
+            if settings.sendsLogs {
+                node.failure = failures[name] ?? tasks.first { $0.name == name }?.reason
+                let log = await tryOrLog {
+                    try await program.run(["logs"] + program.stateOptions + ["--", name]).output
+                }
+                node.log = log?.split(whereSeparator: \.isNewline).suffix(Self.maxLogLines).map {
+                    String($0.prefix(Self.maxLogLineLength))
+                }
+            }
+            nodes.append(node)
+        }
+        return nodes.isEmpty ? nil : nodes
     }
 
     /// Converts the last run's status to the report's format.

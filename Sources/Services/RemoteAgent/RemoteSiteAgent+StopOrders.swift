@@ -59,8 +59,16 @@ extension RemoteSiteAgent {
         }
     }
 
-    /// Returns the valid `pause`, `abort` and `revoke` instructions among `files` that are not yet executed.
-    func stopOrders(
+    /// True if a `pause` or an `abort` for the last run has arrived, and is not yet executed.
+    func hasPendingStop(_ record: PersistedAgentState) async throws -> Bool {
+        guard let run = try await status().map(RunSeenByOrder.init) else { return false }
+        let orders = await urgentOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
+        return orders.contains { $0.order.action.stopsRun && record.isTarget(run, of: $0.order) }
+    }
+
+    /// Returns the valid orders among `files` that cannot wait for the end of a run, and are not yet executed. These are
+    /// `pause`, `abort`, `revoke` and `skip`.
+    func urgentOrders(
         among files: [WorkOrderAwaitingSignatureCheck],
         _ record: PersistedAgentState
     ) async -> [(order: WorkOrder, digest: String)] {
@@ -69,8 +77,8 @@ extension RemoteSiteAgent {
             guard let text = tryOrLog({ try SignedDocument(fileContents: file.text) }),
                 let signers = await tryOrLog({ try await signers(of: text) }),
                 signers.count >= settings.requiredSignatures, let order = tryOrLog({ try self.order(in: text) }),
-                order.action.isStopOrder,
-                record.isPending(stop: order, text, standing: standingSerial),
+                order.action == .skip
+                    || order.action.isStopOrder && record.isPending(stop: order, text, standing: standingSerial),
                 tryOrLog({ try order.validate(validationContext(record)) }) != nil
             else { continue }
             found.append((order, text.digest))
@@ -78,8 +86,7 @@ extension RemoteSiteAgent {
         return found
     }
 
-    /// Applies `pause`, `abort` and `revoke` instructions at once. They are marked as accepted only after the run has
-    /// halted.
+    /// Applies the urgent orders at once. They are marked as accepted only after the run has halted or ended.
     ///
     /// - Parameter applied: the digests of the instructions to skip, because they were already applied.
     private func applyStopOrders(
@@ -87,12 +94,25 @@ extension RemoteSiteAgent {
         except applied: inout Set<String>,
         _ record: inout PersistedAgentState
     ) async {
-        for (order, digest) in await stopOrders(among: files, record) where !applied.contains(digest) {
+        for (order, digest) in await urgentOrders(among: files, record) where !applied.contains(digest) {
             do {
+                if order.action != .revoke, try await !isLastRunTarget(of: order, record) { continue }
+                if order.action == .skip {
+                    if try await skipNodes(of: order, &record) == nil { applied.insert(digest) }
+                    continue
+                }
                 note("evenkeel: order \(order.serial) stops the \(order.action == .revoke ? "standing order" : "run")")
                 if try await stopWork(by: order, &record) { applied.insert(digest) }
             } catch { note("evenkeel: order \(order.serial): \(error); tries again") }
         }
+    }
+
+    /// Without an unfinished run, an order that names no other order is meant for the run that may start next.
+    func isLastRunTarget(of order: WorkOrder, _ record: PersistedAgentState) async throws -> Bool {
+        guard let status = try await status(), !status.hasEnded else {
+            return order.action.stopsRun && order.recipient?.targetOrder == nil
+        }
+        return record.isTarget(RunSeenByOrder(status), of: order)
     }
 
     /// Applies the part of a `pause`, `abort` or `revoke` instruction that needs no cluster access. Safe to repeat.
@@ -112,7 +132,7 @@ extension RemoteSiteAgent {
     ///
     /// - Parameter waits: if true, returns only after the run has halted.
     func pause(by order: WorkOrder, waits: Bool = false) async throws -> EvenkeelSubprocessRunner.CommandResult {
-        let requester = "order \(order.serial)"
+        let requester = "\(RunSeenByOrder.requesterPrefix)\(order.serial)"
         var result = try await program.run(
             ["pause", "--by", requester] + (waits ? ["--wait"] : []) + program.stateOptions
         )

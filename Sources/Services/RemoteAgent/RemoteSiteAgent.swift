@@ -56,7 +56,7 @@ package struct RemoteSiteAgent: Sendable {
 
     /// Polls once: processes the new orders (signed instructions) by serial number, then sends a status report.
     package func poll() async throws {
-        let lock = try AgentInstanceLock(in: folder)
+        let lock = try StateFolderLock(in: folder, for: .agent)
         var record = try PersistedAgentState.read(from: recordFile)
         record.cluster = cluster
         await sendHeartbeat()
@@ -70,7 +70,7 @@ package struct RemoteSiteAgent: Sendable {
         let staged = orders.filter { $0.order.staged != nil }
         orders.removeAll { $0.order.staged != nil }
         rejectStoppedOrders(&orders, &record)
-        if record.staged != nil { recordStagedRun(try await status(), &record) }
+        if record.staged != nil { try await recordStagedRun(try await status(), &record) }
         for verified in orders {
             // Stop if the agent has just updated itself. The new executable has already sent a report.
             if try await process(verified, &record) { return }
@@ -131,7 +131,9 @@ package struct RemoteSiteAgent: Sendable {
         _ verified: VerifiedWorkOrder,
         _ record: inout PersistedAgentState
     ) async throws -> Bool {
-        if verified.order.action.isStopOrder { _ = try await stopWork(by: verified.order, &record) }
+        let order = verified.order
+        let isMeant = try await isLastRunTarget(of: order, record)
+        if order.action == .revoke || order.action.stopsRun && isMeant { _ = try await stopWork(by: order, &record) }
         record.unsigned?.append(
             RemoteSiteReport.WorkOrderFailure(order: verified.incoming.name, reason: "the cluster is away")
         )
@@ -164,7 +166,8 @@ package struct RemoteSiteAgent: Sendable {
             return
         }
         func isStopped(_ verified: VerifiedWorkOrder) -> Bool {
-            [.run, .resume].contains(verified.order.action) && verified.order.serial <= last.serial
+            let isTarget = [nil, verified.order.recipient?.targetOrder].contains(last.recipient?.targetOrder)
+            return [.run, .resume].contains(verified.order.action) && verified.order.serial <= last.serial && isTarget
         }
         let rejection = WorkOrderRejectedError(
             "order \(last.serial) has stopped it before it began: make it again if it is to run"
@@ -221,7 +224,7 @@ package struct RemoteSiteAgent: Sendable {
     func finish(_ record: inout PersistedAgentState) async throws {
         try await removeFilesIfRunEnded()
         record.work = nil
-        if record.staged != nil { recordStagedRun(try await status(), &record) }
+        if record.staged != nil { try await recordStagedRun(try await status(), &record) }
         try record.write(to: recordFile)
     }
 }

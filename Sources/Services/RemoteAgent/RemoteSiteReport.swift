@@ -24,11 +24,23 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         package var stoppedBy: String?
         /// The name of the scheduled maintenance that started the run.
         package var maintenance: String?
+        /// The first few nodes and tasks that have failed. Nil unless the run has stopped before its end.
+        package var failedNodes: [FailedNode]?
 
         package init(run: String, state: String, reason: LocalizableMessage?, nodesDone: Int, nodesTotal: Int) {
             (self.run, self.state, self.reason) = (run, state, reason)
             (self.nodesDone, self.nodesTotal) = (nodesDone, nodesTotal)
         }
+    }
+
+    package struct FailedNode: Hashable, Sendable, Codable {
+        package var name: String
+        /// True if every step that has begun on it has an `undo`.
+        package var canBeUndone = false
+        /// The whole reason, such as what the node has lost. Only with `orders.sendLogs`.
+        var failure: LocalizableMessage?
+        /// The last lines of `evenkeel logs`. Only with `orders.sendLogs`.
+        var log: [String]?
     }
 
     package struct WorkOrderRevocation: Hashable, Sendable, Codable {
@@ -128,6 +140,22 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     /// The oldest first.
     var stagedOrders: [StagedOrderProgress]?
 
+    /// Nil from release 1.1 and earlier.
+    var rules: SiteOrderRules?
+    /// The digests of the last orders that the agent has accepted. Nil from release 1.1 and earlier.
+    var acceptedOrders: [String]?
+
+    /// True for an agent of release 1.1 or earlier.
+    package var isOfOlderAgent: Bool { rules == nil }
+
+    /// False if a share is not between 0 and 1, which only a damaged file can have.
+    var hasValidShares: Bool {
+        let recent = (availability?.objectives ?? []).flatMap { [$0.target, $0.availability, $0.felt?.availability] }
+        let monthly = (facts?.objectives ?? []).flatMap { [$0.target, $0.availability] }
+        // A sum of measured times can be a little too large.
+        return (recent + monthly + [availability?.availability, availability?.coverage]).allSatisfy { abs($0 ?? 0) < 2 }
+    }
+
     /// False for an agent of an earlier release, which also takes no notes on incidents.
     package var takesOrdersForManySites: Bool { silentAfterSeconds != nil }
 
@@ -156,6 +184,6 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         case failures = "refusals"
         case notes, unsigned
         case fetchError = "deafness"
-        case findings, limits, silentAfterSeconds, facts, stagedOrders
+        case findings, limits, silentAfterSeconds, facts, stagedOrders, rules, acceptedOrders
     }
 }

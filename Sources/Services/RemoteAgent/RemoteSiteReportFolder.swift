@@ -9,6 +9,10 @@ package struct RemoteSiteReportFolder {
     /// For each site whose last report lacks a valid signature: the path of that report.
     package private(set) var unsigned: [String: String] = [:]
 
+    /// For each site: the path of a damaged file that may be its last report.
+    package private(set) var damaged: [String: String] = [:]
+
+    private static let maxReportBytes = 16 << 20
     static let snapshotSuffix = "-snapshot.json.gz"
 
     /// Loads the reports of one site (a remote location with an Evenkeel agent). The folder has the site's name.
@@ -21,7 +25,18 @@ package struct RemoteSiteReportFolder {
 
     /// Loads the reports of all sites. Each site has its own subfolder.
     package init(ofSitesIn folder: String, signers: String?, now: Instant) async throws {
-        for path in Self.paths(in: folder) { try await add(path, signers: signers, now: now) }
+        let paths = Self.paths(in: folder)
+        for path in paths { try await add(path, signers: signers, now: now, besides: Set(paths.map(Self.name))) }
+    }
+
+    package func statuses(now: Instant) -> [RemoteSiteStatus] {
+        RemoteSiteStatus.all(reports, unsigned: Set(unsigned.keys), damaged: damaged, now: now)
+    }
+
+    /// Names the damaged file of each site that has no readable report.
+    package var unreadableSites: [String] {
+        let known = Set(reports.map(\.site))
+        return damaged.filter { !known.contains($0.key) }.values.sorted().map { "\(RemoteSiteStatus.damagedText($0))" }
     }
 
     /// The newest report. Nil if there is none.
@@ -69,15 +84,25 @@ package struct RemoteSiteReportFolder {
 
     /// Loads the reports in the folder of one site (a remote location with an agent). Skips unsigned reports, such as
     /// those from before the site had a signing key.
-    private mutating func add(_ folder: String, signers: String?, now: Instant) async throws {
-        let site = URL(fileURLWithPath: folder).standardizedFileURL.lastPathComponent
+    ///
+    /// - Parameter folders: the names of all sites' folders. A site must not report under the name of another one.
+    private mutating func add(
+        _ folder: String,
+        signers: String?,
+        now: Instant,
+        besides folders: Set<String> = []
+    ) async throws {
+        let site = Self.name(of: folder)
         var all: [RemoteSiteReport] = []
         var untrustedPaths: [RemoteSiteReport: String] = [:]
+        var unreadable: (number: Int, path: String)?
         for path in Self.paths(in: folder) where path.hasSuffix(".json") {
-            guard let data = FileManager.default.contents(atPath: path),
-                let text = tryOrLog({ try SignedDocument(fileContents: data) }),
-                let report = tryOrLog({ try text.read(RemoteSiteReport.self) })
-            else { continue }
+            let file = Self.contents(of: path, limit: Self.maxReportBytes)
+            guard let (text, report) = file.flatMap(Self.report), report.site == site || !folders.contains(report.site)
+            else {
+                if let number = Int(Self.name(of: path).dropLast(".json".count)) { unreadable = (number, path) }
+                continue
+            }
             var isTrusted = true
             if let signers {
                 // Trust a report only if it is signed by the site that it describes. One site must not be able to sign
@@ -88,7 +113,28 @@ package struct RemoteSiteReportFolder {
             if isTrusted { reports.append(report) } else { untrustedPaths[report] = path }
             all.append(report)
         }
-        unsigned[site] = Self.sortedByTime(all, now: now).last.flatMap { untrustedPaths[$0] }
+        let last = Self.sortedByTime(all, now: now).last
+        unsigned[site] = last.flatMap { untrustedPaths[$0] }
+        if let unreadable, unreadable.number >= last?.number ?? 0 { damaged[last?.site ?? site] = unreadable.path }
+    }
+
+    /// Nil if the file is damaged.
+    static func report(in file: Data) -> (text: SignedDocument, report: RemoteSiteReport)? {
+        guard let text = tryOrLog({ try SignedDocument(fileContents: file) }),
+            let report = tryOrLog({ try text.readUntrusted(RemoteSiteReport.self) }), report.hasValidShares
+        else { return nil }
+        return (text, report)
+    }
+
+    private static func name(of path: String) -> String {
+        URL(fileURLWithPath: path).standardizedFileURL.lastPathComponent
+    }
+
+    /// Nil for a file that is too large, or no regular file. Reading a named pipe would never end.
+    static func contents(of path: String, limit: Int) -> Data? {
+        var facts = stat()
+        guard stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFREG, facts.st_size <= limit else { return nil }
+        return FileManager.default.contents(atPath: path)
     }
 
     /// Checks that the last report of each site (a remote location with an agent) is signed by that site.

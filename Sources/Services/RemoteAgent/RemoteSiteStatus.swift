@@ -34,8 +34,10 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     var facts: SiteFacts?
     var stagedOrders: [StagedOrderProgress]?
     var silentAfter: Duration
+    /// The report from which the status is made.
+    let lastReport: RemoteSiteReport
     /// The problems that make the last report no proof of the site's present state.
-    var contactProblems: [LocalizableMessage] = []
+    var doubts: [LocalizableMessage] = []
     /// The orders that the site has not taken, the latest first.
     var refusals: [RemoteSiteReport.WorkOrderFailure] = []
 
@@ -51,7 +53,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         guard let last = reports.last else { return nil }
         (site, cluster, identity, lastReportAt) = (last.site, last.clusterName, last.identity, last.at)
         (release, serial, availability) = (last.release, last.serial, last.availability)
-        (facts, stagedOrders) = (last.facts, last.stagedOrders)
+        (facts, stagedOrders, lastReport) = (last.facts, last.stagedOrders, last)
         silentAfter = last.silentAfterSeconds.map { .seconds(max(0, $0)) } ?? RemoteAgentSettings().silentAfter
         isSilent = now.since(last.at) > silentAfter
         findings = reports.last { $0.findings != nil }?.findings
@@ -66,7 +68,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         }
         if let fetchError = last.fetchError { problems.append("it gets no orders: \(fetchError)") }
         if let clusterError = last.clusterError { problems.append("it cannot reach its cluster: \(clusterError)") }
-        (contactProblems, refusals) = (problems, last.unsigned ?? [])
+        (doubts, refusals) = (problems, last.unsigned ?? [])
         if let run = last.run { add(run) }
         addPresentOrder()
         addStandingOrder(of: last, now: now)
@@ -125,17 +127,38 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     /// The status of all sites, sorted by name.
     ///
     /// - Parameter unsigned: the sites whose last report has no valid signature.
+    /// - Parameter damaged: see ``RemoteSiteReportFolder/damaged``.
     package static func all(
         _ reports: [RemoteSiteReport],
         unsigned: Set<String> = [],
+        damaged: [String: String] = [:],
         now: Instant
     ) -> [RemoteSiteStatus] {
         var entries = Dictionary(grouping: reports, by: \.site).values.compactMap { RemoteSiteStatus($0, now: now) }
-        for index in entries.indices where unsigned.contains(entries[index].site) {
-            entries[index].problems.insert("its last report is not signed with its key", at: 0)
-            entries[index].contactProblems.append(entries[index].problems[0])
+        for (index, entry) in entries.enumerated() {
+            if unsigned.contains(entry.site) { entries[index].add(doubt: "its last report is not signed with its key") }
+            if let path = damaged[entry.site] { entries[index].add(doubt: damagedText(path)) }
         }
         return entries.sorted { $0.site < $1.site }
+    }
+
+    package var hasOlderAgent: Bool { lastReport.isOfOlderAgent }
+
+    static func damagedText(_ path: String) -> LocalizableMessage {
+        "\(path) is damaged, or is no report of this site: fetch it again"
+    }
+
+    mutating func add(doubt: LocalizableMessage) {
+        problems.insert(doubt, at: 0)
+        doubts.append(doubt)
+    }
+
+    /// What the site has sent about the failed nodes of its last run, with the last lines of each log.
+    package func failureLines(maxLogLines: Int = .max) -> [String] {
+        (lastReport.run?.failedNodes ?? []).flatMap { node -> [String] in
+            guard let failure = node.failure else { return [] }
+            return ["\(site), \(node.name): \(failure)"] + (node.log ?? []).suffix(maxLogLines).map { "    \($0)" }
+        }
     }
 
     private enum CodingKeys: String, CodingKey {

@@ -37,7 +37,7 @@ package struct RemoteSitesTableRenderer {
         // Print the problems in full below the table, because each text also says how to solve the problem.
         let needs = entries.flatMap { entry in
             entry.problems.map { "\(entry.site) needs you: \($0)" } + entry.waiting.map { "\(entry.site) waits: \($0)" }
-                + entry.notes.map { "\(entry.site): \($0)" }
+                + entry.notes.map { "\(entry.site): \($0)" } + entry.failureLines()
         }
         return table.render(width: width, color: color)
             + (needs.isEmpty ? "" : "\n" + needs.map { TerminalText.sanitized($0) + "\n" }.joined())

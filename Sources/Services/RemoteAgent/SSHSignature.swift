@@ -31,6 +31,33 @@ struct SSHSignature {
         (self.signer, self.key, self.namespace, self.hash, self.signature) = (signer, key, namespace, hash, proof)
     }
 
+    /// Returns an Ed25519 public key in SSH wire format.
+    static func wireFormat(of publicKey: [UInt8]) -> [UInt8] {
+        [algorithm, publicKey].flatMap(SSHSignatureWireReader.string)
+    }
+
+    /// Signs as `ssh-keygen -Y sign` does, and returns the Base64 text. Nil unless the key is an Ed25519 key.
+    static func base64(signing message: Data, as purpose: String, with key: SigningKey) -> String? {
+        let (namespace, hash) = (Array(purpose.utf8), Array("sha256".utf8))
+        let signed = signedBytes(namespace: namespace, hash: hash, digest: SHA256.digest(of: message))
+        guard let publicKey = key.ed25519PublicKey, let proof = signed.withUnsafeBytes({ key.signature(of: $0) })
+        else { return nil }
+        let signature = [algorithm, proof].flatMap(SSHSignatureWireReader.string)
+        let fields = [wireFormat(of: publicKey), namespace, [], hash, signature].flatMap(SSHSignatureWireReader.string)
+        return Data(magic + [0, 0, 0, 1] + fields).base64EncodedString(options: [
+            .lineLength64Characters, .endLineWithLineFeed,
+        ])
+    }
+
+    private static func signedBytes(namespace: [UInt8], hash: [UInt8], digest: [UInt8]) -> [UInt8] {
+        magic + [namespace, [], hash, digest].flatMap(SSHSignatureWireReader.string)
+    }
+
+    /// The fingerprint of a public key in SSH wire format, as `ssh-keygen -l` prints it.
+    static func fingerprint(ofKey key: [UInt8]) -> String {
+        "SHA256:\(Data(SHA256.digest(of: key)).base64EncodedString().prefix { $0 != "=" })"
+    }
+
     /// The fingerprint of the signing key, as `ssh-keygen -l` prints it, for any key type. Nil for a malformed
     /// signature.
     static func fingerprint(armour: String) -> String? {
@@ -38,8 +65,7 @@ struct SSHSignature {
         guard let data = Data(base64Encoded: lines.joined()) else { return nil }
         var fields = SSHSignatureWireReader(Array(data))
         guard fields.take(magic.count) == magic, fields.number() == 1, let signer = fields.string() else { return nil }
-        let digest = Data(SHA256.digest(of: signer)).base64EncodedString()
-        return "SHA256:\(digest.prefix { $0 != "=" })"
+        return fingerprint(ofKey: signer)
     }
 
     /// True if the signature is valid for `message`, and was made for `purpose` (in OpenSSH: its "namespace").
@@ -51,8 +77,7 @@ struct SSHSignature {
         default: return false
         }
         guard namespace == Array(purpose.utf8) else { return false }
-        let parts = [namespace, [], hash, digest]
-        return key.hasSigned(Self.magic + parts.flatMap(SSHSignatureWireReader.string), with: signature)
+        return key.hasSigned(Self.signedBytes(namespace: namespace, hash: hash, digest: digest), with: signature)
     }
 }
 

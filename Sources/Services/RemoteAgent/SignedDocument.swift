@@ -10,6 +10,11 @@ package struct SignedDocument: Hashable, Sendable {
     /// The signatures, each with its BEGIN and END lines.
     package private(set) var signatures: [String]
 
+    /// The text after this line is for the desk alone: see ``WorkOrderFile``. It is no part of the document.
+    static let deskPartMarker = "-----FOR THE DESK ONLY-----"
+    /// No time in milliseconds, and no count, is larger. Arithmetic with a larger number could overflow.
+    private static let largestNumber = 1e14
+
     private static let begin = "-----BEGIN SSH SIGNATURE-----"
     private static let end = "-----END SSH SIGNATURE-----"
 
@@ -20,8 +25,9 @@ package struct SignedDocument: Hashable, Sendable {
     /// - Throws: `WorkOrderRejectedError` if there is other text between the signatures.
     package init(fileContents stored: Data) throws(WorkOrderRejectedError) {
         // Mail programs and Git can change all line ends to CR LF. The signatures are for the text with LF.
-        let hasCRLF = stored.range(of: Data((Self.begin + "\r\n").utf8)) != nil
-        let fileContents = hasCRLF ? stored.filter { $0 != UInt8(ascii: "\r") } : stored
+        let own = Self.split(stored).document
+        let hasCRLF = own.range(of: Data((Self.begin + "\r\n").utf8)) != nil
+        let fileContents = hasCRLF ? own.filter { $0 != UInt8(ascii: "\r") } : own
         guard let first = fileContents.range(of: Data(Self.begin.utf8)) else {
             self.init(payload: fileContents)
             return
@@ -37,9 +43,16 @@ package struct SignedDocument: Hashable, Sendable {
         self.init(payload: Data(fileContents[..<first.lowerBound]), signatures: signatures)
     }
 
+    static func split(_ file: Data) -> (document: Data, deskPart: Data?) {
+        guard let marker = file.range(of: Data("\n\(deskPartMarker)".utf8)) else { return (file, nil) }
+        return (Data(file[...marker.lowerBound]), Data(file[marker.upperBound...]))
+    }
+
     package mutating func add(_ signature: String) {
         signatures.append(signature.hasSuffix("\n") ? signature : signature + "\n")
     }
+
+    mutating func add(base64 signature: String) { add("\(Self.begin)\n\(signature)\n\(Self.end)") }
 
     package var fileContents: Data { payload + Data(signatures.joined().utf8) }
 
@@ -52,6 +65,34 @@ package struct SignedDocument: Hashable, Sendable {
             DebugLog.dropped(error)
             throw WorkOrderRejectedError("is not a complete order or report of Evenkeel")
         }
+    }
+
+    /// Decodes a payload that may be unsigned and damaged.
+    func readUntrusted<Value: Decodable>(_ type: Value.Type) throws(WorkOrderRejectedError) -> Value {
+        guard hasOnlyUsableNumbers else {
+            throw WorkOrderRejectedError("is not a complete order or report of Evenkeel")
+        }
+        return try read(type)
+    }
+
+    private var hasOnlyUsableNumbers: Bool {
+        var (isInString, isEscaped, number) = (false, false, [UInt8]())
+        let numberBytes = Set("+-.0123456789eE".utf8)
+        for byte in payload {
+            if isInString {
+                isInString = isEscaped || byte != UInt8(ascii: "\"")
+                isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
+            } else if numberBytes.contains(byte) {
+                number.append(byte)
+            } else {
+                if !number.isEmpty, abs(Double(String(decoding: number, as: UTF8.self)) ?? 0) > Self.largestNumber {
+                    return false
+                }
+                number.removeAll(keepingCapacity: true)
+                isInString = byte == UInt8(ascii: "\"")
+            }
+        }
+        return true
     }
 
     package init(_ value: some Encodable) throws {

@@ -8,6 +8,7 @@ import Monitoring
 package import Operations
 import Planning
 import Reporting
+import Rollout
 import Support
 
 /// Calls the operations for `evenkeel maintain` and `evenkeel agent`, in their own process.
@@ -68,14 +69,67 @@ package struct UnattendedOperations: Sendable {
         try await loggingFailure { try await access.withBackend(settings()) { try await $0.snapshot() } }
     }
 
-    /// What does not work now, or has failed in the given time. Nil if that cannot be read.
-    func problems(_ settings: () throws -> Settings, inLast time: Duration?) async throws -> SiteProblems? {
+    /// Compares the site with the baseline of a run. Nil if that is not possible.
+    ///
+    /// - Parameters:
+    ///   - digest: the digest of the run's plan. Nil if the site needed no run, so that only its nodes are compared.
+    ///   - time: the outages in this time count too, also if they have ended.
+    ///   - isRequired: true for a node that must be Ready.
+    func losses(
+        afterPlan digest: String?,
+        _ settings: () throws -> Settings,
+        inLast time: Duration?,
+        isRequired: (String) -> Bool
+    ) async throws -> SiteLosses? {
         guard let cluster = try await cluster(settings) else { return nil }
-        var problems = SiteProblems(in: cluster)
-        guard isMeasuring else { return problems }
+        var losses = SiteLosses(down: Set(cluster.nodes.filter { !$0.ready }.map(\.name).filter(isRequired)))
+        guard let digest else { return losses }
+        guard let run = try await runs(ofPlan: digest, withLater: false)?.first,
+            let services = try await loggingFailure({
+                try await failingServices(of: run, in: cluster, settings(), isRequired)
+            })
+        else { return nil }
+        losses.addWorkloads(of: cluster, after: run)
+        losses.degraded.formUnion(services)
+        guard isMeasuring else { return losses }
         guard let recorded = try await report(onLast: (time ?? .zero) + Self.recordingDelay) else { return nil }
-        problems.add(recorded, includesEnded: time != nil)
-        return problems
+        losses.addOutages(in: recorded, after: run, includesEnded: time != nil)
+        return losses
+    }
+
+    /// Asks the probes and the load balancer's servers of the run's baseline. Throws if one of them has no answer.
+    private func failingServices(
+        of run: RunHistory,
+        in cluster: Cluster,
+        _ settings: Settings,
+        _ isRequired: (String) -> Bool
+    ) async throws -> [String] {
+        guard let baseline = run.stateMachine.recorded.baseline?.services else { return [] }
+        let balancer = access.loadBalancerSettings(settings)
+        let observers = try await ServiceObservers(settings, balancer: balancer, access.ssh(settings), in: cluster)
+        var answers: [ServiceObservation: ServiceObservation.Answer] = [:]
+        do {
+            for observer in observers.all { answers.merge(try await observer.observe()) { $1 } }
+        } catch {
+            await observers.close()
+            throw error
+        }
+        await observers.close()
+        return try baseline.filter { $0.node.map(isRequired) != false }.compactMap { observation in
+            switch answers[observation] {
+            case .fails: "\(observation.title)"
+            case .noData(let reason): throw UserError("\(observation.title) has no answer yet: \(reason)")
+            case .works, nil: nil
+            }
+        }
+    }
+
+    /// See ``RunHistory/runs(ofPlan:withLater:in:)``. Nil if the journal cannot be read.
+    func runs(ofPlan digest: String, withLater: Bool) async throws -> [RunHistory]? {
+        guard hasFile("journal.sqlite") else { return nil }
+        return try await loggingFailure {
+            try await RunHistory.runs(ofPlan: digest, withLater: withLater, in: "\(stateFolder)/journal.sqlite")
+        }
     }
 
     var isMeasuring: Bool {

@@ -20,12 +20,24 @@ package struct WorkOrder: Hashable, Sendable, Codable {
         case revoke
         /// Adds a note to an incident.
         case note
+        /// Lets a run continue without some nodes. They then count as done.
+        case skip
+        /// Runs the `undo` scripts of failed nodes.
+        case undo
 
         /// True for pause, abort and revoke. These actions start no work, so the agent executes them even after they
         /// expire.
         package var isStopOrder: Bool { stopsRun || self == .revoke }
 
         var stopsRun: Bool { self == .pause || self == .abort }
+
+        package var needsNodes: Bool { self == .skip || self == .undo }
+
+        /// True for the actions that stop, continue or change the work of an earlier order.
+        package var hasTarget: Bool { stopsRun || self == .resume || needsNodes }
+
+        /// True if the agent executes a run for this action.
+        var executesRun: Bool { [.run, .resume, .skip].contains(self) }
 
         /// True if this action starts work. The agent then ignores older instructions to pause or abort.
         var startsWork: Bool { [.run, .resume, .maintain].contains(self) }
@@ -59,19 +71,28 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     package var trialSeconds: Int?
     /// A free-text explanation for people.
     package var note: String?
-    /// Set in an order for many sites. Its `serial` and `cluster` then count only after `resolved(at:cluster:)`.
+    /// The sites of the order. Nil in an order that names only its cluster. With several sites, `serial` and `cluster`
+    /// count only after `resolved(at:cluster:)`.
     package internal(set) var sites: [OrderRecipient]?
-    /// By the desk's clock. Set in an order for many sites.
+    /// Takes the place of `sites` in the signed text of an order for several sites.
+    var sealedSites: SealedRecipients?
+    /// True if the order was made for a group of sites. It stays true in the part that one site sees.
+    var isForGroup: Bool?
+    /// The number of stages, where `sites` does not show all of them.
+    var stages: Int?
+    /// By the desk's clock. Nil in an order that names only its cluster.
     var madeAt: Instant?
-    /// Takes the place of `plan` in an order for many sites.
+    /// Takes the place of `plan` in an order with stages.
     package var staged: StagedWork?
+    /// The nodes of `skip` and `undo`.
+    package var nodes: [String]?
     package private(set) var incidentNote: IncidentNoteSettings?
 
     private enum CodingKeys: String, CodingKey {
         case apiVersion, kind, serial
         case storedAction = "action"
         case cluster, notBefore, notAfter, plan, standing, until, files, program, trialSeconds, note
-        case sites, madeAt, staged, incidentNote
+        case sites, sealedSites, isForGroup, stages, madeAt, staged, nodes, incidentNote
     }
 
     package init(
@@ -92,8 +113,17 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     /// The `apiVersion` to use if `until` is set. Older agents reject this version, which is intended: they would
     /// ignore `until`, and repeat the maintenance forever.
     fileprivate static let versionWithEnd = "evenkeel/v2"
-    /// The `apiVersion` of an order for many sites, or with a note on an incident.
+    /// The `apiVersion` of an order with stages, or with a note on an incident.
     static let versionWithSites = "evenkeel/v3"
+    /// The `apiVersion` of an order with `sealedSites`.
+    static let versionWithSealedSites = "evenkeel/v4"
+    private static let versions = ["evenkeel/v1", versionWithEnd, versionWithSites, versionWithSealedSites]
+
+    /// The oldest `apiVersion` that has everything in this order, if it is for one site.
+    var versionForOneSite: String {
+        if staged != nil || incidentNote != nil { return Self.versionWithSites }
+        return until == nil ? "evenkeel/v1" : Self.versionWithEnd
+    }
 
     package mutating func attach(_ note: IncidentNoteSettings) {
         (incidentNote, storedAction, apiVersion) = (note, .check, Self.versionWithSites)
@@ -168,7 +198,7 @@ extension WorkOrder {
     /// Checks that the agent may accept this instruction. For pause, abort and revoke, `PersistedAgentState.isPending`
     /// checks the serial number instead.
     package func validate(_ context: ValidationContext) throws(WorkOrderRejectedError) {
-        guard ["evenkeel/v1", Self.versionWithEnd, Self.versionWithSites].contains(apiVersion), kind == "Order" else {
+        guard Self.versions.contains(apiVersion), kind == "Order" else {
             throw WorkOrderRejectedError("is an order of a newer release: renew Evenkeel at the site")
         }
         // Other orders may pass a staged order while it waits. `StagedOrderRecord` keeps it from running twice.
@@ -191,7 +221,8 @@ extension WorkOrder {
     /// Checks what every site requires.
     package func validateContent() throws(WorkOrderRejectedError) {
         if action == .run, plan == nil, staged == nil { throw WorkOrderRejectedError("has no plan in it") }
-        if staged != nil, action != .run || plan != nil || sites == nil {
+        if staged != nil && (action != .run || plan != nil || sites == nil) || action.needsNodes && nodes?.first == nil
+        {
             throw WorkOrderRejectedError("is not a complete order or report of Evenkeel")
         }
         if action == .renew, files?.count != 1 { throw WorkOrderRejectedError("has no program in it") }

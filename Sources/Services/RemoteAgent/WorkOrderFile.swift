@@ -2,29 +2,90 @@ import Foundation
 import Operations
 import Support
 
-/// A file that contains an order: a signed instruction for `evenkeel agent`.
+/// An order as the desk has it: the signed text, and after it a part that never travels.
+///
+/// That part lists the sites whose entries are encrypted in the signed text. It also has a copy of the order for each
+/// agent of release 1.1 or earlier, which cannot read such entries.
 package struct WorkOrderFile {
-    private let path: String
-    /// The file's content, with its signatures.
-    package var text: SignedDocument
+    private struct ListedSite: Codable {
+        var name: String
+        var cluster: String
+        /// The text of the site's own copy, with its signatures.
+        var copy: String?
+    }
+
+    package let path: String
+    /// The order, with all its sites.
+    package private(set) var order: WorkOrder
+    package private(set) var text: SignedDocument
+    private var copies: [String: SignedDocument] = [:]
 
     /// The maximum size of an order file. Larger files are ignored.
     static let maxBytes = 256 << 20
 
-    /// Reads an order (a signed instruction for the agent) from a file.
+    /// Makes the unsigned file of a new order.
     ///
+    /// - Parameter salt: random bytes for ``SealedRecipients``.
+    package init(_ order: WorkOrder, olderAgents: Set<String>, salt: [UInt8], path: String) throws {
+        (self.order, self.path) = (order, path)
+        var signed = order
+        if let sites = order.sites, sites.count > 1 {
+            signed.sealedSites = try SealedRecipients(sites, salt: salt)
+            (signed.sites, signed.stages) = (nil, order.stageCount)
+            self.order.sealedSites = signed.sealedSites
+            for site in sites where olderAgents.contains(site.name) {
+                copies[site.name] = try SignedDocument(order.part(of: site))
+            }
+        }
+        text = try SignedDocument(signed)
+    }
+
     /// - Throws: `UserError` if the file does not exist or is not an order.
     package init(_ path: String) throws {
         guard let data = try UserSpecifiedFileReader.contents(of: path, limit: Self.maxBytes) else {
             throw UserError("\(path): there is no such order: write one with `evenkeel order make`")
         }
         self.path = path
-        do { text = try SignedDocument(fileContents: data) } catch { throw UserError("\(path): \(error)") }
+        do {
+            text = try SignedDocument(fileContents: data)
+            order = try text.read(WorkOrder.self)
+        } catch { throw UserError("\(path): \(error)") }
+        guard let sealed = order.sealedSites else { return }
+        guard let list = SignedDocument.split(data).deskPart, tryOrLog({ try open(sealed, by: list) }) == true else {
+            throw UserError(
+                "\(path): its list of sites is missing or changed: use the file that `order make` has written"
+            )
+        }
     }
 
-    /// Decodes the signed order.
-    package func order() throws -> WorkOrder {
-        do { return try text.read(WorkOrder.self) } catch { throw UserError("\(path): \(error)") }
+    /// The list is not signed. So it counts only if it opens every entry, and each copy says the same as the order.
+    private mutating func open(_ sealed: SealedRecipients, by list: Data) throws -> Bool {
+        var sites: [OrderRecipient] = []
+        for listed in try JSONDecoder().decode([ListedSite].self, from: list) {
+            guard let site = sealed.open(listed.name, cluster: listed.cluster) else { return false }
+            sites.append(site)
+            guard let copy = try listed.copy.map({ try SignedDocument(fileContents: Data($0.utf8)) }) else { continue }
+            guard try copy.read(WorkOrder.self) == order.part(of: site) else { return false }
+            copies[site.name] = copy
+        }
+        order.sites = sites
+        return sites.count == sealed.count && Set(sites.map(\.name)).count == sealed.count
+    }
+
+    /// The signed text that this site gets.
+    func text(for site: String) -> SignedDocument { copies[site] ?? text }
+
+    /// The digest under which this site knows the order.
+    package func digest(at site: String) -> String { text(for: site).digest }
+
+    /// The name of the order's file at this site. The digest keeps apart orders whose files had the same name.
+    func fileName(at site: String) -> String {
+        "\(order.action.rawValue)-\(digest(at: site).prefix(10))" + (order.allFiles.isEmpty ? ".order" : ".bundle")
+    }
+
+    package mutating func sign(with key: String) async throws {
+        text = try await WorkOrderSignatures.sign(text, as: .order, with: key)
+        for (site, copy) in copies { copies[site] = try await WorkOrderSignatures.sign(copy, as: .order, with: key) }
     }
 
     package func requireSignature() throws {
@@ -34,6 +95,15 @@ package struct WorkOrderFile {
         )
     }
 
-    /// Writes the order back to its file, with its current signatures.
-    package func write() throws { try UserSpecifiedOutputFile(path).write(text.fileContents) }
+    package func write() throws {
+        var contents = text.fileContents
+        if order.sealedSites != nil {
+            let list = (order.sites ?? []).map { site in
+                let copy = copies[site.name].map { String(decoding: $0.fileContents, as: UTF8.self) }
+                return ListedSite(name: site.name, cluster: site.cluster, copy: copy)
+            }
+            contents += Data("\(SignedDocument.deskPartMarker)\n\(try PrintableJSON.text(of: list))\n".utf8)
+        }
+        try UserSpecifiedOutputFile(path).write(contents)
+    }
 }

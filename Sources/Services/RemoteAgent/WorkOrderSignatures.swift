@@ -12,6 +12,7 @@ package enum WorkOrderSignatures {
     package enum SignatureNamespace: String {
         case order = "order@evenkeel"
         case report = "report@evenkeel"
+        case stage = "stage@evenkeel"
     }
 
     private static let maxOutputBytes = 1 << 20
@@ -52,6 +53,26 @@ package enum WorkOrderSignatures {
         return Set(valid.compactMap { plain.name(of: $0.signer, for: purpose.rawValue) }).sorted()
     }
 
+    /// The fingerprints of the keys whose signatures match the text of an order, whoever owns them.
+    static func keys(signing text: SignedDocument) async -> Set<String> {
+        let purpose = SignatureNamespace.order.rawValue
+        var keys: Set<String> = []
+        for signature in text.signatures {
+            guard let key = SSHSignature.fingerprint(armour: signature) else { continue }
+            var matches = SSHSignature(armour: signature)?.isValid(for: text.payload, as: purpose)
+            if matches == nil {
+                matches = await tryOrLog {
+                    try await withFile(of: signature) {
+                        try await run(["-Y", "check-novalidate", "-n", purpose, "-s", $0], text.payload).isDone
+                    }
+                }
+            }
+            // Without `ssh-keygen`, only the site can check the other types of keys.
+            if matches != false { keys.insert(key) }
+        }
+        return keys
+    }
+
     /// A hint for the error message when a document has no signature from an allowed signer. The hint lists the
     /// fingerprints of the keys that have signed.
     static func unknownSignersHint(of text: SignedDocument) -> LocalizableMessage {
@@ -82,22 +103,31 @@ package enum WorkOrderSignatures {
         as purpose: SignatureNamespace,
         allowed file: String
     ) async throws -> [String] {
-        let signatureFile = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).sig")
-        defer { tryOrLog { try FileManager.default.removeItem(at: signatureFile) } }
         var found: Set<String> = []
         for signature in text.signatures {
-            try Data(signature.utf8).write(to: signatureFile)
-            let names = try await run(["-Y", "find-principals", "-s", signatureFile.path, "-f", file], Data())
-            for name in names.output.split(whereSeparator: \.isNewline).map(String.init) where names.isDone {
-                let words = ["-Y", "verify", "-f", file, "-I", name, "-n", purpose.rawValue, "-s", signatureFile.path]
-                guard try await run(words, text.payload).isDone else { continue }
-                // Record only one name for each signing key. A key counts as one signer, even if `allowed_signers`
-                // lists it under several names.
-                found.insert(name)
-                break
+            try await withFile(of: signature) { path in
+                let names = try await run(["-Y", "find-principals", "-s", path, "-f", file], Data())
+                for name in names.output.split(whereSeparator: \.isNewline).map(String.init) where names.isDone {
+                    let words = ["-Y", "verify", "-f", file, "-I", name, "-n", purpose.rawValue, "-s", path]
+                    guard try await run(words, text.payload).isDone else { continue }
+                    // Record only one name for each signing key. A key counts as one signer, even if
+                    // `allowed_signers` lists it under several names.
+                    found.insert(name)
+                    break
+                }
             }
         }
         return found.sorted()
+    }
+
+    private static func withFile<Value>(
+        of signature: String,
+        _ body: (String) async throws -> Value
+    ) async throws -> Value {
+        let file = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).sig")
+        defer { tryOrLog { try FileManager.default.removeItem(at: file) } }
+        try Data(signature.utf8).write(to: file)
+        return try await body(file.path)
     }
 
     private static func run(

@@ -206,6 +206,9 @@ package enum StateFolder {
         return (used.map { [$0] } ?? []) + usual.filter { $0 != used }
     }
 
+    /// The usual folder for the key and the records of `evenkeel order`.
+    package static var desk: String { base + "/evenkeel-desk" }
+
     private static var root: String { base + "/evenkeel" }
 
     private static var base: String {

@@ -37,7 +37,7 @@ import Testing
     private static let signing = """
         test -e signers || {
           printf 'kim namespaces="order@evenkeel" %s\n' "$(cut -d' ' -f1,2 .ssh/id_ed25519.pub)" > signers
-          echo 'orders: {site: customer-a, from: orders, reports: reports, signers: signers, sendReports: true}' >> evenkeel.yaml
+          echo 'orders: {site: customer-a, from: orders/customer-a, reports: reports, signers: signers, sendReports: true}' >> evenkeel.yaml
           mkdir -p orders
         }
         """
@@ -128,6 +128,11 @@ import Testing
         "evenkeel board": done,
         "evenkeel watch": done,
         "evenkeel agent": signing,
+        // The command succeeds only when the site has confirmed the stop.
+        "evenkeel order deliver stop.order": """
+        ! evenkeel order deliver stop.order --reports reports --to orders
+        evenkeel agent --once
+        """,
         // The site needs a run to report on.
         "evenkeel sites reports --month": """
         evenkeel plan maintenance --node worker-1 --playbook kernel-reboot --save plan.json
@@ -150,6 +155,7 @@ import Testing
         "note 20261012-031405": "note 20250101-010000",
         "history show NODE": "history show worker-3",
         "reports/busan": "reports/customer-a",
+        "--postpone jeju": "--postpone customer-a",
         "reports --month 2026-11": "reports --month $(date +%Y-%m)",
         "logs NODE": "logs worker-3",
         // The agent writes this snapshot only after an order requests it.

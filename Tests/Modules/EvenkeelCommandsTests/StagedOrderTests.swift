@@ -1,8 +1,9 @@
+import ClusterModel
 import Foundation
 import Subprocess
 import Testing
 
-/// Tests orders for many sites with the real program, at one site.
+/// Tests orders with stages with the real program, at one site.
 struct StagedOrderTests {
     private static let deliver = "order deliver up.order --reports reports --to out"
     private static let wanted = "playbook: count.yaml\nselector: role!=bystander\nstages: [customer-a]\n"
@@ -20,8 +21,134 @@ struct StagedOrderTests {
 
     private func send(_ action: String, to site: SSHClusterFixture) async throws {
         try await site.order("all.order", "--action \(action)", for: "--reports reports")
-        try await site.run("order deliver all.order --reports reports --to out").prints("delivered to customer-a")
+        try await site.run("order deliver all.order --reports reports --to out").prints("written for customer-a")
         try await site.pollOnce().omits("refused")
+        try await site.run("order deliver all.order --reports reports --to out").prints("confirmed by customer-a")
+    }
+
+    /// Sends an order that acts on `up.order`, and lets the agent follow it.
+    private func act(_ options: String, at site: SSHClusterFixture) async throws {
+        try await site.order("act.order", "up.order \(options)")
+        try await site.run("order deliver act.order --reports reports --to out")
+        try await site.pollOnce()
+    }
+
+    /// The step fails on worker-2, and prints a secret there.
+    private func withFailedNode(_ body: (SSHClusterFixture) async throws -> Void) async throws {
+        try await SSHClusterFixture.takingOrders(
+            from: "out/customer-a",
+            script:
+                #"test "$NODE" != worker-2 || { seq 101 109; echo "has $TOKEN"; seq 3; exit 1; }; \#(SSHClusterFixture.countingScript)"#
+        ) { site in
+            try site.requireToken("wolves")
+            try site.configure("secrets: secrets")
+            try site.scratch.replace("timeout:", with: "undo: 'true'\n    timeout:", in: "count.yaml")
+            try site.scratch.write(Self.wanted, to: "up.yaml")
+            try await site.order("up.order", "up.yaml", for: "--reports reports")
+            try await site.run(Self.deliver)
+            try await site.pollOnce()
+            try await body(site)
+        }
+    }
+
+    @Test func `the desk reads the log of a failed node, undoes it, and skips it`() async throws {
+        try await withFailedNode { site in
+            try await site.run(Self.deliver, exits: 1).prints("--action skip --node worker-2").omits("    105")
+            try site.scratch.replace("every: 1s", with: "every: 1s, sendLogs: true", in: "evenkeel.yaml")
+            try await site.pollOnce()
+            try await site.run(Self.deliver, exits: 1).prints("105", "has •••").omits("wolves")
+            try await act("--action undo --node worker-2", at: site)
+            #expect(await site.cordoned().isEmpty)
+            try await act("--action skip --node worker-2", at: site)
+            try await site.run(Self.deliver).prints("all sites are done", "skipped by a signed order: worker-2")
+            #expect(site.maintainedNodes == SSHClusterFixture.workers.filter { $0 != "worker-2" })
+        }
+    }
+
+    @Test func `a node that people at the site have skipped counts as done only with a signed skip`() async throws {
+        try await withFailedNode { site in
+            try await site.run("skip worker-2 --state-dir state")
+            try await site.run("resume --state-dir state")
+            try await site.pollOnce()
+            try await site.run(Self.deliver, exits: 1).prints("STOPPED", "--action skip --node worker-2")
+            try await act("--action skip --node worker-2", at: site)
+            try await site.run(Self.deliver).prints("all sites are done")
+        }
+    }
+
+    @Test func `a failed site is done when its people have finished it with their own plan`() async throws {
+        try await withFailedNode { site in
+            try await site.run("abort --state-dir state")
+            try site.scratch.replace("!= worker-2", with: "!= none", in: "count.yaml")
+            try await site.plan()
+            try await site.run("run plan.json --state-dir state")
+            try await site.pollOnce()
+            try await site.run(Self.deliver).prints("all sites are done")
+        }
+    }
+
+    @Test func `a stop with too few signatures is named, and the desk holds the order although its folders are lost`()
+        async throws
+    {
+        try await withOrder { site in
+            let deliverStop = "order deliver stop.order --reports reports --to out"
+            try await site.run(Self.deliver)
+            try await site.order("stop.order", "up.order --action pause", signers: ["kim", "mallory"])
+            try await site.run(deliverStop, exits: 1).prints("would refuse the order: 1 of 2 people")
+            try await site.pollOnce()
+            try site.scratch.remove("out")
+            try await site.run(Self.deliver, exits: 1).prints("an order has paused it")
+            try await site.run("order sign stop.order --key lee")
+            try await site.run(deliverStop, exits: 1)
+            try await site.pollOnce()
+            try await site.run(deliverStop).prints("confirmed by customer-a")
+            #expect(site.maintainedNodes.isEmpty)
+        }
+    }
+
+    @Test func `an edited permission starts nothing, and a desk without the key gives none`() async throws {
+        try await withOrder { site in
+            try await site.run("\(Self.deliver) --dry-run")
+            try await site.shell(#"sed -i 's/"check"/"start"/' out/customer-a/*.stage"#)
+            try await site.pollOnce()
+            try await site.overview().prints("the desk has not signed it")
+            try await site.run("\(Self.deliver) --state-dir other", exits: 1).says("lacks the desk key")
+            try await site.pollOnce()
+            #expect(site.maintainedNodes.isEmpty)
+        }
+    }
+
+    @Test func `a site does not start if its first wave does not fit into the rest of its window`() async throws {
+        try await withOrder { site in
+            func time(in minutes: Int) -> Substring {
+                "\(SSHClusterFixture.now + .seconds(minutes * 60))".dropFirst(11).prefix(5)
+            }
+            try site.configure(#"windows: ["daily \#(time(in: -180))-\#(time(in: 2)) UTC"]"#)
+            try await site.run(Self.deliver)
+            try await site.pollOnce()
+            try await site.run(Self.deliver).prints("it waits for the next window")
+            #expect(site.maintainedNodes.isEmpty && !site.scratch.has("state/journal.sqlite"))
+        }
+    }
+
+    @Test func `an order without a site is not delivered to clones, and one with a site reaches only that one`()
+        async throws
+    {
+        try await withOrder { site in
+            try await site.shell(
+                "mkdir reports/clone; sed s/customer-a/clone/ reports/customer-a/*1.json > reports/clone/1.json"
+            )
+            let identity = try #require(
+                try await site.overview("--output json").output.firstMatch(of: /"identity" : "(.*)"/)
+            ).1
+            try await site.order("old.order", "--action check", for: "--cluster-id \(identity) --serial 1")
+            try await site.run("order deliver old.order --reports reports --to out", exits: 1).says(
+                "clone, customer-a share"
+            )
+            try await site.order("new.order", "--action check")
+            try await site.run("order deliver new.order --reports reports --to out")
+            #expect(try site.scratch.names(in: "out") == ["customer-a"])
+        }
     }
 
     @Test func `a site plans for itself, runs once when nothing blocks it, and sends its month`() async throws {

@@ -30,7 +30,7 @@ struct WorkOrderBundleCommand: AsyncParsableCommand {
                 throw CommandError("--file \(output): must end in .bundle, or the agent skips it", code: .usage)
             }
             let source = try WorkOrderFile(file)
-            let order = try source.order()
+            let order = source.order
             try source.requireSignature()
             let files = order.allFiles
             if files.isEmpty { Console.printNote("evenkeel: \(file): has no files, so you can also carry it as it is") }

@@ -14,12 +14,13 @@ struct WorkOrderCommand: AsyncParsableCommand {
         commandName: "order",
         abstract: "Writes, signs and delivers orders for closed sites.",
         discussion: """
-            An order is one file: a plan for one cluster, or a playbook for many sites in stages, with an expiry date. \
-            `evenkeel agent` at the site follows it if enough people have signed it.
+            An order is one file: a playbook for one site or many, in stages, with an expiry date. \
+            `evenkeel agent` at each site follows it if enough people have signed it.
 
-              evenkeel order make plan.json --reports reports/customer-a --file 42.order
-              evenkeel order sign 42.order --key ~/.ssh/id_ed25519
-              evenkeel order show 42.order
+              evenkeel order make upgrade.yaml --reports reports --file up.order
+              evenkeel order show up.order
+              evenkeel order sign up.order --key ~/.ssh/id_ed25519
+              evenkeel order deliver up.order --reports reports --to orders
             """,
         subcommands: [
             WorkOrderMakeCommand.self, WorkOrderSignCommand.self, WorkOrderVerifyCommand.self,
@@ -53,10 +54,7 @@ struct WorkOrderSignCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             var order = try WorkOrderFile(file)
-            _ = try order.order()
-            for key in keys.withoutRepeats {
-                order.text = try await WorkOrderSignatures.sign(order.text, as: .order, with: key)
-            }
+            for key in keys.withoutRepeats { try await order.sign(with: key) }
             try order.write()
             Console.printResult("\(file): has \(order.text.signatures.count.counted("signature"))")
         }
@@ -89,7 +87,6 @@ struct WorkOrderVerifyCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let order = try WorkOrderFile(file)
-            _ = try order.order()
             let names = try await WorkOrderSignatures.signers(of: order.text, as: .order, allowed: signers)
             let signersText = names.isEmpty ? "no allowed signer" : names.joined(separator: ", ")
             Console.printResult("\(file): signed by \(signersText)")
@@ -115,18 +112,20 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let order = try WorkOrderFile(file).order()
+            let source = try WorkOrderFile(file)
+            let order = source.order
+            let sites = order.sites ?? []
+            let action = ([order.action.rawValue] + (order.nodes ?? [])).joined(separator: " ")
             var lines = [
-                order.sites.map { "Order: \(order.action.rawValue), for \($0.count.counted("site"))" }
-                    ?? "Order \(order.serial): \(order.action.rawValue), for cluster \(order.cluster)"
+                sites.count > 1
+                    ? "Order: \(action), for \(sites.count.counted("site"))"
+                    : "Order \(sites.first?.serial ?? order.serial): \(action), for \(sites.first?.name ?? "each site with the cluster \(order.cluster)")"
             ]
             let plan = try order.plan.map { try ParsedPlanWithRawJSON(text: $0, named: file).plan }
             lines += try risks(of: order, plan)
             if let note = order.note { lines.append(note) }
             lines.append("From \(order.notBefore.map { "\($0)" } ?? "now") on, \(order.validityText)")
-            lines += (order.sites ?? []).map {
-                "  stage \($0.stage): \($0.name), order \($0.serial), cluster \($0.cluster)"
-            }
+            lines += sites.map { Self.line($0, of: source) }
             if let work = order.staged { lines += Self.lines(work) }
             if let note = order.incidentNote {
                 lines.append(
@@ -144,6 +143,18 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             }
             Console.printResult(lines.joined(separator: "\n"))
         }
+    }
+
+    private static func line(_ site: OrderRecipient, of file: WorkOrderFile) -> String {
+        let order = file.order
+        let place =
+            "  \(order.staged == nil ? "" : "stage \(site.stage): ")\(site.name), order \(site.serial), cluster \(site.cluster)"
+        if order.staged != nil { return "\(place); ID \(file.digest(at: site.name).prefix(10))" }
+        guard order.action.hasTarget else { return place }
+        let target =
+            site.targetOrder.map { "the order with the ID \($0.prefix(10))" } ?? site.targetRun
+            ?? "the work of all earlier orders"
+        return "\(place); acts on \(target)"
     }
 
     /// Lists the plan's waves and full playbook, for the user to review before signing. Nothing is left out, because
@@ -168,7 +179,9 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             "A stage starts when the sites before it have been healthy for \(DurationFormatter.text(.seconds(work.waitSeconds))).",
             work.untested == .hold
                 ? "A site waits if it has a kind of node or an update that no earlier site has tested."
-                : "A site goes on also with a kind of node or an update that no earlier site has tested.",
+                : "A site starts also with a kind of node or an update that no earlier site has tested.",
+            work.deskKey.map { "Only this desk key can let a site start: \($0)" }
+                ?? "The permissions to start are not signed: anybody who can write to a site's folder can start it early.",
         ] + PlaybookSourceRenderer(work.playbook).lines
     }
 
@@ -182,7 +195,7 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
                 "    It has \(order.trialSeconds ?? WorkOrder.defaultTrialSeconds) s for its first report.",
             ]
         }
-        let playbooks = try order.standing?.playbooks(named: file) ?? [order.runPlaybook()].compactMap(\.self)
+        let playbooks = try order.playbooks(named: file)
         for warning in playbooks.compactMap(\.operatorStepWarning) {
             lines += ["\(warning)", "The site runs it only with `allowOperatorSteps: true` in its settings file."]
         }
@@ -195,6 +208,7 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             lines.append("It sends these files of the site to the nodes: \(files.joined(separator: ", "))")
         }
         if plan?.request.deletesNode == true { lines.append("It deletes the Node after its drain.") }
+        for site in order.sites ?? [] { lines += (site.waivers ?? []).map { "At \(site.name), it waives \($0)" } }
         return lines
             + (plan?.policy.waivers.map { "\($0.text)" } ?? order.staged?.waivers ?? []).map { "It waives \($0)" }
     }

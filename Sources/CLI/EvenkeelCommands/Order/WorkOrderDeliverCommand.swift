@@ -1,8 +1,8 @@
 import ArgumentParser
 import ClusterModel
+import Config
 import Operations
 import RemoteAgent
-import Reporting
 import Support
 
 struct WorkOrderDeliverCommand: AsyncParsableCommand {
@@ -11,13 +11,17 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
         abstract: "Puts a signed order into the folders of its sites, stage by stage.",
         discussion: """
             A stage may start when all sites before it are done, have stayed healthy for the order's wait, and still \
-            report. Repeat the command until all sites are done, for example every ten minutes from a timer. An order \
-            without stages, such as a stop, goes to all its sites at once.
+            report. A site that may have begun, and is not known to be well, holds all others. Repeat the command \
+            until all sites are done, for example every ten minutes from a timer.
 
               evenkeel order deliver up.order --reports reports --to orders --dry-run
               evenkeel order deliver up.order --reports reports --to orders
 
-            Exit codes: 0 delivered, waiting or done, 1 failed or a site needs you, 64 wrong usage.
+            An order without stages, such as a stop, goes to all its sites at once. Repeat the command to see which \
+            sites have confirmed it.
+
+            Exit codes: 0 written, waiting or done; 1 failed, a site needs you or would refuse the order, or a site \
+            has not yet confirmed a stop that names its order; 64 wrong usage.
             """
     )
 
@@ -45,62 +49,90 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
     )
     var signers: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "Keep a site from starting, and let later stages pass it: SITE, SITE=YYYY-MM-DD for its last day, or SITE=now to end that. The desk remembers it.",
+            valueName: "site"
+        )
+    )
+    var postpone: [String] = []
+
+    @OptionGroup var desk: DeskOptions
+
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let source = try WorkOrderFile(file)
-            let (order, now) = (try source.order(), MonotonicWallClock().now)
+            let (source, now) = (try WorkOrderFile(file), MonotonicWallClock().now)
+            let order = source.order
             try source.requireSignature()
+            if order.staged == nil, dryRun || !postpone.isEmpty {
+                throw CommandError(
+                    "\(dryRun ? "--dry-run" : "--postpone"): needs an order with stages: remove this option",
+                    code: .usage
+                )
+            }
             let found = try await RemoteSiteReportFolder(ofSitesIn: reports, signers: signers, now: now)
-            let statuses = RemoteSiteStatus.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
-            let delivery = try OrderDelivery(source, to: to)
-            guard let work = order.staged else {
-                if dryRun {
-                    throw CommandError("--dry-run: needs an order with stages: remove this option", code: .usage)
-                }
-                return Console.printResult(
-                    "\(file): delivered to \(try delivery.deliverToAll(statuses).joined(separator: ", "))"
+            let statuses = found.statuses(now: now)
+            var delivery = OrderDelivery(source, to: to, desk: desk.folder, now: now)
+            let screen: DeliveryScreen
+            if order.staged == nil {
+                screen = DeliveryScreen(source, try await delivery.deliverToAll(statuses))
+            } else {
+                let decision = try await delivery.deliverNextStage(
+                    statuses,
+                    isDryRun: dryRun,
+                    postponements: postponements(in: order)
                 )
+                screen = DeliveryScreen(source, decision, reports: reports)
             }
-            let decision = try delivery.deliverNextStage(statuses, isDryRun: dryRun, now: now)
-            Console.printResult("\(work.title): \(Self.summary(of: decision, stages: order.stageCount))\n")
-            Console.writeOutput(Self.details(of: decision))
-            if !decision.isDone, decision.hold != nil || decision.sites.contains(where: \.needsPerson) {
-                throw ExitCode.failure
+            Console.writeOutput(screen.text)
+            warnAboutOlderAgents(of: order, among: statuses)
+            for problem in found.unreadableSites + delivery.writeErrors { Console.printNote("evenkeel: \(problem)") }
+            if let problem = delivery.recordProblem {
+                Console.printNote("evenkeel: the desk cannot remember this delivery: \(problem)")
             }
+            if screen.needsAttention || !delivery.writeErrors.isEmpty { throw ExitCode.failure }
         }
     }
 
-    private static func summary(of decision: StageDecision, stages: Int) -> String {
-        if decision.isDone { return "all sites are done." }
-        if let hold = decision.hold { return "STOPPED, no site may start: \(hold)." }
-        let state =
-            decision.isDryRun
-            ? "dry run, \(decision.readyCount) of \(decision.sites.count) sites are ready"
-            : "stage \(decision.stage) of \(stages) may start"
-        let isReady = decision.isDryRun && decision.readyCount == decision.sites.count
-        return "\(state).\n"
-            + (isReady ? "Start it without --dry-run." : "Repeat this command when new reports have arrived.")
+    private func postponements(in order: WorkOrder) throws -> [String: Instant] {
+        let names = order.sites?.map(\.name) ?? []
+        var ends: [String: Instant] = [:]
+        for text in postpone {
+            let parts =
+                names.contains(text)
+                ? [text] : text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+            guard names.contains(parts[0]) else {
+                let fix = SpellingSuggestion.nearest(to: parts[0], in: names).map { "did you mean \($0)?" }
+                throw CommandError(
+                    "--postpone \(text): is no site of \(file): \(fix ?? "see `evenkeel order show`")",
+                    code: .usage
+                )
+            }
+            guard
+                let end = parts.count == 1
+                    ? order.notAfter : parts[1] == "now" ? Instant(milliseconds: 0) : Instant(deadline: parts[1])
+            else {
+                throw CommandError("--postpone \(text): has no date: write it as \(parts[0])=2027-06-30", code: .usage)
+            }
+            if end > order.notAfter {
+                Console.printNote("evenkeel: warning: the order ends before that, at \(order.notAfter)")
+            }
+            ends[parts[0]] = end
+        }
+        return ends
     }
 
-    private static func details(of decision: StageDecision) -> String {
-        var table = TextTable([.name("SITE"), .right("STAGE"), .left("STATE")])
-        for site in decision.sites {
-            table.add([
-                .init(site.recipient.name), .init("\(site.recipient.stage)"),
-                .init("\(site.state)", site.needsPerson ? .bad : .plain),
-            ])
+    private func warnAboutOlderAgents(of order: WorkOrder, among statuses: [RemoteSiteStatus]) {
+        let names = statuses.filter { status in
+            status.hasOlderAgent && order.sites?.contains { $0.name == status.site } == true
         }
-        let lines = decision.sites.flatMap { site in
-            site.reasons.map { reason in
-                let text = TerminalText.sanitized(
-                    "\(site.recipient.name)\(site.needsPerson ? " needs you" : ""): \(reason)"
-                )
-                return
-                    (Console.liveTerminal().map { TerminalParagraph.wrapped(text, width: $0.columns, indent: 2) }
-                    ?? text) + "\n"
-            }
-        }
-        return table.render(width: Console.resultWidth, color: Console.usesColor) + (lines.isEmpty ? "" : "\n")
-            + lines.joined()
+        guard !names.isEmpty, order.staged != nil || order.action.hasTarget else { return }
+        let missing =
+            order.staged == nil
+            ? "keep this order from the runs of the site's own people, or to tell who may sign"
+            : "check the desk's signature on a permission to start, to follow tested versions, to tell who may sign, or to skip or undo a node"
+        Console.printNote(
+            "evenkeel: warning: the agent of \(names.map(\.site).joined(separator: ", ")) is too old to \(missing): renew it"
+        )
     }
 }

@@ -14,18 +14,22 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         commandName: "make",
         abstract: "Writes an order for one site, or for many.",
         discussion: """
-            The cluster ID and the next serial number come from the site's last report. Without a report, give \
-            --cluster-id and --serial.
-
-              evenkeel order make plan.json --reports reports/customer-a --file 42.order
-              evenkeel order make --action pause \\
-                --reports reports/customer-a --file 43.order
-
-            With the folder of all sites, the order is for many. Its file names a playbook and the sites in `stages`, \
-            and each site makes its own plan. Other actions then go to all sites:
+            The YAML file names a playbook, and the sites in `stages`. Each site makes its own plan. The cluster IDs \
+            and the serial numbers come from the last reports.
 
               evenkeel order make upgrade.yaml --reports reports --file up.order
-              evenkeel order make --action pause --reports reports --file stop.order
+
+            `pause`, `resume`, `abort`, `skip` and `undo` act on the order that you name. With the folder of one site, \
+            they act only there:
+
+              evenkeel order make up.order --action pause --reports reports \\
+                --file stop.order
+              evenkeel order make up.order --action skip --node worker-7 \\
+                --reports reports/customer-a --file skip.order
+
+            An order for one site can also carry a finished plan. Without a report, give --cluster-id and --serial.
+
+              evenkeel order make plan.json --reports reports/customer-a --file 42.order
 
             The order names the SHA-256 digest of each file that the playbook uploads to the nodes. `evenkeel bundle` \
             packs the order with these files. `--action renew` replaces the program of the agent:
@@ -45,13 +49,16 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     @Argument(
         help:
-            "The plan to carry out, from `evenkeel plan … --save FILE`; or the YAML file with the stages, the maintenance or the note.",
+            "The YAML file with the stages, the maintenance or the note; the order to act on; or a plan from `evenkeel plan … --save FILE`.",
         completion: .file()
     )
     var plan: String?
 
-    @Option(help: "run, pause, resume, abort, check, renew, maintain, revoke or note.")
+    @Option(help: "run, pause, resume, abort, skip, undo, check, renew, maintain, revoke or note.")
     var action: WorkOrder.Action = .run
+
+    @Option(name: .customLong("node"), help: "With --action skip or undo: the node. May be given several times.")
+    var nodes: [String] = []
 
     @Option(name: .customLong("reports"), help: "The folder with the site's reports, or the folder of all sites.")
     var site: String?
@@ -103,36 +110,59 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     @Option(name: [.customLong("file"), .customShort("o")], help: "The file to write.")
     var output: String
 
+    @OptionGroup var desk: DeskOptions
+
     static let defaultValidity = Duration.seconds(7 * 86_400)
+
+    func validate() throws {
+        if action.needsNodes, nodes.isEmpty || site == nil {
+            throw ValidationError("--action \(action.rawValue): needs --node and --reports")
+        }
+        if !action.needsNodes, !nodes.isEmpty { throw ValidationError("--node: needs --action skip or undo") }
+    }
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let order = try await order(at: MonotonicWallClock().now)
-            try UserSpecifiedOutputFile(output).write(SignedDocument(order).fileContents)
-            let file = ShellCommandFormatter.quoted(output)
-            var next = ["evenkeel order sign \(file) --key KEY"]
-            if order.sites != nil {
-                next.append(
-                    "evenkeel order deliver \(file) --reports \(ShellCommandFormatter.quoted(site ?? "")) --to orders"
-                        + (order.staged == nil ? "" : " --dry-run")
-                )
-            } else if !order.allFiles.isEmpty {
-                next.append("evenkeel bundle \(file) --file FILE.bundle")
-            }
-            let name = order.sites.map { "an order for \($0.count.counted("site"))" } ?? "order \(order.serial)"
+            let now = MonotonicWallClock().now
+            let allSites = try await reportsOfAllSites(at: now)
+            let reports = allSites.isEmpty ? [try await lastReport(at: now)].compactMap(\.self) : allSites
+            let order = try order(for: reports, isGroup: !allSites.isEmpty, at: now)
+            let recipients = reports.filter { report in order.sites?.contains { $0.name == report.site } == true }
+            try check(order, against: recipients)
+            let olderAgents = Set(recipients.filter(\.isOfOlderAgent).map(\.site))
+            try WorkOrderFile(order, olderAgents: olderAgents, salt: Self.randomBytes(), path: output).write()
+            let name = order.sites.map { "an order for \($0.count == 1 ? $0[0].name : $0.count.counted("site"))" }
+            let next = nextCommands(for: order, isGroup: !allSites.isEmpty).joined(separator: "\n       ")
             Console.printResult(
-                "\(output): \(name), \(order.validityText).\n\nNext:  \(next.joined(separator: "\n       "))"
+                "\(output): \(name ?? "order \(order.serial)"), \(order.validityText).\n\nNext:  \(next)"
             )
         }
     }
 
-    private func order(at now: Instant) async throws -> WorkOrder {
-        let allSites = try await reportsOfAllSites(at: now)
-        let last = allSites.isEmpty ? try await lastReport(at: now) : allSites.first
-        let (cluster, serial) = try clusterAndSerial(after: last)
+    private func nextCommands(for order: WorkOrder, isGroup: Bool) -> [String] {
+        let file = ShellCommandFormatter.quoted(output)
+        let sign = "evenkeel order sign \(file) --key KEY"
+        guard let site else {
+            return [sign] + (order.allFiles.isEmpty ? [] : ["evenkeel bundle \(file) --file FILE.bundle"])
+        }
+        let folder = isGroup ? site : NSString(string: site).deletingLastPathComponent
+        let options =
+            ["--reports", folder.isEmpty ? "." : folder, "--to", "orders"]
+            + (desk.state.map { ["--state-dir", $0] } ?? [])
+            + (order.staged == nil ? [] : ["--dry-run"])
+        return [
+            sign, "evenkeel order deliver \(file) \(options.map(ShellCommandFormatter.quoted).joined(separator: " "))",
+        ]
+    }
+
+    private func order(for reports: [RemoteSiteReport], isGroup: Bool, at now: Instant) throws -> WorkOrder {
+        let (cluster, serial) = try clusterAndSerial(after: reports.first)
         let (start, end) = try validity(at: now)
-        let hasYAMLFile = [.maintain, .note].contains(action) || action == .run && !allSites.isEmpty
-        let source = hasYAMLFile ? nil : try planSource()
+        let hasStages =
+            action == .run
+            && (isGroup || !reports.isEmpty && [".yaml", ".yml"].contains { plan?.hasSuffix($0) == true })
+        let hasOtherFile = [.maintain, .note].contains(action) || hasStages || action.hasTarget && !reports.isEmpty
+        let source = hasOtherFile ? nil : try planSource()
         var order = WorkOrder(
             serial: serial,
             action: action,
@@ -146,15 +176,18 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         if action == .maintain { order.standing = try standingOrder() }
         if action == .note { order.attach(try incidentNote()) }
         if let end = try endOfStandingOrder(after: max(now, start ?? now)) { order.setExpiry(at: end) }
-        let recipients =
-            allSites.isEmpty ? [last].compactMap(\.self) : try address(&order, toSitesOf: allSites, at: now)
-        let playbooks = try order.standing?.playbooks(named: output) ?? [order.runPlaybook()].compactMap(\.self)
-        if playbooks.contains(where: { $0.operatorStepWarning != nil }) {
-            Console.printNote("evenkeel: steps run on the agent's computer: the site needs `allowOperatorSteps: true`")
-        }
+        order.nodes = nodes.isEmpty ? nil : nodes
+        if !reports.isEmpty { try address(&order, toSitesOf: reports, isGroup: isGroup, at: now) }
         let program = try programFile()
         if action == .renew { order.files = program.map { [$0] } } else { order.program = program }
         order.trialSeconds = try trialSeconds()
+        return order
+    }
+
+    private func check(_ order: WorkOrder, against recipients: [RemoteSiteReport]) throws {
+        if try order.hasOperatorSteps {
+            Console.printNote("evenkeel: steps run on the agent's computer: the site needs `allowOperatorSteps: true`")
+        }
         do { try order.validateContent() } catch {
             throw CommandError(
                 "the site would refuse this order, which \(error): keep it below the playbook's folder, or name it by its absolute path"
@@ -163,16 +196,15 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         for report in recipients {
             if let refusal = try report.limits?.refusal(of: order) {
                 throw CommandError(
-                    "\(order.sites == nil ? "the site" : report.site) would refuse this order, which \(refusal)"
+                    "\(recipients.count == 1 ? "the site" : report.site) would refuse this order, which \(refusal)"
                 )
             }
-            if order.sites != nil || action == .note, !report.takesOrdersForManySites {
+            if order.staged != nil || action == .note, !report.takesOrdersForManySites {
                 Console.printNote(
                     "evenkeel: warning: the older agent of \(report.site) will refuse this order: renew it by an order of its own"
                 )
             }
         }
-        return order
     }
 
     /// Returns the nodes in a snapshot file, to check a node selector against them. An unreadable file is only a
@@ -222,6 +254,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         }
         let found = try await RemoteSiteReportFolder(ofSiteIn: site, signers: signers, now: now)
         try found.requireSignatures()
+        Self.warn(about: found)
         guard let report = found.latest(now: now) else {
             throw CommandError("\(site): has no report of a site: give --cluster-id and --serial")
         }

@@ -108,7 +108,12 @@ struct RunLauncher: Sendable {
         let quorum =
             run.machines.jobs.jobsOverSSH.isEmpty
             ? nil : try await makeEtcdQuorumCheck(for: run, at: context, progress)
-        let observers = try await RunServiceObservers(self, in: context.cluster)
+        let observers = try await ServiceObservers(
+            request.settings,
+            balancer: loadBalancer,
+            request.access,
+            in: context.cluster
+        )
         let (statuses, live) = AsyncStream.makeStream(of: RunStatus.self, bufferingPolicy: .bufferingNewest(1))
         let executor = makeExecutor(
             run,

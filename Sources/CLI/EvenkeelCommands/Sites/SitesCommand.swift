@@ -45,6 +45,10 @@ struct SitesCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("With --month: the folder to write to.", valueName: "folder"), completion: .directory)
     var save: String?
 
+    /// With `--month`, the command starts itself with this option for each site.
+    @Option(help: .hidden)
+    var onlySite: String?
+
     func validate() throws {
         if (month == nil) != (save == nil) { throw ValidationError("--month and --save go together") }
         guard let month else { return }
@@ -57,17 +61,21 @@ struct SitesCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let now = MonotonicWallClock().now
+            if let month, let save, let onlySite {
+                return try await writeReport(of: onlySite, month: month, to: save, now: now)
+            }
             let found = try await RemoteSiteReportFolder(ofSitesIn: folder, signers: signers, now: now)
+            for problem in found.unreadableSites { Console.printNote("evenkeel: \(problem)") }
             if found.reports.isEmpty {
                 try found.requireSignatures()
                 throw CommandError(
                     "\(folder): has no reports: name the folder that `orders.reports` of the sites fills"
                 )
             }
-            let entries = RemoteSiteStatus.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
+            let entries = found.statuses(now: now)
             if let month, let save {
-                let sites = Set(entries.map(\.site)).union(found.unsigned.keys).sorted()
-                return try await writeReports(of: sites, month: month, to: save, now: now)
+                let sites = Set(entries.map(\.site)).union(found.unsigned.keys).union(found.damaged.keys).sorted()
+                return try await writeReports(of: sites, month: month, to: save)
             }
             switch output {
             case .json: Console.printResult(try PrintableJSON.text(of: entries))
@@ -80,27 +88,37 @@ struct SitesCommand: AsyncParsableCommand {
         }
     }
 
-    private func writeReports(of sites: [String], month: String, to target: String, now: Instant) async throws {
-        // A day after its end in UTC, the month has ended everywhere.
-        let hasEnded = ReportPeriod(month: month, zone: .gmt).map { now > $0.interval.end + .seconds(86_400) } == true
+    private func writeReports(of sites: [String], month: String, to target: String) async throws {
+        let options =
+            ["--month=\(month)", "--save=\(target)", "--language=\(language.rawValue)"]
+            + (signers.map { ["--signers=\($0)"] } ?? [])
         var missing = 0
         for site in sites {
             do {
-                let report = try await MonthlySiteReport(of: site, month: month, in: folder, signers: signers)
-                let path = try report.write(to: target, language: language)
-                Console.printResult(
-                    path
-                        + (report.isComplete
-                            ? ""
-                            : " (made before the month's end: its data ends at \(LocalTimeFormatter(.gmt).text(report.at)) UTC)")
-                )
-                if hasEnded, !report.isComplete { missing += 1 }
+                let arguments = ["sites", "--only-site=\(site)"] + options + ["--", folder]
+                let (output, succeeded) = try await MonthlyPagesProcess.run(arguments, time: MonotonicWallClock())
+                Console.writeOutput(output)
+                if !succeeded { missing += 1 }
             } catch {
+                try Task.checkCancellation()
                 Console.printNote("evenkeel: \(site): \(error)")
                 missing += 1
             }
         }
         if missing > 0 { throw CommandError("\(missing) of \(sites.count) reports are missing or not complete") }
+    }
+
+    private func writeReport(of site: String, month: String, to target: String, now: Instant) async throws {
+        let report = try await MonthlySiteReport(of: site, month: month, in: folder, signers: signers)
+        let path = try report.write(to: target, language: language)
+        if report.isComplete { return Console.printResult(path) }
+        Console.printResult(
+            "\(path) (made before the month's end: its data ends at \(LocalTimeFormatter(.gmt).text(report.at)) UTC)"
+        )
+        // A day after its end in UTC, the month has ended everywhere.
+        if ReportPeriod(month: month, zone: .gmt).map({ now > $0.interval.end + .seconds(86_400) }) == true {
+            throw ExitCode.failure
+        }
     }
 }
 

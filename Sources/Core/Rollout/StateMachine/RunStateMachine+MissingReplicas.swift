@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 
 /// Compares the healthy pods of workloads with those at the start of the wave.
 extension RunStateMachine {
@@ -7,6 +7,26 @@ extension RunStateMachine {
     func shortfallAfterWave(in cluster: WatchedClusterCache) -> MissingReplicas? {
         shortfall(in: cluster, nodesAreOut: !spec.returnsNodes || recorded.hasCordonedSkipInWave)
             ?? missingAgentOfOnlyNode(in: cluster)
+    }
+
+    /// Compares a cluster with the baseline of this run, after the run has ended. A workload that was broken before,
+    /// or is new, is never in the result.
+    ///
+    /// - Returns: for each workload that has lost pods, whether it has lost all of them.
+    package func lostWorkloads(in cluster: Cluster) -> [WorkloadID: Bool] {
+        let cache = WatchedClusterCache(cluster)
+        var lost: [WorkloadID: Bool] = [:]
+        for pod in cluster.pods where pod.isDaemon && !pod.ready && !pod.terminating {
+            guard let before = recorded.baseline?.pods, let workload = pod.workload, let node = pod.node,
+                [.returned, .recovered].contains(nodes[node]?.phase), before.brokenPods[workload] == nil,
+                requiredReadiness(of: node).agents.contains(workload)
+            else { continue }
+            lost[workload] = false
+        }
+        for missing in shortfalls(in: cache, nodesAreOut: nodes.values.contains(where: \.isSkippedAndCordoned)) {
+            lost[missing.workload] = missing.healthy == 0
+        }
+        return lost
     }
 
     /// Returns a DaemonSet that still lacks its pod in a one-node cluster. Normally the uncordon waits for DaemonSet

@@ -52,6 +52,11 @@ extension RunStateMachine {
         return nextWindowStart(for: withFirstNode) == nil ? time : withFirstNode
     }
 
+    /// How much time the run wants to have left in a window before it starts its present wave.
+    package func timeForCurrentWave(in cluster: Cluster) -> Duration? {
+        currentWave.map { estimatedMaxDuration(of: $0, WatchedClusterCache(cluster)) }
+    }
+
     /// Returns the next time at which work of this duration fits into a maintenance window. Nil if no window is long
     /// enough.
     func nextWindowStart(for duration: Duration) -> Instant? {

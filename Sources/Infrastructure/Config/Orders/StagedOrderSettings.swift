@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// The file from which `evenkeel order make` makes one order for many sites.
+/// The file from which `evenkeel order make` makes an order with stages.
 package struct StagedOrderSettings: Sendable {
     /// What a site does if no earlier site has tested one of its kinds of nodes, or one of its updates.
     package enum Untested: String, CaseIterable, Sendable, Codable {
@@ -16,12 +16,16 @@ package struct StagedOrderSettings: Sendable {
     package var inputs: [String: String] = [:]
     package var selector: String?
     package var maxOut: CountOrPercent?
+    /// The waivers that hold at all sites.
     package var waivers: [String] = []
+    package var waiversBySite: [String: [String]] = [:]
+    /// False if the permissions to start are not signed, as in release 1.1.
+    package var usesDeskKey = true
     package var wait = Duration.seconds(86_400)
     package var untested = Untested.hold
 
     private static let keys = [
-        "to", "through", "playbook", "inputs", "selector", "maxOut", "waive", "stages", "wait", "untested",
+        "to", "through", "playbook", "inputs", "selector", "maxOut", "waive", "stages", "wait", "untested", "deskKey",
     ]
 
     package static func load(file: String, text: String) throws(YAMLValidationError) -> Self {
@@ -43,10 +47,20 @@ package struct StagedOrderSettings: Sendable {
         order.inputs = keys["inputs"]?.playbookInputs() ?? [:]
         order.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
         order.maxOut = keys["maxOut"]?.countOrPercent(zeroMeans: "no node could ever leave service")
-        order.waivers = keys["waive"]?.oneOrMore(of: "waivers") { $0.singleLine("a waiver") } ?? []
+        if let waive = keys["waive"], waive.isMapping {
+            let sites = waive.mapping(keys: stages.flatMap(\.self))
+            for site in stages.joined() { order.waiversBySite[site] = sites?[site].flatMap(waivers) }
+        } else {
+            order.waivers = keys["waive"].flatMap(waivers) ?? []
+        }
+        order.usesDeskKey = keys["deskKey"]?.boolean() ?? true
         order.wait = keys["wait"]?.duration(min: .zero) ?? order.wait
         order.untested = keys["untested"]?.choice(Untested.self) ?? order.untested
         return order
+    }
+
+    private static func waivers(_ node: YAMLValueWithLocation) -> [String]? {
+        node.oneOrMore(of: "waivers") { $0.singleLine("a waiver") }
     }
 
     private static func version(_ node: YAMLValueWithLocation) -> Version? {

@@ -31,7 +31,9 @@ package struct RemoteAgentSettings: Hashable, Sendable {
     package var silentAfter = Duration.seconds(2 * 3600)
     /// True if the report and the evidence of each month may leave the site. They have real names.
     package var sendsMonthlyReports = false
-    /// The time zone of those months. Nil for that of the agent's computer.
+    /// True if the output of a failed node's steps may leave the site.
+    package var sendsLogs = false
+    /// The time zone of the monthly reports. Nil for that of the agent's computer.
     package var timeZone: TimeZone?
 
     package init(

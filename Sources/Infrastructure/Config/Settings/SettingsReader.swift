@@ -111,6 +111,7 @@ private enum SettingsReader {
         orders.allowedFiles = keys["allowedFiles"]?.oneOrMore(of: "files") { $0.filePath() } ?? []
         orders.silentAfter = keys["silentAfter"]?.duration() ?? defaults.silentAfter
         orders.sendsMonthlyReports = keys["sendReports"]?.boolean() ?? false
+        orders.sendsLogs = keys["sendLogs"]?.boolean() ?? false
         if let node = keys["timeZone"], let name = node.singleLine("a time zone") {
             orders.timeZone = TimeZoneParser.zone(name)
             if orders.timeZone == nil { node.reportProblem("is not a time zone", fix: TimeZoneParser.formatHint) }

@@ -62,7 +62,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .orders:
             [
                 "site", "from", "branch", "reports", "signers", "approvals", "key", "every", "allowPrograms",
-                "uploadFolders", "allowedFiles", "silentAfter", "sendReports", "timeZone",
+                "uploadFolders", "allowedFiles", "silentAfter", "sendReports", "sendLogs", "timeZone",
             ]
         case .probe:
             [

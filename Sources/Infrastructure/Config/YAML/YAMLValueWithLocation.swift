@@ -46,6 +46,7 @@ struct YAMLValueWithLocation {
     /// The scalar as it was written; nil for a mapping or a list.
     var scalarText: String? { node.scalar?.string }
 
+    var isMapping: Bool { node.mapping != nil }
     var isList: Bool { node.sequence != nil }
 
     var isEmptyList: Bool { node.sequence?.isEmpty == true }

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 package import Config
 package import Planning
 package import Rollout
@@ -49,6 +49,26 @@ extension RunStateMachineConfiguration {
         (startsWithOneNode, reopeningTimeout) = (true, .seconds(2))
         // A search looks at all waiting nodes, so a large run searches less often.
         earlyStartInterval = min(earlyStartInterval, .milliseconds(20 * max(10, all.count)))
+    }
+}
+
+extension Plan {
+    /// How much time a run of this plan wants to have left in a window before it starts its first wave.
+    package func timeForFirstWave(
+        in cluster: Cluster,
+        _ timeouts: TimeoutSettings,
+        expecting times: WaveDurationEstimates
+    ) -> Duration? {
+        var spec = RunStateMachineConfiguration(
+            waves: waves,
+            steps: [:],
+            jobs: policy.jobs,
+            expected: ExpectedDurations(times),
+            timeouts: RunTimeouts(timeouts)
+        )
+        spec.startsWithOneNode = true
+        spec.testGroups = TestGroups(PlannedChanges(of: self, in: cluster), nodes: nodes)
+        return RunStateMachine(spec).timeForCurrentWave(in: cluster)
     }
 }
 

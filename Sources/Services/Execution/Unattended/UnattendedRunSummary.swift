@@ -40,6 +40,8 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     package var cordonedNodes: [String] = []
     /// The nodes that the run could not maintain, each with the reason.
     package var skippedNodes: [String: LocalizableMessage] = [:]
+    /// Who has asked the run's last process to stop: users, or the orders of an agent.
+    package var stopRequesters: [String] = []
     /// True if an abort of the run has begun.
     package var isAborting = false
     /// True if the run is known only from the cluster, not from a journal on this computer. Commands then need
@@ -95,7 +97,7 @@ extension UnattendedRunSummary {
             if ![.failed, .skipped].contains(node.phase) { skippedNodes[name] = nil }
         }
         otherNodes += Set(stateMachine.spec.tasks.compactMap(\.machine?.name)).subtracting(doneNodes).sorted()
-        isAborting = stateMachine.isAborting
+        (isAborting, stopRequesters) = (stateMachine.isAborting, last.requestingUsers)
         switch stateMachine.conclusion {
         case .finished: state = .finished
         case .aborted: state = .aborted
@@ -123,16 +125,16 @@ extension UnattendedRunSummary {
             }
         }
 
-        /// The user who asked the process to stop. Nil if only the parent process asked, or if there was no request.
-        var requestingUser: String? {
+        /// The users who asked the process to stop. Empty if only the parent process asked.
+        var requestingUsers: [String] {
             let ofService = requests.filter { $0.source == .service }.map(\.at)
-            let request = requests.first { request in
+            let ofUsers = requests.filter { request in
                 let isEcho = ofService.contains {
                     $0 <= request.at + sameStopTolerance && request.at <= $0 + sameStopTolerance
                 }
                 return request.source == .person || request.source == .signal && !isEcho
             }
-            return request.map { $0.who ?? "a signal" }
+            return ofUsers.map { $0.who ?? "a signal" }
         }
     }
 
@@ -143,7 +145,7 @@ extension UnattendedRunSummary {
     ) -> (StopCause, LocalizableMessage) {
         if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, stateMachine) { return (.failure, failure) }
-        if let who = process.requestingUser { return (.person, "it was paused by \(who)") }
+        if let who = process.requestingUsers.first { return (.person, "it was paused by \(who)") }
         // Older Evenkeel releases did not record who asked a run to stop. Treat an interruption without such a record
         // as a pause by a user.
         if process.isInterrupted, process.requests.isEmpty { return (.person, "it was paused") }

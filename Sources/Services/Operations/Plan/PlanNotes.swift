@@ -11,6 +11,8 @@ package struct PlanNotes: Codable {
     /// The maintenance windows that the plan's waves would use if the run started right after planning. Nil if
     /// maintenance is allowed at any time.
     package var windows: [PlannedMaintenanceWindow]?
+    /// How much of a window a run wants for its first wave. Nil without windows. The plan file does not store it.
+    package var timeForFirstWave: Duration?
     /// The windows as the settings have them, in their own time zone.
     package var windowSettings: [String]?
     /// The metadata that the replacement node gets from the old node, such as `label pool=gpu`.

@@ -79,6 +79,13 @@ package struct PlanOperation: Sendable {
             document.notes.cluster = name.name
             document.notes.clusterFolder = folder.split(separator: "/").last.map(String.init)
         }
+        if !settings.windows.isEmpty {
+            document.notes.timeForFirstWave = document.plan.timeForFirstWave(
+                in: cluster,
+                settings.timeouts,
+                expecting: measured.estimates()
+            )
+        }
         document.notes.upToDate = needed.upToDate.isEmpty ? nil : needed.upToDate
         document.notes.measuredNodes = playbook == nil ? nil : measured.maintenanceCount
         return (document, cluster)

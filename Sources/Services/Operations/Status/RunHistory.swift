@@ -64,6 +64,21 @@ package struct RunHistory: Sendable {
         }
     }
 
+    /// Reads the last run of a plan, and if wanted the later runs after it. Empty if no run has that plan.
+    package static func runs(ofPlan planDigest: String, withLater: Bool, in file: String) async throws -> [RunHistory] {
+        let journal = try SQLiteJournal.openForReading(path: file)
+        defer { tryOrLog { try journal.close() } }
+        let runs = try await journal.runs()
+        guard let first = runs.firstIndex(where: { ParsedPlanWithRawJSON.digest(of: $0.plan) == planDigest }) else {
+            return []
+        }
+        var histories: [RunHistory] = []
+        for index in ((withLater ? 0 : first)...first).reversed() {
+            histories.append(try await read(runs[index], from: journal, isLast: index == 0))
+        }
+        return histories
+    }
+
     /// Loads the status file of the process that is executing the run. `process` is its PID, or nil if there is none.
     package mutating func loadStatus(for process: Int?, beside journal: String) {
         self.processID = process

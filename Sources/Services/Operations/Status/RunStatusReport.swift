@@ -139,6 +139,10 @@ package struct RunStatusReport: Encodable {
     package let suspectSteps: SuspectSteps?
     /// See ``RecordedRun/testedChanges``.
     package let testedChanges: ChangesByKind?
+    /// True if an order of `evenkeel agent` has started the run.
+    package let isOfOrder: Bool
+    /// See ``UnattendedRunSummary/stopRequesters``.
+    package let stopRequesters: [String]
     /// True if the end of the run cannot be estimated now.
     package let isDelayed: Bool
 
@@ -189,8 +193,12 @@ package struct RunStatusReport: Encodable {
             )
         }
         waivers = history.waivers
-        next = history.nextCommand(commands)
         let summary = history.summary
+        let start = history.sessions.first?.hand
+        (isOfOrder, stopRequesters) = (
+            (start?.approvals?.first?.order ?? start?.conditions?.order) != nil, summary.stopRequesters
+        )
+        next = history.nextCommand(commands)
         if case .stopped(let stop) = summary.state { stoppedBy = stop }
         terms = summary.startSettings.flatMap { $0.windows.isEmpty && $0.maintenance == nil ? nil : $0 }
     }

@@ -6,7 +6,7 @@ import Support
 
 /// The report and the evidence of one month, as they travel from a site to the desk.
 ///
-/// The site renders the pages, so they are the same as there, whatever release the desk has.
+/// The desk renders the pages itself, from the figures. So no text of a site can become markup or a formula.
 package struct MonthlySiteReport: Codable {
     private struct Pages: Codable {
         var customer: String
@@ -19,30 +19,36 @@ package struct MonthlySiteReport: Codable {
     package private(set) var at: Instant
     /// False if the month had not ended.
     package private(set) var isComplete: Bool
-    /// By language.
+    /// Nil from release 1.1.
+    private var figures: AvailabilityReport?
+    /// By language. A desk of release 1.1 needs the pages and the table as the site has rendered them.
     private var pages: [String: Pages] = [:]
     private var evidenceTable: String
+
+    private static let maxBytes = 1 << 30
 
     static func fileName(of month: String) -> String { "\(month).report" }
 
     init(_ evidence: AvailabilityReport, of site: String, in period: ReportPeriod, at now: Instant) {
         (self.site, month, at, isComplete) = (site, period.name, now, now >= period.interval.end)
-        evidenceTable = CSVReportTable.evidence.render(evidence)
+        (figures, evidenceTable) = (evidence, CSVReportTable.evidence.render(evidence))
+        for language in ReportLanguage.allCases { pages[language.rawValue] = Self.pages(of: evidence, in: language) }
+    }
+
+    private static func pages(of evidence: AvailabilityReport, in language: ReportLanguage) -> Pages {
         var report = evidence
         report.evidence = nil
-        for language in ReportLanguage.allCases {
-            pages[language.rawValue] = Pages(
-                customer: HTMLReportPage.render(report, language: language, hasAppendix: false),
-                withAppendix: HTMLReportPage.render(report, language: language, hasAppendix: true),
-                evidence: HTMLReportPage.render(evidence, language: language, hasAppendix: true)
-            )
-        }
+        return Pages(
+            customer: HTMLReportPage.render(report, language: language, hasAppendix: false),
+            withAppendix: HTMLReportPage.render(report, language: language, hasAppendix: true),
+            evidence: HTMLReportPage.render(evidence, language: language, hasAppendix: true)
+        )
     }
 
     /// - Parameter signers: the file with the keys of the sites. With nil, the signature is not checked.
     package init(of site: String, month: String, in folder: String, signers: String?) async throws {
         let path = "\(try RemoteSiteReportFolder.subfolder(of: site, in: folder))/\(Self.fileName(of: month))"
-        guard let data = FileManager.default.contents(atPath: path) else {
+        guard let data = RemoteSiteReportFolder.contents(of: path, limit: Self.maxBytes) else {
             throw UserError(
                 "has sent no report of \(month): it needs `orders.sendReports: true`, and data of that month"
             )
@@ -51,7 +57,7 @@ package struct MonthlySiteReport: Codable {
         if let signers, try await !WorkOrderSignatures.signers(of: text, as: .report, allowed: signers).contains(site) {
             throw UserError("\(path) is not signed by this site: set `orders.key` there")
         }
-        self = try text.read(Self.self)
+        do { self = try text.readUntrusted(Self.self) } catch { throw UserError("\(path) \(error): fetch it again") }
         guard self.site == site, self.month == month else {
             throw UserError("\(path) is the report of \(self.site) for \(self.month): fetch the right file")
         }
@@ -59,13 +65,24 @@ package struct MonthlySiteReport: Codable {
 
     /// Writes the files into the site's subfolder, and returns the path of the customer's report.
     package func write(to folder: String, language: ReportLanguage) throws -> String {
-        guard let pages = pages[language.rawValue] else { throw UserError("has no pages in \(language.rawValue)") }
+        let pages = try figures.map { Self.pages(of: $0, in: language) } ?? pagesOfRelease11(in: language)
         let stem = "\(try RemoteSiteReportFolder.subfolder(of: site, in: folder))/\(month)"
         let files = [
             ".html": pages.customer, "-with-appendix.html": pages.withAppendix, "-evidence.html": pages.evidence,
-            "-evidence.csv": evidenceTable,
+            "-evidence.csv": figures.map { CSVReportTable.evidence.render($0) } ?? CSVText.rewriting(evidenceTable),
         ]
         for (suffix, text) in files { try AtomicFile.write(Data(text.utf8), to: stem + suffix) }
         return stem + ".html"
+    }
+
+    /// Release 1.1 has the figures inside one of its pages, but the evidence only as a page and a table.
+    private func pagesOfRelease11(in language: ReportLanguage) throws -> Pages {
+        guard let sent = pages[language.rawValue], let json = RenderedPageReader.figures(in: sent.withAppendix),
+            let report = tryOrLog({ try SignedDocument(payload: json).readUntrusted(AvailabilityReport.self) }),
+            let evidence = RenderedPageReader.evidencePage(sent.evidence, of: report, in: language)
+        else { throw UserError("\(Self.fileName(of: month)) has pages that Evenkeel has not written: fetch it again") }
+        var pages = Self.pages(of: report, in: language)
+        pages.evidence = evidence
+        return pages
     }
 }

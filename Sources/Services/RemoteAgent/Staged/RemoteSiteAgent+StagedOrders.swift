@@ -4,13 +4,14 @@ import Execution
 import Foundation
 import Operations
 import Planning
-import Reporting
 import Rollout
 import Support
 
 /// Plans and runs staged orders. ``StagedOrderRecord`` decides when.
 extension RemoteSiteAgent {
-    private static let maxReportedObstacles = 5
+    static let maxReportedObstacles = 5
+    /// A run checks its machines and records its baseline before it starts the first wave.
+    private static let timeBeforeFirstWave = Duration.seconds(120)
 
     /// Call this after all other orders of a poll, so that a stop comes first.
     func follow(
@@ -20,7 +21,7 @@ extension RemoteSiteAgent {
     ) async throws {
         var indices: [Int] = []
         for verified in orders {
-            indices.append(record.track(verified.order, digest: verified.text.digest, site: site, uptime: uptime()))
+            indices.append(record.track(verified.order, digest: verified.text.digest, uptime: uptime()))
         }
         receiveSignals(in: files, &record)
         for (verified, index) in zip(orders, indices) where cluster.connectionError == nil {
@@ -38,10 +39,8 @@ extension RemoteSiteAgent {
     }
 
     private func receiveSignals(in files: [WorkOrderAwaitingSignatureCheck], _ record: inout PersistedAgentState) {
-        let signals = files.filter(\.isSignal).compactMap { file in
-            tryOrLog { try SignedDocument(fileContents: file.text).read(StageSignal.self) }
-        }
-        record.updateStagedOrders(signals.filter { $0.site == site }, now: time.now, uptime: uptime())
+        let signals = files.filter(\.isSignal).map { StageSignalFile(name: $0.name, contents: $0.text) }
+        record.updateStagedOrders(signals, site: site, now: time.now, uptime: uptime())
     }
 
     /// The agent waits for the window itself. A run that waited would start without asking the desk again.
@@ -53,6 +52,18 @@ extension RemoteSiteAgent {
             silentAfter: settings.silentAfter,
             isWindowOpen: isOpen && now >= order.notBefore ?? now
         )
+    }
+
+    /// Returns when the plan's first wave fits into a window. Nil if no window is long enough.
+    private func earliestStart(of document: PlanFileContent) throws -> Instant? {
+        let now = time.now
+        guard let windows = document.notes.windows else { return now }
+        guard let planned = windows.first.flatMap({ Instant(typed: $0.opens) }) else { return nil }
+        let schedule = try MaintenanceWindowSchedule(maintenance.settings().windows, from: now)
+        let ofRun = document.notes.timeForFirstWave.flatMap {
+            schedule.earliestStart(for: $0 + Self.timeBeforeFirstWave, from: now)
+        }
+        return max(planned, ofRun ?? now)
     }
 
     // MARK: Planning
@@ -72,6 +83,9 @@ extension RemoteSiteAgent {
             obstacles =
                 document.plan.obstacleTexts
                 + record.stagedOrders[index].admit(changes, untested: verified.order.staged?.untested)
+            if try earliestStart(of: document) == nil {
+                obstacles.append("its first wave fits into none of its windows: make one longer")
+            }
             if obstacles.isEmpty {
                 if step != .check, document.plan.hasWork { try await save(plan: document.text, of: verified.order) }
                 record.stagedOrders[index].isPrepared = step != .check
@@ -100,7 +114,7 @@ extension RemoteSiteAgent {
         guard var work = verified.order.staged else { throw WorkOrderRejectedError("has no plan in it") }
         try verified.order.validate(validationContext(record))
         try requirePermissions(for: verified.order)
-        if let last = try await status(), ![.finished, .aborted].contains(last.state) {
+        if let last = try await status(), !last.hasEnded {
             throw WorkOrderRejectedError("\(last.run) is not finished: resume or abort it first")
         }
         work.playbook = try await unpackFiles(of: verified, for: work.playbook) ?? work.playbook
@@ -122,65 +136,23 @@ extension RemoteSiteAgent {
         _ index: Int,
         _ record: inout PersistedAgentState
     ) async throws {
-        let problems = try await maintenance.operations.problems(maintenance.settings, inLast: nil)
-        guard let problems else { return record.stagedOrders[index].set(.blocked, ["its health cannot be checked"]) }
+        guard let start = try earliestStart(of: document), start <= time.now else { return }
+        guard let nodes = try await maintenance.operations.cluster(maintenance.settings)?.nodes else {
+            return record.stagedOrders[index].set(.blocked, ["its health cannot be checked"])
+        }
         // Planning and uploading can take long, so the desk may have stopped the order since.
         let files = try await transport.orders()
         receiveSignals(in: files, &record)
-        recordStagedRun(try await status(), &record)
-        guard await stopOrders(among: files, record).isEmpty,
+        guard await !urgentOrders(among: files, record).contains(where: \.order.action.isStopOrder),
             try nextStep(of: record.stagedOrders[index], verified.order) == .start
         else { return }
         let digest = document.plan.hasWork ? ParsedPlanWithRawJSON.digest(of: try document.text) : nil
-        record.stagedOrders[index].begin(plan: digest, problems: problems)
+        record.stagedOrders[index].begin(plan: digest, readyNodes: Set(nodes.filter(\.ready).map(\.name)))
         if digest == nil {
             record.markAccepted(verified.order, verified.text)
             try await finish(&record)
         } else {
             _ = try await accept(verified, &record)
-        }
-    }
-
-    /// Copies the state of the last run into the record of its order. A person at the site may have resumed that run.
-    func recordStagedRun(_ status: RunStatusReport?, _ record: inout PersistedAgentState) {
-        for (index, staged) in record.stagedOrders.enumerated() where staged.progress.state != .done {
-            if let status, status.plan == staged.planDigest {
-                record.stagedOrders[index].progress.hasBegun = true
-                let (state, reasons) = Self.outcome(of: status)
-                record.stagedOrders[index].set(state, reasons)
-                if state == .done { record.stagedOrders[index].progress.changes = status.testedChanges }
-            } else if staged.progress.state == .running, record.work == nil {
-                record.stagedOrders[index].set(.failed, [record.failures?.last?.reason ?? "the run has stopped"])
-            }
-        }
-    }
-
-    private static func outcome(of status: RunStatusReport) -> (StagedOrderProgress.State, [LocalizableMessage]) {
-        switch status.state {
-        case .running: (.running, [])
-        case .paused, .stopping: (.paused, [status.reason ?? "it was paused"])
-        case .finished where status.nodesDone == status.nodesTotal && status.skippedNodes.isEmpty: (.done, [])
-        case .finished:
-            (.failed, status.skippedNodes.prefix(maxReportedObstacles).map { "\($0.node): \($0.reason)" })
-        default: (.failed, [status.reason ?? "the run has stopped"])
-        }
-    }
-
-    /// Checks a site that is done for as long as other sites may depend on it.
-    func checkHealthAfterStagedOrders(_ record: inout PersistedAgentState) async throws {
-        for index in record.stagedOrders.indices {
-            record.stagedOrders[index].advance(toUptime: uptime())
-            let staged = record.stagedOrders[index]
-            guard staged.progress.state == .done else { continue }
-            guard time.now < staged.notAfter else {
-                record.stagedOrders[index].set(.done)
-                record.stagedOrders[index].progress.healthySeconds = nil
-                record.stagedOrders[index].progress.changes = nil
-                continue
-            }
-            let unchecked = staged.progress.healthySeconds.map { _ in Duration.seconds(staged.secondsSinceHealthCheck) }
-            let problems = try await maintenance.operations.problems(maintenance.settings, inLast: unchecked)
-            record.stagedOrders[index].checkHealth(problems, silentAfter: settings.silentAfter)
         }
     }
 }

@@ -1,9 +1,11 @@
 import ClusterModel
+import Foundation
 import Planning
+import Support
 
 /// The file with which `evenkeel order deliver` tells one site whether it may start a staged order.
 ///
-/// A timer has no key, so the file is not signed. It can only start what people have signed for that site.
+/// The ``DeskKey`` signs it. It can only start what people have signed for that site.
 struct StageSignal: Hashable, Sendable, Codable {
     enum Instruction: String, Sendable, Codable {
         /// The site plans again, and does not start.
@@ -21,6 +23,41 @@ struct StageSignal: Hashable, Sendable, Codable {
     var sentAt: Instant
     /// The time of the site's last report that the desk had. So the site can tell the age of this file by its own clock.
     var answers: Instant
+    /// Like `sentAt`, but it grows with each delivery, also if the desk's clock is set back. Nil from release 1.1.
+    var sequence: Instant?
+    /// The digests of the earlier orders that must never start at this site.
+    var replaces: [String]?
     /// What the earlier stages have passed. Nil in the first stage, and if the desk or an earlier agent is too old to tell.
     var tested: ChangesByKind?
+
+    static func fileName(for order: String) -> String { "run-\(order.prefix(10))\(fileSuffix)" }
+
+    /// True for a late or repeated file.
+    func isOlder(than other: StageSignal) -> Bool {
+        if let sequence, let otherSequence = other.sequence { return sequence < otherSequence }
+        // If only one of the two times is older, that clock was corrected.
+        return sentAt < other.sentAt && answers <= other.answers
+    }
+}
+
+/// A file with the name of a signal, as a site has received it.
+struct StageSignalFile {
+    let name: String
+    /// Nil if the file is damaged.
+    let signal: StageSignal?
+    private let text: SignedDocument?
+
+    init(name: String, contents: Data) {
+        let text = tryOrLog { try SignedDocument(fileContents: contents) }
+        (self.name, self.text) = (name, text)
+        signal = text.flatMap { text in tryOrLog { try text.readUntrusted(StageSignal.self) } }
+    }
+
+    /// - Parameter key: nil for an order without a desk key, which believes every signal.
+    func signal(for site: String, signedBy key: String?) -> StageSignal? {
+        guard let text, signal?.site == site, key.map({ DeskKey.hasSigned(text, publicKey: $0) }) != false else {
+            return nil
+        }
+        return signal
+    }
 }

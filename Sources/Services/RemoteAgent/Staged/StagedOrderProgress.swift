@@ -27,6 +27,12 @@ struct StagedOrderProgress: Hashable, Sendable, Codable {
     /// The desk's clock showed at least this time when the site wrote the report. A wrong clock at the site cannot make
     /// it later.
     var deskTime: Instant?
+    /// The ``StageSignal/sequence`` of the newest signal that the site has.
+    var lastSignal: Instant?
+    /// The nodes that a signed order has skipped. They count as done.
+    var skippedNodes: [String]?
+    /// The first nodes without which the run has ended, and which no signed order has skipped.
+    var unfinishedNodes: [String]?
     /// The kinds of nodes and the package versions in the site's last plan. When the site is done, it has only those
     /// that have passed there. It is nil in the report of an agent of release 1.1 or earlier.
     var changes: ChangesByKind?

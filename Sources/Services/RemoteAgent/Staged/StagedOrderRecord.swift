@@ -23,44 +23,92 @@ struct StagedOrderRecord: Codable {
     var isPrepared = false
     /// Identifies the run of this order among the site's runs.
     var planDigest: String?
-    /// What did not work before the run.
-    private var problemsBefore = SiteProblems()
+    /// The nodes that were Ready when the order began. Nil if release 1.1 has begun it.
+    private var readyNodes: Set<String>?
+    private var problemsBefore = ProblemsOfRelease11()
     private var lastDegraded: Set<String> = []
     private var uptimeSeconds: Int
     private(set) var secondsSinceHealthCheck = 0
+    /// See ``StagedWork/deskKey``.
+    private var deskKey: String?
+    /// See ``WorkOrder/isForGroup``.
+    private var isForGroup: Bool?
+    private var isReplaced: Bool?
+    /// The name of a signal file that is damaged or forged. It may have been a hold.
+    private var damagedSignal: String?
+    /// The clock's time at `uptimeSeconds`, and its time after it was last set.
+    private var clock: Instant?
+    private var clockSetAt: Instant?
 
-    init(_ order: WorkOrder, digest: String, site: String, uptime: Duration) {
+    /// Release 1.1 has stored what did not work before the run. It cannot read a record without this value.
+    private struct ProblemsOfRelease11: Codable {
+        var down: Set<String> = []
+        var degraded: Set<String> = []
+    }
+
+    /// - Parameter order: the part of the order that this site sees.
+    init(_ order: WorkOrder, digest: String, uptime: Duration) {
         progress = StagedOrderProgress(
             order: digest,
             title: order.staged?.title ?? "",
-            stage: order.sites?.first { $0.name == site }?.stage ?? order.stageCount,
+            stage: order.recipient?.stage ?? order.stageCount,
             stages: order.stageCount
         )
         (serial, madeAt, notAfter) = (order.serial, order.madeAt ?? order.notAfter, order.notAfter)
-        uptimeSeconds = Int(uptime.components.seconds)
+        (uptimeSeconds, deskKey, isForGroup) = (Int(uptime.components.seconds), order.staged?.deskKey, order.isForGroup)
     }
 
     var isOpen: Bool { !progress.hasBegun && progress.state != .cancelled }
 
     /// Counts time by the computer's uptime, which does not jump if its clock is set. A reboot makes it count too little.
-    mutating func advance(toUptime uptime: Duration) {
-        let now = Int(uptime.components.seconds)
-        let passed = now >= uptimeSeconds ? now - uptimeSeconds : now
-        (uptimeSeconds, secondsSinceHealthCheck) = (now, secondsSinceHealthCheck + passed)
+    mutating func advance(toUptime uptime: Duration, now: Instant) {
+        let seconds = Int(uptime.components.seconds)
+        let passed = seconds >= uptimeSeconds ? seconds - uptimeSeconds : seconds
+        if let clock, abs((now.since(clock) - .seconds(passed)).seconds) > WorkOrder.clockTolerance.seconds {
+            clockSetAt = now
+        }
+        (uptimeSeconds, clock, secondsSinceHealthCheck) = (seconds, now, secondsSinceHealthCheck + passed)
         progress.deskTime = progress.deskTime.map { $0 + .seconds(passed) }
     }
 
-    mutating func receive(_ new: StageSignal) {
-        guard new.order == progress.order, new != signal else { return }
-        // A late or repeated file is older by both clocks. If only one time is older, that clock was corrected.
-        if let signal, new.sentAt < signal.sentAt, new.answers <= signal.answers { return }
+    mutating func receive(_ files: [StageSignalFile], at site: String) {
+        let digest = progress.order
+        damagedSignal = nil
+        for file in files {
+            if file.name == StageSignal.fileName(for: digest)
+                || file.signal?.order == digest && file.signal?.site == site
+            {
+                guard let new = file.signal(for: site, signedBy: deskKey), new.order == digest else {
+                    damagedSignal = file.name
+                    continue
+                }
+                receive(new)
+            } else if isOpen, file.signal?.replaces?.contains(digest) == true,
+                file.signal(for: site, signedBy: deskKey) != nil
+            {
+                isReplaced = true
+            }
+        }
+    }
+
+    private mutating func receive(_ new: StageSignal) {
+        guard new != signal, signal.map(new.isOlder) != true else { return }
         let wasCorrected = signal.map { new.sentAt < $0.sentAt } ?? false
         progress.deskTime = wasCorrected ? new.sentAt : max(new.sentAt, progress.deskTime ?? new.sentAt)
-        signal = new
+        (signal, progress.lastSignal) = (new, new.sequence)
         if new.instruction == .check { needsCheck = true }
     }
 
     var isReleased: Bool { signal?.instruction == .start }
+
+    /// Why the site cannot trust its signal or its own clock. It starts nothing then.
+    func doubt(now: Instant) -> LocalizableMessage? {
+        if let damagedSignal {
+            return "\(damagedSignal) is damaged, or the desk has not signed it: repeat `evenkeel order deliver`"
+        }
+        guard let deskTime = progress.deskTime, now + WorkOrder.clockTolerance < deskTime else { return nil }
+        return "its clock is behind that of the desk: set the wrong one right"
+    }
 
     /// See ``StageSignal/tested``.
     var testedByEarlierSites: ChangesByKind? { signal?.tested }
@@ -74,15 +122,19 @@ struct StagedOrderRecord: Codable {
         return texts + ["to go on without that test, make the order again with `untested: allow`"]
     }
 
-    /// An earlier stage may have failed since an old signal, and the file that says so may be lost.
+    /// Another site may have failed since an old signal, and the file that says so may be lost. The desk must also have
+    /// seen the site's clock since it was last set.
     func isSignalRecent(now: Instant, silentAfter: Duration) -> Bool {
-        progress.stage == 1 || signal.map { (.zero...silentAfter).contains(now.since($0.answers)) } == true
+        guard let signal else { return false }
+        if deskKey == nil, progress.stage == 1 { return true }
+        if let clockSetAt, !(clockSetAt...max(clockSetAt, now)).contains(signal.answers) { return false }
+        return isForGroup == nil && progress.stages == 1 || (.zero...silentAfter).contains(now.since(signal.answers))
     }
 
     func nextStep(now: Instant, silentAfter: Duration, isWindowOpen: Bool) -> Step {
-        guard isOpen, progress.state != .paused else { return .nothing }
+        guard isOpen, progress.state != .paused, doubt(now: now) == nil else { return .nothing }
         guard isReleased, isSignalRecent(now: now, silentAfter: silentAfter) else {
-            return needsCheck ? .check : .nothing
+            return needsCheck || progress.state == .blocked ? .check : .nothing
         }
         return isWindowOpen ? .start : isPrepared && progress.state == .ready ? .nothing : .prepare
     }
@@ -92,29 +144,59 @@ struct StagedOrderRecord: Codable {
     }
 
     /// - Parameter plan: the digest of the plan. Nil if the site has nothing to do.
-    mutating func begin(plan: String?, problems: SiteProblems) {
-        (progress.hasBegun, planDigest, problemsBefore) = (true, plan, problems)
+    mutating func begin(plan: String?, readyNodes: Set<String>) {
+        (progress.hasBegun, planDigest, self.readyNodes) = (true, plan, readyNodes)
         set(plan == nil ? .done : .running)
     }
 
-    /// Compares the site with what it was before the run. The healthy time starts again after any problem, and after a
-    /// long time without a check.
+    mutating func giveUp(_ nodes: [String]) {
+        progress.skippedNodes = Set((progress.skippedNodes ?? []) + nodes).sorted()
+    }
+
+    /// True if the node was Ready before the order, and no signed order has given it up.
+    func requires(node: String) -> Bool {
+        (readyNodes?.contains(node) ?? !problemsBefore.down.contains(node))
+            && progress.skippedNodes?.contains(node) != true
+    }
+
+    /// Counts the healthy time. It starts again after any loss, and after `silentAfter` without a check.
     ///
-    /// - Parameter problems: nil if the cluster could not be read.
-    mutating func checkHealth(_ problems: SiteProblems?, silentAfter: Duration) {
+    /// - Parameters:
+    ///   - losses: nil if the site could not be checked.
+    ///   - interval: how often the site should be checked. Most of a longer gap does not count, because nothing was measured.
+    mutating func checkHealth(_ losses: SiteLosses?, every interval: Duration, silentAfter: Duration) {
         let passed = secondsSinceHealthCheck
         secondsSinceHealthCheck = 0
-        guard let problems else {
+        guard let losses else {
             (progress.healthySeconds, progress.reasons) = (nil, ["its health cannot be checked"])
             return
         }
         // A pod that is missing at only one check is usually being replaced.
-        let lasting = problems.degraded.intersection(lastDegraded).subtracting(problemsBefore.degraded)
-        let lost = problems.down.union(lasting).subtracting(problemsBefore.down).sorted()
-        lastDegraded = problems.degraded
+        let lost = losses.down.union(losses.degraded.intersection(lastDegraded)).sorted()
+        lastDegraded = losses.degraded
         progress.reasons = lost.prefix(5).map { "\($0) was healthy before the order, and is not now" }
-        let continued = .seconds(passed) <= silentAfter ? progress.healthySeconds.map { $0 + passed } : nil
+        let measured = min(passed, Int((interval * 3).components.seconds))
+        let continued = .seconds(passed) <= silentAfter ? progress.healthySeconds.map { $0 + measured } : nil
         progress.healthySeconds = lost.isEmpty ? continued ?? 0 : nil
+    }
+
+    /// Applies what the desk and the stop orders have said to an order that has not begun.
+    ///
+    /// - Parameter newest: when the newest order was made that may start, or has begun.
+    fileprivate mutating func update(stop: WorkOrder.Action?, newest: Instant?, now: Instant) {
+        if stop == .abort {
+            set(.cancelled, ["it was aborted, or is older than this agent: make it again"])
+        } else if isReplaced == true || madeAt < newest ?? madeAt {
+            set(.cancelled, ["a newer order has replaced it"])
+        } else if stop == .pause {
+            set(.paused, ["an order has paused it: send `resume` or `abort`"])
+        } else if now >= notAfter {
+            set(.cancelled, ["has expired at \(notAfter)"])
+        } else if let doubt = doubt(now: now) {
+            set(.blocked, [doubt])
+        } else if progress.state == .paused {
+            set(.blocked)
+        }
     }
 }
 
@@ -126,11 +208,13 @@ extension PersistedAgentState {
     }
 
     /// Returns the index of the order's record, which is added if the order is new.
-    mutating func track(_ order: WorkOrder, digest: String, site: String, uptime: Duration) -> Int {
+    mutating func track(_ order: WorkOrder, digest: String, uptime: Duration) -> Int {
         if let index = stagedOrders.firstIndex(where: { $0.progress.order == digest }) { return index }
-        stagedOrders.append(StagedOrderRecord(order, digest: digest, site: site, uptime: uptime))
+        stagedOrders.append(StagedOrderRecord(order, digest: digest, uptime: uptime))
         return stagedOrders.count - 1
     }
+
+    func stagedIndex(ofPlan digest: String) -> Int? { stagedOrders.firstIndex { $0.planDigest == digest } }
 
     /// Lets the order start again whose run did not begin before the agent died.
     mutating func reopenStagedOrder() {
@@ -140,26 +224,23 @@ extension PersistedAgentState {
         }
     }
 
+    /// Returns `abort` or `pause` if such an order holds for this staged order.
+    func stop(of staged: StagedOrderRecord) -> WorkOrder.Action? {
+        let named = stopsByOrder?[staged.progress.order]
+        if named == .abort || staged.serial <= cancelledSerial ?? serial { return .abort }
+        return named == .pause || pausedSerial.map { staged.serial <= $0 } == true ? .pause : nil
+    }
+
     /// Applies the desk's signals and the accepted stop orders.
-    mutating func updateStagedOrders(_ signals: [StageSignal], now: Instant, uptime: Duration) {
+    mutating func updateStagedOrders(_ files: [StageSignalFile], site: String, now: Instant, uptime: Duration) {
         for index in stagedOrders.indices {
-            stagedOrders[index].advance(toUptime: uptime)
-            for signal in signals { stagedOrders[index].receive(signal) }
+            stagedOrders[index].advance(toUptime: uptime, now: now)
+            stagedOrders[index].receive(files, at: site)
         }
         let newest = stagedOrders.filter { $0.progress.hasBegun || $0.isReleased }.map(\.madeAt).max()
         for (index, record) in stagedOrders.enumerated() where record.isOpen {
-            if record.serial <= cancelledSerial ?? serial {
-                stagedOrders[index].set(.cancelled, ["it was aborted, or is older than this agent: make it again"])
-            } else if let newest, record.madeAt < newest {
-                stagedOrders[index].set(.cancelled, ["a newer order has replaced it"])
-            } else if let pausedSerial, record.serial <= pausedSerial {
-                stagedOrders[index].set(.paused, ["order \(pausedSerial) has paused it: send `resume` or `abort`"])
-            } else if now >= record.notAfter {
-                stagedOrders[index].set(.cancelled, ["has expired at \(record.notAfter)"])
-            } else if record.progress.state == .paused {
-                stagedOrders[index].set(.blocked)
-                stagedOrders[index].needsCheck = true
-            }
+            let stop = stop(of: record)
+            stagedOrders[index].update(stop: stop, newest: newest, now: now)
         }
     }
 }

@@ -20,6 +20,8 @@ package struct StagedWork: Hashable, Sendable, Codable {
     package var waitSeconds: Int
     /// Nil in orders of older releases, whose signers have allowed what is untested.
     package var untested: StagedOrderSettings.Untested?
+    /// The public ``DeskKey`` that signs the permissions to start. Nil if they are not signed.
+    package var deskKey: String?
 }
 
 extension StagedWork {
@@ -49,7 +51,10 @@ extension StagedWork {
             waitSeconds: Int(settings.wait.components.seconds),
             untested: settings.untested
         )
-        do { _ = try (ChosenPlaybook(playbook), goal(), policy(from: MaintenancePolicy(maxOut: .count(1)))) } catch {
+        do {
+            _ = try (ChosenPlaybook(playbook), goal(), policy(from: MaintenancePolicy(maxOut: .count(1))))
+            _ = try settings.waiversBySite.values.joined().map { try Waiver(text: $0) }
+        } catch {
             throw UserError("\(file): \(error)")
         }
     }

@@ -1,10 +1,31 @@
 /// Writes rows as CSV (RFC 4180) that is safe to open in a spreadsheet.
-enum CSVText {
+package enum CSVText {
     static func of(_ rows: [[String]]) -> String {
         let text = rows.map { $0.map(field).joined(separator: ",") + "\r\n" }.joined()
         // Add a byte order mark if the text is not pure ASCII. Without the mark, Excel decodes the text with the
         // computer's legacy code page instead of UTF-8.
         return text.utf8.allSatisfy { $0 < 0x80 } ? text : "\u{FEFF}" + text
+    }
+
+    /// Reads a table from elsewhere, and writes it again so that each field is only text.
+    package static func rewriting(_ table: String) -> String {
+        var (rows, row, field) = ([[String]](), [String](), "")
+        var (isQuoted, previous) = (false, " " as Unicode.Scalar)
+        for scalar in table.unicodeScalars.drop(while: { $0 == "\u{FEFF}" }) {
+            switch scalar {
+            case "\"":
+                if !isQuoted, previous == "\"" { field += "\"" }
+                isQuoted.toggle()
+            case "\r" where !isQuoted: break
+            case "," where !isQuoted: (row, field) = (row + [field], "")
+            case "\n" where !isQuoted:
+                rows.append(row + [field])
+                (row, field) = ([], "")
+            default: field.unicodeScalars.append(scalar)
+            }
+            previous = scalar
+        }
+        return of(row.isEmpty && field.isEmpty ? rows : rows + [row + [field]])
     }
 
     /// Returns the text as one line without control characters. A text that a spreadsheet would read as a formula gets

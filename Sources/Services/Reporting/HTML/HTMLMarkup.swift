@@ -34,14 +34,15 @@ package struct HTMLMarkup: ExpressibleByStringInterpolation, Sendable {
 
     package static func escaped(_ text: String) -> String {
         var result = ""
-        for character in TerminalText.sanitized(text) {
-            switch character {
+        // The loop compares scalars, because a special character and a combining mark are one `Character`.
+        for scalar in TerminalText.sanitized(text).unicodeScalars {
+            switch scalar {
             case "&": result += "&amp;"
             case "<": result += "&lt;"
             case ">": result += "&gt;"
             case "\"": result += "&quot;"
             case "'": result += "&#39;"
-            default: result.append(character)
+            default: result.unicodeScalars.append(scalar)
             }
         }
         return result

@@ -158,6 +158,7 @@ package struct HTMLReportPage {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let data = tryOrLog { try encoder.encode(report) } ?? Data("null".utf8)
-        return String(decoding: data, as: UTF8.self).replacing("<", with: "\\u003c")
+        let parts = data.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false)
+        return String(decoding: Array(parts.joined(separator: "\\u003c".utf8)), as: UTF8.self)
     }
 }

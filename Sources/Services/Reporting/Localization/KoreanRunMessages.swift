@@ -642,7 +642,7 @@ enum KoreanRunMessages {
         "to go on without that test, make the order again with `untested: allow`":
             "시험 없이 진행하려면 `untested: allow`를 넣어 지시를 다시 만드세요",
         "a newer order has replaced it": "더 새로운 지시로 대체되었습니다",
-        "order … has paused it: send `resume` or `abort`": "지시 $1에 의해 일시 중지되었습니다. `resume` 또는 `abort`를 보내세요",
+        "an order has paused it: send `resume` or `abort`": "지시에 의해 일시 중지되었습니다. `resume` 또는 `abort`를 보내세요",
         "it waits for the next window": "다음 작업 시간대를 기다립니다",
         "… is not finished: resume or abort it first": "$1 실행이 끝나지 않았습니다. 먼저 재개하거나 중단하세요",
         "no node has the labels of its selector": "셀렉터의 레이블을 가진 노드가 없습니다",
@@ -652,6 +652,12 @@ enum KoreanRunMessages {
             "목표를 측정하고 있지 않습니다. 에이전트를 --once 없이 서비스로 실행하세요",
         "an objective has no data: check that its workloads exist": "데이터가 없는 목표가 있습니다. 해당 워크로드가 있는지 확인하세요",
         "it measures now, but has too little data to judge this month": "지금은 측정 중이지만 이번 달을 판정하기에는 데이터가 부족합니다",
+        "… is damaged, or is no report of this site: fetch it again": "$1 파일이 손상되었거나 이 사이트의 보고가 아닙니다. 다시 가져오세요",
+        "… is damaged, or the desk has not signed it: repeat `evenkeel order deliver`":
+            "$1 파일이 손상되었거나 데스크의 서명이 없습니다. `evenkeel order deliver`를 다시 실행하세요",
+        "its clock is behind that of the desk: set the wrong one right": "시계가 데스크보다 늦습니다. 틀린 쪽의 시계를 맞추세요",
+        "its first wave fits into none of its windows: make one longer": "첫 웨이브가 들어갈 작업 시간대가 없습니다. 시간대를 늘리세요",
+        "its run was aborted": "실행이 취소되었습니다",
         "it is silent": "보고가 없습니다",
         "its clock is ahead by at least …: set it right": "시계가 $1 이상 빠릅니다. 시계를 맞추세요",
         "it gets no orders: …": "지시를 받지 못합니다: $1",

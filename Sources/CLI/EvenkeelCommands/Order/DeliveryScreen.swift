@@ -1,0 +1,115 @@
+import ClusterModel
+import Operations
+import RemoteAgent
+import Reporting
+
+/// What `evenkeel order deliver` prints.
+struct DeliveryScreen {
+    private(set) var text = ""
+    /// True if the command must end with exit code 1.
+    private(set) var needsAttention = false
+
+    private static let maxLogLines = 15
+    private static let purposes: [WorkOrder.Action: String] = [
+        .resume: "try again", .undo: "run the playbook's `undo`, and return the node to service",
+        .skip: "continue without the node",
+    ]
+
+    /// Shows an order without stages.
+    init(_ file: WorkOrderFile, _ receipts: [OrderReceipt]) {
+        var (written, confirmed, refusals) = ([String](), [String](), [String]())
+        for receipt in receipts {
+            switch receipt.state {
+            case .written: written.append(receipt.site)
+            case .confirmed: confirmed.append(receipt.site)
+            case .refused(let reason):
+                refusals.append("\(receipt.site) needs you: it has not carried out the order: \(reason)")
+            case .wouldBeRefused(let reason):
+                refusals.append("\(receipt.site) needs you: it would refuse the order: \(reason)")
+            }
+        }
+        if !confirmed.isEmpty { add("\(file.path): confirmed by \(confirmed.joined(separator: ", "))") }
+        if !written.isEmpty {
+            add("\(file.path): written for \(written.joined(separator: ", ")), and not confirmed yet.")
+            add("Repeat this command when new reports have arrived.")
+        }
+        for line in refusals { add(line) }
+        // Scripts of release 1.1 carry a stop to the sites only after exit code 0. They name no order.
+        let awaitsConfirmation = file.order.action.isStopOrder && file.order.sites?.first?.targetOrder != nil
+        needsAttention = !refusals.isEmpty || awaitsConfirmation && !written.isEmpty
+    }
+
+    /// Shows an order with stages.
+    ///
+    /// - Parameter reports: the folder of all reports, for the suggested commands.
+    init(_ file: WorkOrderFile, _ decision: StageDecision, reports: String) {
+        needsAttention = !decision.isDone && (decision.hold != nil || decision.sites.contains(where: \.needsPerson))
+        for line in Self.summary(of: decision, file.order) { add(line) }
+        var table = TextTable([.name("SITE"), .right("STAGE"), .left("STATE")])
+        for site in decision.sites {
+            table.add([
+                .init(site.recipient.name), .init("\(site.recipient.stage)"),
+                .init("\(site.state)", site.needsPerson ? .bad : .plain),
+            ])
+        }
+        text += "\n" + table.render(width: Console.resultWidth, color: Console.usesColor)
+        if decision.sites.contains(where: { !$0.reasons.isEmpty }) { text += "\n" }
+        for site in decision.sites {
+            for reason in site.reasons {
+                add("\(site.recipient.name)\(site.needsPerson ? " needs you" : ""): \(reason)")
+            }
+        }
+        for site in decision.sites { addChoices(at: site, of: file, reports: reports) }
+    }
+
+    private static func summary(of decision: StageDecision, _ order: WorkOrder) -> [String] {
+        let (title, again) = (order.staged?.title ?? "", "Repeat this command when new reports have arrived.")
+        let postponed = decision.sites.filter(\.isPostponed).map(\.recipient.name)
+        if decision.isDone {
+            return [
+                "\(title): "
+                    + (postponed.isEmpty
+                        ? "all sites are done."
+                        : "only postponed sites are left: \(postponed.joined(separator: ", ")).")
+            ]
+        }
+        if let hold = decision.hold { return ["\(title): STOPPED, no site may start: \(hold)."] }
+        guard decision.isDryRun else {
+            return ["\(title): stage \(decision.stage) of \(order.stageCount) may start.", again]
+        }
+        let isReady = decision.readyCount == decision.sites.count
+        return [
+            "\(title): dry run, \(decision.readyCount) of \(decision.sites.count) sites are ready.",
+            isReady ? "Start it without --dry-run." : again,
+        ]
+    }
+
+    /// Adds the log of a site's failed nodes, and the orders that can continue its run.
+    private mutating func addChoices(at site: StagedSite, of file: WorkOrderFile, reports: String) {
+        guard let status = site.status, !site.waysToContinue.isEmpty else { return }
+        let choices = site.waysToContinue.flatMap { action, nodes in
+            let words =
+                ["evenkeel", "order", "make", file.path, "--action", action.rawValue]
+                + nodes.flatMap { ["--node", $0] }
+                + ["--reports", "\(reports)/\(status.site)", "--file", "\(action.rawValue).order"]
+            return [
+                "  \(Self.purposes[action] ?? ""):",
+                "    \(words.map(ShellCommandFormatter.quoted).joined(separator: " "))",
+            ]
+        }
+        let failures = status.failureLines(maxLogLines: Self.maxLogLines)
+        let lines =
+            (failures.isEmpty ? [] : [""] + failures) + [
+                "", "To continue at \(status.site), make, sign and deliver one of these orders:",
+            ] + choices
+        // A command or a log must not be wrapped.
+        text += lines.map { TerminalText.sanitized($0) + "\n" }.joined()
+    }
+
+    private mutating func add(_ line: String) {
+        let plain = TerminalText.sanitized(line)
+        text +=
+            (Console.liveTerminal().map { TerminalParagraph.wrapped(plain, width: $0.columns, indent: 2) } ?? plain)
+            + "\n"
+    }
+}

@@ -1,0 +1,144 @@
+import ArgumentParser
+import ClusterModel
+import Config
+import Operations
+import RemoteAgent
+import Support
+
+extension WorkOrderMakeCommand {
+    /// The last report of each site, if `--reports` names the folder of all sites. Otherwise it is empty.
+    func reportsOfAllSites(at now: Instant) async throws -> [RemoteSiteReport] {
+        guard let site, try await RemoteSiteReportFolder(ofSiteIn: site, signers: nil, now: now).reports.isEmpty else {
+            return []
+        }
+        let found = try await RemoteSiteReportFolder(ofSitesIn: site, signers: signers, now: now)
+        try found.requireSignatures()
+        Self.warn(about: found)
+        return found.latestOfEachSite(now: now)
+    }
+
+    static func warn(about reports: RemoteSiteReportFolder) {
+        for path in reports.damaged.values.sorted() {
+            Console.printNote("evenkeel: warning: \(path) is damaged, and is not used")
+        }
+    }
+
+    /// Names the sites in the order: those of its stages, those of the order that it acts on, or else all that have reported.
+    ///
+    /// - Parameter isGroup: true if `--reports` names the folder of all sites.
+    func address(_ order: inout WorkOrder, toSitesOf reports: [RemoteSiteReport], isGroup: Bool, at now: Instant) throws
+    {
+        if isGroup, clusterID != nil || serial != nil || action == .note || program != nil && action != .renew {
+            throw CommandError(
+                "--cluster-id, --serial, --action note and a run with --program are for one site: name its folder with --reports",
+                code: .usage
+            )
+        }
+        var sites = reports.map(recipient)
+        if action == .run, order.plan == nil {
+            sites = try addStages(to: &order, reports)
+        } else if action.hasTarget, let plan {
+            sites = try recipients(ofTarget: plan, among: reports, isGroup: isGroup)
+        } else if action.hasTarget, !isGroup || action.needsNodes, let run = reports[0].run {
+            if action.needsNodes || !["finished", "aborted"].contains(run.state) { sites[0].targetRun = run.run }
+        }
+        if action.needsNodes { try requireOneSite(sites, among: reports) }
+        order.address(to: sites, asGroup: order.staged == nil ? isGroup : sites.count > 1, at: now)
+    }
+
+    private func recipient(after report: RemoteSiteReport) -> OrderRecipient {
+        let last = max(report.serial, desk.folder.lastSerial(at: report.site, cluster: report.identity))
+        return OrderRecipient(name: report.site, cluster: clusterID ?? report.identity, serial: serial ?? last + 1)
+    }
+
+    private func addStages(to order: inout WorkOrder, _ reports: [RemoteSiteReport]) throws -> [OrderRecipient] {
+        let file = try inputFile("upgrade.yaml")
+        let settings = try Self.stagedSettings(in: file)
+        var sites: [OrderRecipient] = []
+        for (index, names) in settings.stages.enumerated() {
+            for name in names {
+                var site = recipient(after: try Self.report(of: name, among: reports, namedIn: file))
+                (site.stage, site.waivers) = (index + 1, settings.waiversBySite[name])
+                sites.append(site)
+            }
+        }
+        var work = try StagedWork(settings, file: file)
+        if settings.usesDeskKey { work.deskKey = try desk.folder.publicKey(orCreateFrom: Self.randomBytes()) }
+        (order.staged, order.files) = (work, try attachments(work.uploads { Console.printNote("warning: \($0)") }))
+        if valid == nil {
+            order.notAfter = order.notAfter + (Self.defaultValidity + settings.wait) * (settings.stages.count - 1)
+        }
+        let others = reports.map(\.site).filter { name in !sites.contains { $0.name == name } }
+        if !others.isEmpty { Console.printNote("evenkeel: in no stage: \(others.joined(separator: ", "))") }
+        if sites.count > 1, !settings.waivers.isEmpty {
+            Console.printNote(
+                "evenkeel: warning: \(file): these waivers hold at all sites, and all can read them: write `waive: {SITE: [WAIVER]}`"
+            )
+        }
+        return sites
+    }
+
+    private func recipients(
+        ofTarget file: String,
+        among reports: [RemoteSiteReport],
+        isGroup: Bool
+    ) throws -> [OrderRecipient] {
+        if try Self.isPlan(file) { throw CommandError("--action \(action.rawValue): takes no plan", code: .usage) }
+        let target = try WorkOrderFile(file)
+        guard target.order.staged != nil, let sites = target.order.sites else {
+            throw CommandError("\(file): has no stages: remove it from the command, and name its site with --reports")
+        }
+        let chosen = sites.filter { isGroup || $0.name == reports[0].site }
+        if chosen.isEmpty {
+            throw CommandError("\(file): is not for \(reports[0].site): name one of its sites with --reports")
+        }
+        return chosen.map { site in
+            // A stop must also reach a site whose reports are missing.
+            let reported = reports.first { $0.site == site.name }?.serial ?? 0
+            let last = max(site.serial, reported, desk.folder.lastSerial(at: site.name, cluster: site.cluster))
+            var own = OrderRecipient(name: site.name, cluster: site.cluster, serial: serial ?? last + 1)
+            own.targetOrder = target.digest(at: site.name)
+            return own
+        }
+    }
+
+    private func requireOneSite(_ sites: [OrderRecipient], among reports: [RemoteSiteReport]) throws {
+        guard sites.count == 1, let report = reports.first(where: { $0.site == sites[0].name }) else {
+            throw CommandError(
+                "--action \(action.rawValue): is for one site: name its folder with --reports",
+                code: .usage
+            )
+        }
+        if report.isOfOlderAgent {
+            throw CommandError("the agent of \(report.site) is too old for --action \(action.rawValue): renew it first")
+        }
+        let known = report.run?.failedNodes?.map(\.name) ?? []
+        for node in nodes where !known.isEmpty && !known.contains(node) {
+            Console.printNote(
+                "evenkeel: warning: \(report.site) has not reported \(node) as failed, but \(known.joined(separator: ", "))"
+            )
+        }
+    }
+
+    static func randomBytes() -> [UInt8] { (0..<32).map { _ in UInt8.random(in: .min ... .max) } }
+
+    /// An order has the text of its plan in a string, where the quotes are escaped.
+    private static func isPlan(_ file: String) throws -> Bool { try text(of: file).contains("\"waves\"") }
+
+    private static func stagedSettings(in file: String) throws -> StagedOrderSettings {
+        if try isPlan(file) {
+            throw CommandError("\(file): a plan is for one site: name the folder of that site with --reports")
+        }
+        return try StagedOrderSettings.load(file: file, text: text(of: file))
+    }
+
+    private static func report(
+        of site: String,
+        among reports: [RemoteSiteReport],
+        namedIn file: String
+    ) throws -> RemoteSiteReport {
+        if let report = reports.first(where: { $0.site == site }) { return report }
+        let fix = SpellingSuggestion.nearest(to: site, in: reports.map(\.site)).map { "did you mean \($0)?" }
+        throw CommandError("\(file): \(site) has sent no report: \(fix ?? "wait for its first one")")
+    }
+}

@@ -1,0 +1,50 @@
+import Foundation
+import Support
+
+/// The folder with the desk's key and its ``DeskRecord``. It never travels to a site.
+package struct DeskFolder {
+    let path: String
+    private var keyFile: String { "\(path)/key" }
+    private var recordFile: String { "\(path)/desk.json" }
+
+    package init(_ path: String) { self.path = path }
+
+    /// Returns the public key, for a new order. The first order creates the key.
+    package func publicKey(orCreateFrom secret: [UInt8]) throws -> String {
+        let lock = try StateFolderLock(in: path, for: .desk)
+        if !FileManager.default.fileExists(atPath: keyFile) {
+            try AtomicFile.write(Data((Data(secret).base64EncodedString() + "\n").utf8), to: keyFile, mode: 0o600)
+        }
+        guard let key = key() else {
+            throw UserError("\(keyFile): cannot be read: restore it, or delete it and make the open orders again")
+        }
+        _ = consume lock
+        return key.publicKey
+    }
+
+    func key() -> DeskKey? {
+        FileManager.default.contents(atPath: keyFile).flatMap {
+            Data(base64Encoded: $0, options: .ignoreUnknownCharacters)
+        }
+        .flatMap { DeskKey(secret: Array($0)) }
+    }
+
+    /// The highest serial number that was delivered to the site. Its last report may not show it yet.
+    package func lastSerial(at site: String, cluster: String) -> Int {
+        tryOrLog { try read() }?[OrderRecipient(name: site, cluster: cluster, serial: 0)].serial ?? 0
+    }
+
+    func read() throws -> DeskRecord {
+        guard FileManager.default.fileExists(atPath: recordFile) else { return DeskRecord() }
+        do {
+            return try JSONDecoder().decode(DeskRecord.self, from: Data(contentsOf: URL(fileURLWithPath: recordFile)))
+        } catch {
+            DebugLog.dropped(error)
+            throw UserError("\(recordFile): cannot be read: restore it, or delete it and deliver each stop again")
+        }
+    }
+
+    func write(_ record: DeskRecord) throws {
+        try AtomicFile.write(try SignedDocument(record).payload, to: recordFile, mode: 0o600)
+    }
+}

@@ -1,0 +1,35 @@
+package import ClusterModel
+
+/// What the desk knows about an order without stages at one site.
+package struct OrderReceipt {
+    package enum State {
+        /// The order is in the site's folder, and the site has not reported on it.
+        case written
+        case confirmed
+        case refused(LocalizableMessage)
+        /// The site's last report shows that it would refuse the order.
+        case wouldBeRefused(LocalizableMessage)
+    }
+
+    package let site: String
+    package let state: State
+
+    /// - Parameter refusal: why the site would refuse the order, if it has not taken it yet.
+    init(_ file: WorkOrderFile, at site: OrderRecipient, _ status: RemoteSiteStatus?, refusal: LocalizableMessage?) {
+        self.site = site.name
+        let reported = status?.refusals.first { $0.order == file.fileName(at: site.name) }?.reason
+        if let status, Self.hasAccepted(file, at: site, status.lastReport) {
+            state = reported.map(State.refused) ?? .confirmed
+        } else {
+            state = refusal.map(State.wouldBeRefused) ?? reported.map(State.refused) ?? .written
+        }
+    }
+
+    /// An agent of release 1.1 tells only the serial number of its last order.
+    private static func hasAccepted(_ file: WorkOrderFile, at site: OrderRecipient, _ report: RemoteSiteReport) -> Bool
+    {
+        guard report.identity == site.cluster else { return false }
+        if let accepted = report.acceptedOrders { return accepted.contains(file.digest(at: site.name)) }
+        return report.serial >= site.serial && !(file.order.action.stopsRun && report.run?.state == "running")
+    }
+}

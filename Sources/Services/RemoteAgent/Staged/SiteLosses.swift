@@ -1,0 +1,35 @@
+import ClusterModel
+import Operations
+import Reporting
+import Rollout
+
+/// What worked at a site before an order, and does not work now.
+struct SiteLosses {
+    var down: Set<String> = []
+    /// These count only if the next check finds them too: workloads that lack some pods, and probes that have failed once.
+    var degraded: Set<String> = []
+}
+
+extension SiteLosses {
+    /// Compares the workloads with the baseline of the order's run.
+    mutating func addWorkloads(of cluster: Cluster, after run: RunHistory) {
+        for (id, isDown) in run.stateMachine.lostWorkloads(in: cluster) {
+            if isDown { down.insert(id.reportedName) } else { degraded.insert(id.reportedName) }
+        }
+    }
+
+    /// Adds the outages that were measured between two checks. One that maintenance has caused counts only while it lasts.
+    mutating func addOutages(in recorded: AvailabilityReport, after run: RunHistory, includesEnded: Bool) {
+        let baseline = run.stateMachine.recorded
+        let worked = Set(baseline.healthyPodsAtWaveStart.filter { $0.value > 0 }.keys.map(\.reportedName))
+        let probed = Set((baseline.baseline?.services ?? []).map(\.service))
+        let outages =
+            recorded.workloads.filter { worked.contains($0.workload) }.map { ($0.workload, $0.outages) }
+            + recorded.probes.filter { probed.contains($0.workload) }.map { ("\($0.workload) (probe)", $0.outages) }
+        down.formUnion(outages.filter { $0.1.contains { !$0.over || includesEnded && !$0.planned } }.map(\.0))
+    }
+}
+
+extension WorkloadID {
+    fileprivate var reportedName: String { "\(namespace)/\(name)" }
+}
