@@ -70,6 +70,13 @@ extension WorkOrderMakeCommand {
         }
         let others = reports.map(\.site).filter { name in !sites.contains { $0.name == name } }
         if !others.isEmpty { Console.printNote("evenkeel: in no stage: \(others.joined(separator: ", "))") }
+        for clones in Dictionary(grouping: sites, by: \.cluster).values.map({ $0.map(\.name) }).sorted(by: {
+            $0[0] < $1[0]
+        }) where clones.count > 1 {
+            Console.printNote(
+                "evenkeel: \(clones.joined(separator: ", ")) have one cluster ID: check that they are different clusters"
+            )
+        }
         if sites.count > 1, !settings.waivers.isEmpty {
             Console.printNote(
                 "evenkeel: warning: \(file): these waivers hold at all sites, and all can read them: write `waive: {SITE: [WAIVER]}`"

@@ -56,6 +56,9 @@ package struct StagedSite {
         if !doubts.isEmpty { (state, reasons, needsPerson) = ("unknown", doubts + reasons, true) }
         addDoubtAboutAge(hasBegun: hasBegun, now: now)
         guard !hasBegun else {
+            if isDone, let count = status?.lastReport.run?.nodesCordoned, count > 0, progress?.skippedNodes != nil {
+                reasons.append("it has \(count, "node") cordoned, which only people at the site can uncordon")
+            }
             checkHealthyTime(wait: wait)
             return
         }
@@ -63,7 +66,10 @@ package struct StagedSite {
         if known.isReplaced(digest) {
             (state, reasons, needsPerson) = ("cancelled", ["a newer order has replaced it"], true)
         } else if let stop = known.stop(of: digest) {
-            (state, reasons, needsPerson) = (stop.action == .abort ? "cancelled" : "paused", doubts + [stop.text], true)
+            (state, reasons, needsPerson) = (
+                stop.action == .abort ? "cancelled" : "paused",
+                doubts + [stop.action == .abort ? stop.text : "\(stop.text): send `resume` or `abort`"], true
+            )
         } else if let refusal {
             (state, reasons, needsPerson) = ("refused", ["it would refuse the order: \(refusal)"], true)
         } else {
