@@ -89,7 +89,6 @@ extension EndToEndTests {
                 ["0.availability": up(web, of: observed), "1.availability": up(api, of: observed)]
             )
             add("objectives.1.felt.measured.workloads", ["0.availability": up(gateway, of: observed)])
-            add("objectives.0.measured", ["availability": up(web + api - probe, of: 3 * observed)])
             return figures
         }
 

@@ -228,7 +228,7 @@ struct ReportCustomerSections {
                 contracted.otherIncidents.isEmpty
                 ? []
                 : [
-                    "Incidents of other workloads, which earlier reports counted too: \(contracted.otherIncidents.count)."
+                    "Incidents of other workloads: \(contracted.otherIncidents.count)."
                 ]
             all.insert(("Scope", .list([scope] + others, separator: " ")), at: 0)
         }

@@ -46,7 +46,7 @@ struct ReportSummary {
         lines += verdicts.dropFirst()
         lines += workloadsBelowTarget
         if !verdicts.isEmpty { lines.append(downtime) }
-        lines += workloadsBelowTargetBeforeExclusions + resultsByPods
+        lines += workloadsBelowTargetBeforeExclusions
         if let month, let end = Instant(text: report.period.to), end < month.interval.end {
             lines.append("The month is not over, so these figures are not final.")
         }
@@ -95,22 +95,6 @@ struct ReportSummary {
                 let list = missed(in: objective.felt.measured, objective.target, at: path + ".felt.measured")
             else { return nil }
             return "Before exclusions, below the target in \(name: objective.title): \(list)."
-        }
-    }
-
-    /// Earlier releases counted only pods, so their report on the same month can have another figure.
-    var resultsByPods: [ReportText] {
-        report.objectives.withPaths("objectives").compactMap { path, objective -> ReportText? in
-            let earlier = objective.outcomeByPods
-            guard earlier.availability != nil,
-                abs(earlier.secondsSpent - objective.outcome.secondsSpent) >= 1 || earlier.met != objective.outcome.met
-            else { return nil }
-            let key = objective.afterExclusions == nil ? "measured" : "afterExclusions"
-            let share = ReportText.number(
-                .availability(earlier.availability, target: objective.target),
-                at: "\(path).\(key).availability"
-            )
-            return "By Ready pods alone, as earlier reports counted, \(name: objective.title) has \(share)."
         }
     }
 

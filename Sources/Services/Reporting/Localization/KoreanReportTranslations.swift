@@ -114,7 +114,6 @@ enum KoreanReportTranslations {
         "by probes": "외부 검사 기준",
         "by Ready pods, and probes of …": "파드 상태와 외부 검사($1) 기준",
         "operated by …": "운영사 $1",
-        "By Ready pods alone, as earlier reports counted, … has ….": "이전 보고서처럼 파드 상태만으로 산정하면 $1의 가용성은 $2입니다.",
         "No workload with an objective was down.": "목표가 있는 워크로드에는 중단이 없었습니다.",
         "before this period: …": "이 기간 이전: $1",
         "action taken: …": "조치: $1",
@@ -122,7 +121,7 @@ enum KoreanReportTranslations {
         "One minus downtime ÷ time with data (…). An average adds up both for its workloads.":
             "관측 시간($1) 중 중단되지 않은 비율. 평균은 두 시간을 워크로드별로 합산합니다.",
         "These pages count only the workloads that have an objective.": "목표가 있는 워크로드만 산정합니다.",
-        "Incidents of other workloads, which earlier reports counted too: ….": "이전 보고서에 포함되던 그 밖의 워크로드 중단은 $1건입니다.",
+        "Incidents of other workloads: ….": "그 밖의 워크로드 중단은 $1건입니다.",
         "Scope": "산정 범위",
         "Evidence of maintenance": "점검 증적",
         "When": "일시",

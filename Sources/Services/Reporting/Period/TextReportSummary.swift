@@ -95,7 +95,6 @@ struct TextReportSummary {
         let headline = "\(report.cluster), \(report.period.name): \(verdict)\(timeWithoutData)"
         let below = ReportSummary(report: report).workloadsBelowTarget.map { line($0, .warning) }
         return [(headline, .bold), (times, .dim)] + below
-            + ReportSummary(report: report).resultsByPods.map { line($0, .plain) }
     }
 
     private var verdict: String {
