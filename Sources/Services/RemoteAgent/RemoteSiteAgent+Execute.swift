@@ -146,7 +146,7 @@ extension RemoteSiteAgent {
         _ record: inout PersistedAgentState
     ) async throws -> EvenkeelSubprocessRunner.CommandResult {
         guard let incidentNote = work.order.incidentNote, let id = IncidentID(incidentNote.incident) else {
-            return .failed("names no incident")
+            return refuse("the order names no incident")
         }
         record.notedIncidents = (record.notedIncidents ?? []) + [id.time.start]
         let author = "--author=\((work.approval?.approvers ?? []).joined(separator: ", "))"

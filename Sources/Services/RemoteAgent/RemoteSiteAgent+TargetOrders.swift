@@ -25,7 +25,7 @@ extension RemoteSiteAgent {
             if status.state == .running { _ = try await pause(by: order, waits: true) }
             return try await program.run(["abort", "--quiet"] + options)
         case _ where isPausedByPeople:
-            return .failed("people at the site have paused \(status.run), so only they can continue it")
+            return refuse("people at the site have paused \(status.run), so only they can continue it")
         case .undo:
             for node in order.nodes ?? [] {
                 let result = try await program.run(["undo", "--quiet"] + options + ["--", node])
@@ -33,7 +33,9 @@ extension RemoteSiteAgent {
             }
             return nil
         case .skip:
-            if let failure = try await skipNodes(of: order, &record) { return .failed(failure) }
+            if let failure = try await skipNodes(of: order, &record) {
+                return CommandResult(output: "", failure: failure)
+            }
             let isStopped =
                 record.stagedIndex(ofPlan: status.plan).map { record.stop(of: record.stagedOrders[$0]) != nil }
                 ?? (record.pausedSerial ?? -1 >= record.lastStartSerial ?? 0)
@@ -83,12 +85,13 @@ extension RemoteSiteAgent {
         }
         // A stop for a group of sites, or for a staged order that waits, also reaches sites without a run.
         let needsNoRun = order.isForGroup != nil || target != nil || record.stagedOrders.contains(where: \.isOpen)
-        return needsNoRun && !order.action.needsNodes ? nil : .failed("there is no unfinished run that it is meant for")
+        return needsNoRun && !order.action.needsNodes ? nil : refuse("there is no unfinished run that it is meant for")
     }
-}
 
-extension EvenkeelSubprocessRunner.CommandResult {
-    static func failed(_ reason: String) -> Self { Self(output: "", failure: reason) }
+    func refuse(_ reason: String) -> CommandResult {
+        note("evenkeel: \(reason)")
+        return CommandResult(output: "", failure: reason)
+    }
 }
 
 extension RunStatusReport {

@@ -37,7 +37,7 @@ extension PersistedAgentState {
         // A pause is always safe, so it also stops a run that the desk did not know of.
         if let target = order.recipient?.targetRun, order.action != .pause { return target == run.id }
         if run.isOfOrder || order.sites == nil { return true }
-        if order.action == .resume { return !run.pausedBy.isEmpty && !run.isPausedByPeople }
-        return order.action == .pause && order.isForGroup == nil
+        if order.isForGroup == nil { return order.action == .pause || order.action == .resume }
+        return order.action == .resume && !run.pausedBy.isEmpty && !run.isPausedByPeople
     }
 }

@@ -93,7 +93,14 @@ package struct UnattendedOperations: Sendable {
         losses.degraded.formUnion(services)
         guard isMeasuring else { return losses }
         guard let recorded = try await report(onLast: (time ?? .zero) + Self.recordingDelay) else { return nil }
-        losses.addOutages(in: recorded, after: run, includesEnded: time != nil)
+        let start = run.record.startedAt
+        let lastMinutes = ReportPeriod(
+            TimeRange(from: start + .seconds(-300), to: start),
+            name: "before",
+            zone: .current
+        )
+        let before = recorded.probes.allSatisfy(\.outages.isEmpty) ? nil : try await report(on: lastMinutes)
+        losses.addOutages(in: recorded, after: run, before: before, includesEnded: time != nil)
         return losses
     }
 

@@ -53,7 +53,7 @@ package enum WorkOrderSignatures {
         return Set(valid.compactMap { plain.name(of: $0.signer, for: purpose.rawValue) }).sorted()
     }
 
-    /// The fingerprints of the keys whose signatures match the text of an order, whoever owns them.
+    /// The fingerprints of the keys whose signatures match the text of an order. They need not be allowed signers.
     static func keys(signing text: SignedDocument) async -> Set<String> {
         let purpose = SignatureNamespace.order.rawValue
         var keys: Set<String> = []

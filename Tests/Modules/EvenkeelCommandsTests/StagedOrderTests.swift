@@ -87,6 +87,24 @@ struct StagedOrderTests {
         }
     }
 
+    @Test func `a probe that worked before the run holds the stages when it fails, and one that never worked does not`()
+        async throws
+    {
+        try await withOrder { site in
+            let file = try site.scratch.write("", to: "up")
+            try site.configure(
+                #"probes: [{workload: shop/web, name: door, command: "test -e \#(file)"}, {workload: shop/web, name: never, command: "false"}]"#
+            )
+            try await site.run(Self.deliver)
+            try await site.finish(SSHClusterFixture.pollOnce)
+            try await site.pollOnce()
+            try await site.run(Self.deliver).prints("all sites are done")
+            try site.scratch.remove("up")
+            for _ in 1...2 { try await site.pollOnce() }
+            try await site.run(Self.deliver, exits: 1).prints("STOPPED", "door").omits("never")
+        }
+    }
+
     @Test func `a stop with too few signatures is named, and the desk holds the order although its folders are lost`()
         async throws
     {

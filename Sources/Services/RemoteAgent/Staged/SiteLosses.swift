@@ -19,13 +19,22 @@ extension SiteLosses {
     }
 
     /// Adds the outages that were measured between two checks. One that maintenance has caused counts only while it lasts.
-    mutating func addOutages(in recorded: AvailabilityReport, after run: RunHistory, includesEnded: Bool) {
+    ///
+    /// - Parameter before: the measurements just before the run. They also have the probes that only Prometheus sends.
+    mutating func addOutages(
+        in recorded: AvailabilityReport,
+        after run: RunHistory,
+        before: AvailabilityReport?,
+        includesEnded: Bool
+    ) {
+        func key(_ probe: AvailabilityReport.ProbeStatistics) -> String { "\(probe.workload) \(probe.name)" }
         let baseline = run.stateMachine.recorded
-        let worked = Set(baseline.healthyPodsAtWaveStart.filter { $0.value > 0 }.keys.map(\.reportedName))
-        let probed = Set((baseline.baseline?.services ?? []).map(\.service))
+        let workloads = Set(baseline.healthyPodsAtWaveStart.filter { $0.value > 0 }.keys.map(\.reportedName))
+        let measured = (before?.probes ?? []).filter { $0.outages.isEmpty && $0.figures.secondsObserved > 0 }
+        let probes = Set((baseline.baseline?.services ?? []).map(\.name) + measured.map(key))
         let outages =
-            recorded.workloads.filter { worked.contains($0.workload) }.map { ($0.workload, $0.outages) }
-            + recorded.probes.filter { probed.contains($0.workload) }.map { ("\($0.workload) (probe)", $0.outages) }
+            recorded.workloads.filter { workloads.contains($0.workload) }.map { ($0.workload, $0.outages) }
+            + recorded.probes.filter { probes.contains(key($0)) }.map { ("\($0.workload) (probe)", $0.outages) }
         down.formUnion(outages.filter { $0.1.contains { !$0.over || includesEnded && !$0.planned } }.map(\.0))
     }
 }
