@@ -91,6 +91,8 @@ policy:
   onWindowClose: finish           # finish | pause
 
 windows: []                       # when waves may start, for example "Sat 01:00-05:00 Asia/Seoul"; default: always
+freezes:                          # nothing starts in these periods; default: none
+  - {from: 2027-12-15, to: 2028-01-05, reason: year-end closing, timeZone: Asia/Seoul}
 
 gates:                            # checks that must succeed before a run continues; default: none
   - {name: errors, at: [waves], prometheus: "sum(rate(http_5xx[5m])) or vector(0)", server: "http://prometheus:9090", below: 1, timeout: 5m, stable: 2m}
@@ -145,6 +147,7 @@ orders:                           # for `evenkeel agent`, at a closed site
   allowedFiles:                   # secrets or keys of this site that orders may upload; default: none
   silentAfter: 2h                 # after this time without a report, the desk counts the site as silent
   sendLogs: false                 # true: the log of a failed node leaves the site, with secrets masked
+  sendPlans: false                # true: the site's plan for an order leaves the site
   sendReports: false              # true: the report and the evidence of each month leave the site
   timeZone:                       # of those months; default: that of this computer
   approvals: 1                    # how many of them must have signed

@@ -6,6 +6,8 @@ package struct RunStartSettings: Hashable, Sendable, Codable {
     /// True if the maintenance windows came from the settings file. An edit of that file then changes the windows of
     /// this run.
     package var followsSettings: Bool
+    /// The freezes of the settings file, for a takeover. Nil if there are none.
+    package var freezes: [MaintenanceFreeze]?
     /// The name of the schedule that started the run: an entry under `maintenance` in the settings. Nil for a run that
     /// a user started.
     package var maintenance: String?

@@ -31,22 +31,50 @@ extension TimeZoneTable {
     }
 }
 
+extension TimeZoneTable {
+    fileprivate init(named name: String, from start: Instant) throws {
+        guard let zone = TimeZoneTable(systemZone: name, from: start) else {
+            throw UserError(
+                "\(name) is not a time zone, or means several: \(TimeZoneParser.formatHint)",
+                isUsageError: true
+            )
+        }
+        self = zone
+    }
+}
+
 extension MaintenanceWindowSchedule {
-    /// Parses the maintenance windows of the settings, and loads their time zones.
+    /// Makes the calendar from the settings, and loads its time zones.
     ///
-    /// - Parameter now: the start of the period for which the UTC offsets are loaded.
+    /// - Parameter now: the start of the period for which the UTC offsets are loaded. Earlier freezes are dropped.
     /// - Throws: ``UserError`` for an unknown time zone.
-    package init(_ windows: [MaintenanceWindowSettings], from now: Instant) throws {
+    package init(_ windows: [MaintenanceWindowSettings], freezes: [FreezeSettings], from now: Instant) throws {
         self.init(
-            try windows.map { window in
-                guard let zone = TimeZoneTable(systemZone: window.zone, from: now) else {
-                    throw UserError(
-                        "\(window.zone) is not a time zone, or means several: \(TimeZoneParser.formatHint)",
-                        isUsageError: true
-                    )
-                }
-                return MaintenanceWindow(days: window.days, start: window.start, end: window.end, zone: zone)
-            }
+            try windows.map { settings in
+                let zone = try TimeZoneTable(named: settings.zone, from: now)
+                var window = MaintenanceWindow(
+                    days: settings.days,
+                    start: settings.start,
+                    end: settings.end,
+                    zone: zone
+                )
+                window.weeksOfMonth = settings.weeksOfMonth
+                window.dates = Set(
+                    settings.dates.compactMap {
+                        Instant(typed: "\($0)T00:00:00Z")?.milliseconds.floored(by: 86_400_000)
+                    }
+                )
+                return window
+            },
+            freezes: try freezes.map { freeze in
+                let zone = try TimeZoneTable(named: freeze.zone, from: Instant(milliseconds: freeze.from * 1000))
+                return MaintenanceFreeze(from: freeze.from, until: freeze.until, in: zone, reason: freeze.reason)
+            }.filter { now < $0.end }
         )
+    }
+
+    /// The calendar of the settings file.
+    package init(_ settings: Settings, from now: Instant) throws {
+        try self.init(settings.windows, freezes: settings.freezes, from: now)
     }
 }

@@ -10,6 +10,8 @@ import Support
 extension RemoteSiteAgent {
     func status() async throws -> RunStatusReport? { try await maintenance.operations.status() }
 
+    var outbox: String { "\(folder)/outbox" }
+
     /// The minimum interval between two reports with the same content, if reports go to a Git repository. Each report
     /// creates a commit there.
     private static let commitInterval = Duration.seconds(1800)
@@ -19,7 +21,6 @@ extension RemoteSiteAgent {
     /// Writes a status report to the outbox folder, and delivers it. The report stays there until it is delivered, so a
     /// network outage loses nothing.
     func sendReport(_ record: inout PersistedAgentState) async throws {
-        let outbox = "\(folder)/outbox"
         try FileManager.default.createDirectory(atPath: outbox, withIntermediateDirectories: true)
         let status = try await status()
         try await recordStagedRun(status, &record)
@@ -82,6 +83,9 @@ extension RemoteSiteAgent {
         let present = tryOrLog { try maintenance.settings() }
         report.limits = SiteLimits(present?.remoteAgent ?? settings)
         report.rules = SiteOrderRules(settings, allowsOperatorSteps: present?.allowOperatorSteps == true, now: time.now)
+        report.nextWindow = present.flatMap { settings in
+            tryOrLog { try MaintenanceWindowSchedule(settings, from: time.now) }
+        }.flatMap { SiteWindow($0, now: time.now) }
         report.acceptedOrders = record.acceptedOrders ?? []
         (report.facts, report.silentAfterSeconds) = (record.facts, Int(settings.silentAfter.components.seconds))
         // The failure of an expired order must not keep the site red for ever.

@@ -142,6 +142,8 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
 
     /// Nil from release 1.1 and earlier.
     var rules: SiteOrderRules?
+    /// Nil if the site allows maintenance at any time, and from release 1.1 and earlier.
+    package var nextWindow: SiteWindow?
     /// The digests of the last orders that the agent has accepted. Nil from release 1.1 and earlier.
     var acceptedOrders: [String]?
 
@@ -184,6 +186,6 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         case failures = "refusals"
         case notes, unsigned
         case fetchError = "deafness"
-        case findings, limits, silentAfterSeconds, facts, stagedOrders, rules, acceptedOrders
+        case findings, limits, silentAfterSeconds, facts, stagedOrders, rules, acceptedOrders, nextWindow
     }
 }

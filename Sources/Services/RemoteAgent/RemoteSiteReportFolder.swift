@@ -50,12 +50,15 @@ package struct RemoteSiteReportFolder {
     }
 
     /// A site chooses its own name, so the name must not lead out of `folder`.
-    static func subfolder(of site: String, in folder: String) throws -> String {
+    package static func subfolder(of site: String, in folder: String) throws -> String {
         if site.contains("/") || ["", ".", ".."].contains(site) {
             throw UserError("\(site): cannot be the name of a folder: change `orders.site` there")
         }
         return "\(folder)/\(site)"
     }
+
+    /// The name of the file in which a site sends its plan for an order.
+    package static func planFileName(of order: String) -> String { "run-\(order.prefix(10)).plan" }
 
     /// The files with the anonymized cluster snapshots that one remote agent has sent, the newest first.
     package static func snapshots(in folder: String) -> [String] {

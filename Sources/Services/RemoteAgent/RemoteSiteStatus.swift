@@ -142,6 +142,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         return entries.sorted { $0.site < $1.site }
     }
 
+    package var nextWindow: SiteWindow? { lastReport.nextWindow }
     package var hasOlderAgent: Bool { lastReport.isOfOlderAgent }
 
     static func damagedText(_ path: String) -> LocalizableMessage {

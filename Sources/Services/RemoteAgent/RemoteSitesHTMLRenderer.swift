@@ -50,7 +50,8 @@ package struct RemoteSitesHTMLRenderer {
     private func row(_ entry: RemoteSiteStatus) -> HTMLMarkup {
         let cells: [HTMLMarkup] = [
             page.badge(entry.state.word, entry.state.style), entry.facts.map(versions) ?? "—",
-            entry.facts?.lastPatch.map(age) ?? "—", "\(page.localize(entry.availability?.availabilityText ?? "—"))",
+            (entry.facts?.lastPatch.map(age) ?? "—") + nextWindow(of: entry),
+            "\(page.localize(entry.availability?.availabilityText ?? "—"))",
             objectives(of: entry), order(of: entry),
             "\(page.time("\(entry.lastReportAt)"))\(detail(page.untranslated("Evenkeel \(entry.release)")))",
         ]
@@ -64,6 +65,10 @@ package struct RemoteSitesHTMLRenderer {
 
     private func versions(_ facts: SiteFacts) -> HTMLMarkup {
         "\(page.untranslated(facts.versions.joined(separator: ", ")))\(facts.kernels.map { detail(page.untranslated($0)) }.joined)"
+    }
+
+    private func nextWindow(of entry: RemoteSiteStatus) -> HTMLMarkup {
+        entry.nextWindow.map { detail("\(page.translate("next window: \($0.text)"))") } ?? ""
     }
 
     private func age(_ instant: Instant) -> HTMLMarkup {

@@ -35,9 +35,12 @@ package struct RemoteSitesTableRenderer {
             ])
         }
         // Print the problems in full below the table, because each text also says how to solve the problem.
-        let needs = entries.flatMap { entry in
-            entry.problems.map { "\(entry.site) needs you: \($0)" } + entry.waiting.map { "\(entry.site) waits: \($0)" }
-                + entry.notes.map { "\(entry.site): \($0)" } + entry.failureLines()
+        let needs = entries.flatMap { entry -> [String] in
+            let problems = entry.problems.map { "\(entry.site) needs you: \($0)" }
+            let waits = entry.waiting.map { "\(entry.site) waits: \($0)" }
+            var notes = entry.notes.map { "\(entry.site): \($0)" }
+            if let window = entry.nextWindow { notes.append("\(entry.site): next window: \(window.text)") }
+            return problems + waits + notes + entry.failureLines()
         }
         return table.render(width: width, color: color)
             + (needs.isEmpty ? "" : "\n" + needs.map { TerminalText.sanitized($0) + "\n" }.joined())

@@ -23,6 +23,39 @@ struct MaintenanceWindowSettingsTests {
     func `invalid windows are rejected`(text: String) { #expect(MaintenanceWindowSettings(text) == nil) }
 
     @Test(arguments: [
+        ("2nd Sat", "2nd sat"), ("the second Saturday of the month", "2nd sat"), ("Last Sun", "last sun"),
+        ("1st and 3rd Tue", "1st,3rd tue"), ("third, first Wed", "1st,3rd wed"), ("every Saturday", "sat"),
+        ("every second Saturday of each month", "2nd sat"), ("last Friday of every month", "last fri"),
+        ("2027-06-12, 2027-03-13", "2027-03-13,2027-06-12"),
+    ])
+    func `monthly windows and dates are read as people type them`(days: String, meaning: String) throws {
+        let window = try MaintenanceWindowSettings(parsing: "\(days) 01:00-05:00")
+        #expect(window.text == "\(meaning) 01:00-05:00 UTC" && MaintenanceWindowSettings(window.text) == window)
+    }
+
+    @Test(arguments: [
+        ("every second Saturday", "every few weeks"), ("every other Sat", "every few weeks"),
+        ("2nd Sat,Sun", "for each weekday"),
+        ("Sat of the month", "which one"), ("2027-02-30", "is no date"), ("13.03.2027", "is no date"),
+        ("6th Sat", "`2nd Sat`"),
+        ("15th", "`2nd Sat`"),
+    ])
+    func `days that could mean several things are refused with the cause`(days: String, cause: String) {
+        let problem = #expect(throws: MaintenanceWindowSettings.Problem.self) {
+            try MaintenanceWindowSettings(parsing: "\(days) 01:00-05:00")
+        }
+        #expect(problem?.fix.contains(cause) == true)
+    }
+
+    @Test(arguments: [
+        "from: 2027-12-15, to: 2027-01-05, reason: a", "from: 15.12., to: 2028-01-05, reason: a",
+        "from: 2027-12-15, to: 2028-01-05",
+    ])
+    func `a freeze needs two dates in the right order, and a reason`(keys: String) {
+        #expect(throws: (any Error).self) { try load("freezes: [{\(keys)}]") }
+    }
+
+    @Test(arguments: [
         ("BST", false), ("IST", false), ("CST", false), ("KST", false), ("UTC", true), ("GMT", true),
         ("Europe/London", true), ("Japan", true), ("utc", true), ("asia/seoul", true), ("kst", false),
     ])

@@ -91,7 +91,8 @@ extension Playbook {
             [], nil, [], []
         )
         #expect(settings.machines == [NonNodeControlPlaneMachine(name: "etcd-1", address: "10.20.0.31", role: .etcd)])
-        settings.machines = []
+        #expect(settings.freezes.map(\.reason) == ["year-end closing"])
+        (settings.machines, settings.freezes) = ([], [])
         #expect(settings == .default)
     }
 

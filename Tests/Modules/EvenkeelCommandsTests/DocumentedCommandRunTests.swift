@@ -37,7 +37,7 @@ import Testing
     private static let signing = """
         test -e signers || {
           printf 'kim namespaces="order@evenkeel" %s\n' "$(cut -d' ' -f1,2 .ssh/id_ed25519.pub)" > signers
-          echo 'orders: {site: customer-a, from: orders/customer-a, reports: reports, signers: signers, sendReports: true}' >> evenkeel.yaml
+          echo 'orders: {site: customer-a, from: orders/customer-a, reports: reports, signers: signers, sendPlans: true, sendReports: true}' >> evenkeel.yaml
           mkdir -p orders
         }
         """
@@ -128,6 +128,8 @@ import Testing
         "evenkeel board": done,
         "evenkeel watch": done,
         "evenkeel agent": signing,
+        // The site sends its plan in its dry run.
+        "evenkeel order show up.order --reports": "evenkeel agent --once",
         // The command succeeds only when the site has confirmed the stop.
         "evenkeel order deliver stop.order": """
         ! evenkeel order deliver stop.order --reports reports --to orders

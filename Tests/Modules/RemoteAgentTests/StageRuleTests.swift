@@ -181,6 +181,24 @@ struct StageRuleTests {
         #expect(record.progress.healthySeconds == nil && record.progress.needsPerson)
     }
 
+    @Test func `a blocked site repeats a slow check less often`() throws {
+        var world = try SimulatedSites(stages: [1])
+        world.isDryRun = true
+        try world.pass(hours: 1)
+        var record = world.sites[0].agent.state.stagedOrders[0]
+        record.needsCheck = false
+        record.block(by: ["a PDB"], afterCheckOf: .seconds(60))
+        let steps = [300, 600].map { seconds in
+            record.advance(toUptime: .seconds(3600 + seconds), now: world.now + .seconds(seconds))
+            return record.nextStep(
+                now: world.now + .seconds(seconds),
+                silentAfter: SimulatedSites.silentAfter,
+                isWindowOpen: true
+            )
+        }
+        #expect(steps == [.nothing, .check])
+    }
+
     @Test func `time without a check does not count as healthy`() throws {
         let world = try waitingForWindow()
         var record = world.sites[0].agent.state.stagedOrders[0]

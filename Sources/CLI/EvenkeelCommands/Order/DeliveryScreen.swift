@@ -45,12 +45,19 @@ struct DeliveryScreen {
     init(_ file: WorkOrderFile, _ decision: StageDecision, reports: String) {
         needsAttention = !decision.isDone && (decision.hold != nil || decision.sites.contains(where: \.needsPerson))
         for line in Self.summary(of: decision, file.order) { add(line) }
-        var table = TextTable([.name("SITE"), .right("STAGE"), .left("STATE")])
+        let hasWindows = decision.sites.contains { $0.status?.nextWindow != nil }
+        var table = TextTable(
+            [.name("SITE"), .right("STAGE"), .left("STATE")] + (hasWindows ? [.left("NEXT WINDOW")] : [])
+        )
         for site in decision.sites {
-            table.add([
-                .init(site.recipient.name), .init("\(site.recipient.stage)"),
-                .init("\(site.state)", site.needsPerson ? .bad : .plain),
-            ])
+            let window = site.status?.nextWindow?.text.description ?? ""
+            table.add(
+                [
+                    .init(site.recipient.name), .init("\(site.recipient.stage)"),
+                    .init("\(site.state)", site.needsPerson ? .bad : .plain),
+                ]
+                    + (hasWindows ? [.init(window)] : [])
+            )
         }
         text += "\n" + table.render(width: Console.resultWidth, color: Console.usesColor)
         if decision.sites.contains(where: { !$0.reasons.isEmpty }) { text += "\n" }

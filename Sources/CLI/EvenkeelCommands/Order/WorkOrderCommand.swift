@@ -104,15 +104,24 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "show",
         abstract: "Shows what an order says, with every script that it runs.",
-        discussion: "  evenkeel order show 42.order"
+        discussion: """
+              evenkeel order show up.order
+
+            After a dry run, it can write the change request of each site instead, from the plan that the site has sent:
+
+              evenkeel order show up.order --reports reports --save requests
+            """
     )
 
     @Argument(help: "The order.", completion: .file())
     var file: String
 
+    @OptionGroup var requests: OrderChangeRequestOptions
+
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let source = try WorkOrderFile(file)
+            if try await requests.write(for: source) { return }
             let order = source.order
             let sites = order.sites ?? []
             let action = ([order.action.rawValue] + (order.nodes ?? [])).joined(separator: " ")

@@ -114,15 +114,18 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     static let defaultValidity = Duration.seconds(7 * 86_400)
 
-    func validate() throws {
+    private func checkNodeOptions() throws {
         if action.needsNodes, nodes.isEmpty || site == nil {
-            throw ValidationError("--action \(action.rawValue): needs --node and --reports")
+            throw CommandError("--action \(action.rawValue): needs --node and --reports", code: .usage)
         }
-        if !action.needsNodes, !nodes.isEmpty { throw ValidationError("--node: needs --action skip or undo") }
+        if !action.needsNodes, !nodes.isEmpty {
+            throw CommandError("--node: needs --action skip or undo", code: .usage)
+        }
     }
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
+            try checkNodeOptions()
             let now = MonotonicWallClock().now
             let allSites = try await reportsOfAllSites(at: now)
             let reports = allSites.isEmpty ? [try await lastReport(at: now)].compactMap(\.self) : allSites
@@ -131,7 +134,9 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             try check(order, against: recipients)
             let olderAgents = Set(recipients.filter(\.isOfOlderAgent).map(\.site))
             try WorkOrderFile(order, olderAgents: olderAgents, salt: Self.randomBytes(), path: output).write()
-            let name = order.sites.map { "an order for \($0.count == 1 ? $0[0].name : $0.count.counted("site"))" }
+            let name = order.sites.map {
+                $0.count == 1 ? "order \(order.serial) for \($0[0].name)" : "an order for \($0.count.counted("site"))"
+            }
             let next = nextCommands(for: order, isGroup: !allSites.isEmpty).joined(separator: "\n       ")
             Console.printResult(
                 "\(output): \(name ?? "order \(order.serial)"), \(order.validityText).\n\nNext:  \(next)"
@@ -198,6 +203,9 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
                 throw CommandError(
                     "\(recipients.count == 1 ? "the site" : report.site) would refuse this order, which \(refusal)"
                 )
+            }
+            if order.staged != nil, let problem = report.nextWindow?.problem(forOrderUntil: order.notAfter) {
+                Console.printNote("evenkeel: warning: \(report.site): \(problem)")
             }
             if order.staged != nil || action == .note, !report.takesOrdersForManySites {
                 Console.printNote(

@@ -26,8 +26,13 @@ struct PlanOutputOptions: ParsableArguments {
     @Option(help: "The language of the html or markdown: en or ko.")
     var language: ReportLanguage = .en
 
+    @Option(help: ArgumentHelp("Why the change is made, for the html or markdown.", valueName: "text"))
+    var reason: String?
+
     /// Prints the plan in the chosen format. `assumptions` says what the time estimate is based on.
     func show(_ document: PlanFileContent, _ next: NextCommandHint, assumptions: String? = nil) throws {
+        var document = document
+        document.notes.reason = reason ?? document.notes.reason
         let file = if case .run(let file, _) = next { file } else { nil as String? }
         let arguments = if case .save(let arguments) = next { arguments } else { nil as [String]? }
         let request = ChangeRequestDocument(

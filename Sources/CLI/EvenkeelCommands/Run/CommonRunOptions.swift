@@ -111,6 +111,7 @@ extension StartResumeOrAbortCommand {
             request: request,
             origin: SavedRunOptions(self, rules),
             loadBalancer: clusterOptions.clusterAccess.loadBalancerSettings(settings),
+            clusterOptions: clusterOptions,
             metricsAddress: serving?.metrics,
             showsWebPage: serving?.board == true,
             failsOnSkippedNodes: rules.requireAll,

@@ -44,13 +44,13 @@ extension RunExecutionOptions {
     func executionSettings(over settings: Settings, from now: Instant) throws -> RunExecutionSettings {
         let policy = try policy(over: settings.policy)
         let optionWindows = try windows.map { text in
-            guard let window = MaintenanceWindowSettings(text) else {
-                throw CommandError("--window \"\(text)\": \(MaintenanceWindowSettings.formatHint)", code: .usage)
+            do throws(MaintenanceWindowSettings.Problem) { return try MaintenanceWindowSettings(parsing: text) } catch {
+                throw CommandError("--window \"\(text)\": \(error.fix)", code: .usage)
             }
-            return window
         }
         let schedule = try MaintenanceWindowSchedule(
             optionWindows.isEmpty ? settings.windows : optionWindows,
+            freezes: settings.freezes,
             from: now
         )
         var rules = RunExecutionSettings(policy, gates: settings.gates, windows: schedule)
@@ -64,6 +64,7 @@ extension RunExecutionOptions {
             maintenance: maintenance,
             order: order
         )
+        rules.startSettings.freezes = schedule.freezes.isEmpty ? nil : schedule.freezes
         rules.startsNoWave = startNoWave
         return rules
     }

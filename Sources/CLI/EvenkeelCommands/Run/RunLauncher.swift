@@ -18,6 +18,8 @@ struct RunLauncher: Sendable {
     let origin: SavedRunOptions
     /// The load balancer that the nodes leave for their maintenance.
     var loadBalancer: LoadBalancerSettings?
+    /// The options that name the settings file, which the run reads again for new freezes.
+    let clusterOptions: ClusterOptions
     /// The address on which the run's metrics are served as OpenMetrics.
     var metricsAddress: String?
     /// True to show the run in a browser.
@@ -170,6 +172,9 @@ struct RunLauncher: Sendable {
                 await RunningStepOutputFile.publish(of: run, beside: journal, time: request.context.time) {
                     executor.runningStepOutputs
                 }
+            }
+            group.addTask {
+                try await clusterOptions.watchFreezes(time: request.context.time) { await executor.add($0) }
             }
             group.addTask {
                 await SkipNodeRequest.poll(beside: journal, time: request.context.time) {

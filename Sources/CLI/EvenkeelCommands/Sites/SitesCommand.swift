@@ -96,7 +96,7 @@ struct SitesCommand: AsyncParsableCommand {
         for site in sites {
             do {
                 let arguments = ["sites", "--only-site=\(site)"] + options + ["--", folder]
-                let (output, succeeded) = try await MonthlyPagesProcess.run(arguments, time: MonotonicWallClock())
+                let (output, succeeded) = try await RendererProcess.run(arguments, time: MonotonicWallClock())
                 Console.writeOutput(output)
                 if !succeeded { missing += 1 }
             } catch {

@@ -37,6 +37,9 @@ struct WaitForWindow: StartRule {
             return run.haltUntilWindow(work.nodes, "\(work.title) does not start now")
         }
         guard let start = run.nextWindowStart(for: work.duration) else {
+            if run.nextWindowStart(for: .seconds(1)) == nil {
+                return .record(run.haltWithoutWindow(before: work.title))
+            }
             let time = DurationFormatter.text(work.duration)
             return .record(
                 .halted(reason: "\(work.title) is expected to take \(time), longer than every maintenance window")
@@ -45,8 +48,11 @@ struct WaitForWindow: StartRule {
         if start <= run.now { return nil }
         (run.session.waitingSince, run.session.awaitedWindowStart) = (nil, start)
         run.forgetAnswersOfWaveGates()
-        let reason: LocalizableMessage =
+        var reason: LocalizableMessage =
             "\(work.title) waits for the maintenance window that opens at \(run.spec.windows.text(start))"
+        if let freeze = run.spec.windows.freeze(between: run.now, and: start) {
+            reason = "\(reason), after a freeze: \(freeze.reason)"
+        }
         return run.spec.isUnattended
             ? run.haltUntilWindow(work.nodes, reason) : run.pauseStarts(until: start, because: reason)
     }

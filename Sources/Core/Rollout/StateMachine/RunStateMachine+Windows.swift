@@ -81,11 +81,18 @@ extension RunStateMachine {
 
     /// Lets the rest of a wave or a task wait, because its maintenance window has closed.
     func awaitNextWindow(for title: LocalizableMessage, mayHalt: Bool) -> Decision {
-        guard let opening = nextWindowStart(for: .seconds(1)) else { return .idle }
+        guard let opening = nextWindowStart(for: .seconds(1)) else {
+            return mayHalt && hasOnlyCancellableEffects ? .record(haltWithoutWindow(before: title)) : .idle
+        }
         let reason: LocalizableMessage =
             "the maintenance window has closed: what is left of \(title) waits until \(spec.windows.text(opening))"
         guard spec.isUnattended else { return pauseStarts(until: opening, because: reason) }
         return mayHalt ? haltUntilWindow([], reason) : .idle
+    }
+
+    /// The halt of a run whose windows were dates that have passed.
+    func haltWithoutWindow(before title: LocalizableMessage) -> RunEvent {
+        .halted(reason: "\(title) cannot start, because no maintenance window opens within two years")
     }
 
     /// Returns a wait with a known end. The journal gets its reason once.

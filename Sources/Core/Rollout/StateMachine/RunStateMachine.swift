@@ -6,7 +6,7 @@ package import Planning
 /// It does no I/O and has no clock. To resume a run, replay the journal through `apply`, then pass a new snapshot of
 /// the cluster.
 package struct RunStateMachine: Sendable {
-    /// Only events change this, and the two actions whose outcome a crash can lose: a cordon and a step.
+    /// Only events and new freezes change this, and the two actions whose outcome a crash can lose: a cordon and a step.
     package private(set) var recorded: RecordedRun
     var session = RunSession()
     /// The live state of the cluster. Nil before the first snapshot, and while the watch on the cluster is down.
@@ -65,6 +65,13 @@ package struct RunStateMachine: Sendable {
         let effects = nextEffects()
         for case .cordon(let node) in effects { recorded.nodes[node]?.mayBeCordoned = true }
         return effects
+    }
+
+    /// Adds freezes that the settings have got since the run began. Returns false if it knows them all.
+    package mutating func add(_ freezes: [MaintenanceFreeze]) -> Bool {
+        let new = freezes.filter { !spec.windows.freezes.contains($0) }
+        recorded.spec.windows.freezes += new
+        return !new.isEmpty
     }
 
     /// Updates the state for one event. Replaying a journal calls this method for each of its events.

@@ -10,7 +10,7 @@ package struct WaveToWindowAssignment: Hashable, Sendable {
     }
 
     package private(set) var openings: [ScheduledWindow] = []
-    /// The number of the first wave that fits into no window of the next two weeks. Nil if all waves fit.
+    /// The number of the first wave that fits into no window of the next two years. Nil if all waves fit.
     package private(set) var firstOversizedWave: Int?
 
     /// Assigns each wave to a maintenance window in which it can finish, starting at `now`.

@@ -1,7 +1,18 @@
-/// A maintenance window as it is written: `Sat 01:00-05:00 Asia/Seoul`, `Mon-Fri 22:00-04:00`, `daily 01:00-03:00 UTC`.
+import ClusterModel
+
+/// A maintenance window as it is written: `Sat 01:00-05:00 Asia/Seoul`, `2nd Sat 22:00-04:00`, `2027-03-13 01:00-03:00 UTC`.
 package struct MaintenanceWindowSettings: Hashable, Sendable {
+    /// Why a text is no window, and what to write instead.
+    package struct Problem: Error {
+        package let fix: String
+    }
+
     /// The weekdays on which the window opens. 0 is Sunday.
-    package var days: Set<Int>
+    package var days: Set<Int> = []
+    /// Limits `days` to their first, second … occurrence in each month. -1 is the last one. Empty for every week.
+    package var weeksOfMonth: Set<Int> = []
+    /// The dates on which the window opens, as `2027-03-13`. They take the place of `days`.
+    package var dates: Set<String> = []
     /// The opening time, in minutes after midnight.
     package var start: Int
     /// The closing time, in minutes after midnight. If it is not after `start`, the window closes on the next day.
@@ -10,23 +21,79 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
     package var zone: String
 
     package static let formatHint =
-        "write it as `Sat 01:00-05:00 Asia/Seoul`, with `Mon-Fri`, `Sat,Sun` or `daily` for the days"
+        "write it as `Sat 01:00-05:00 Asia/Seoul`, with `Mon-Fri`, `Sat,Sun`, `daily`, `2nd Sat` or `2027-03-13` for the days"
 
     private static let dayNames = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"]
+    private static let weekNames = [
+        1: ["1st", "first"], 2: ["2nd", "second"], 3: ["3rd", "third"], 4: ["4th", "fourth"], 5: ["5th", "fifth"],
+        -1: ["last"],
+    ]
 
-    /// Parses a window. Nil if the text is invalid. The default time zone is UTC.
+    /// Nil if the text is invalid.
     package init?(_ text: some StringProtocol) {
-        let words = Self.words(of: String(text))
-        guard words.count == 2 || words.count == 3, let days = Self.days(words[0]) else { return nil }
-        let times = words[1].split(separator: "-", omittingEmptySubsequences: false)
-        guard times.count == 2, let start = Self.minutes(times[0]), let end = Self.minutes(times[1]) else { return nil }
-        guard start < 1440 else { return nil }
-        // `9:00-5:00` could end at five in the afternoon or on the next morning.
-        if times[1].count == 4, end <= start, start < 13 * 60 { return nil }
+        guard case .success(let window) = Result(catching: { try Self(parsing: String(text)) }) else { return nil }
+        self = window
+    }
+
+    /// The default time zone is UTC.
+    package init(parsing text: String) throws(Problem) {
+        let words = Self.words(of: text)
+        guard let place = words.firstIndex(where: { $0.contains(":") }), place > 0, words.count - place <= 2 else {
+            throw Problem(fix: Self.formatHint)
+        }
+        let times = words[place].split(separator: "-", omittingEmptySubsequences: false)
+        guard times.count == 2, let start = Self.minutes(times[0]), let end = Self.minutes(times[1]), start < 1440
+        else {
+            throw Problem(fix: "write its times as `01:00-05:00`")
+        }
+        if times[1].count == 4, end <= start, start < 13 * 60 {
+            throw Problem(
+                fix: "`\(times[1])` could be in the morning or in the afternoon: write its hour with two digits"
+            )
+        }
+        (self.start, self.end, zone) = (start, end, words.dropFirst(place + 1).first.map(String.init) ?? "UTC")
+        try readDays(words[..<place].map { $0.lowercased() })
+    }
+
+    private mutating func readDays(_ words: [String]) throws(Problem) {
+        if words.count == 1, words[0].first?.isNumber == true, words[0].last?.isNumber == true {
+            for date in words[0].split(separator: ",", omittingEmptySubsequences: false).map(String.init) {
+                guard date.count == 10, Instant(deadline: date) != nil else {
+                    throw Problem(fix: "`\(date)` is no date: write it as 2027-03-13, and several with commas")
+                }
+                dates.insert(date)
+            }
+            return
+        }
+        let isMonthly = words.last == "month"
+        var words = words.filter { !["the", "of", "each", "month", "and", "&", "on"].contains($0) }
+        if words.count > 2, words.last == "every" { words.removeLast() }
+        if words.first == "every" {
+            if words.count > 2, !isMonthly {
+                throw Problem(
+                    fix:
+                        "it could mean every few weeks, or once a month: write `2nd Sat` for the second Saturday of each month"
+                )
+            }
+            words.removeFirst()
+        }
+        guard let last = words.last, let days = Self.days(last[...]) else { throw Problem(fix: Self.formatHint) }
         self.days = days
-        self.start = start
-        self.end = end
-        zone = words.count == 3 ? String(words[2]) : "UTC"
+        for word in words.dropLast().flatMap({ $0.split(separator: ",") }) {
+            guard let week = Self.weekNames.first(where: { $0.value.contains(String(word)) })?.key else {
+                throw Problem(fix: Self.formatHint)
+            }
+            weeksOfMonth.insert(week)
+        }
+        if isMonthly, weeksOfMonth.isEmpty {
+            throw Problem(fix: "say which one of the month, as in `2nd Sat` or `last Sun`")
+        }
+        if !weeksOfMonth.isEmpty, days.count > 1 {
+            throw Problem(
+                fix:
+                    "the second Sunday does not always follow the second Saturday: write a monthly window for each weekday"
+            )
+        }
     }
 
     /// The window in the syntax of the settings.
@@ -34,8 +101,10 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
         func time(_ minutes: Int) -> String {
             [minutes / 60, minutes % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
         }
-        let names = days.sorted().map { Self.dayNames[$0].prefix(3) }
-        return "\(names.joined(separator: ",")) \(time(start))-\(time(end)) \(zone)"
+        let weeks = [1, 2, 3, 4, 5, -1].filter(weeksOfMonth.contains).compactMap { Self.weekNames[$0]?.first }
+        let names = days.sorted().map { String(Self.dayNames[$0].prefix(3)) } + dates.sorted()
+        return [weeks.joined(separator: ","), names.joined(separator: ","), "\(time(start))-\(time(end))", zone]
+            .filter { !$0.isEmpty }.joined(separator: " ")
     }
 
     /// Splits a window at spaces, except at those beside a comma or a dash. An en dash counts as a hyphen.

@@ -33,6 +33,8 @@ package struct RemoteAgentSettings: Hashable, Sendable {
     package var sendsMonthlyReports = false
     /// True if the output of a failed node's steps may leave the site.
     package var sendsLogs = false
+    /// True if the site's plan for an order may leave the site. It has real names.
+    package var sendsPlans = false
     /// The time zone of the monthly reports. Nil for that of the agent's computer.
     package var timeZone: TimeZone?
 

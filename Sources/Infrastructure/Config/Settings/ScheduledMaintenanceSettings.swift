@@ -18,6 +18,8 @@ package struct ScheduledMaintenanceSettings: Hashable, Sendable {
     package var selector: String?
     /// The maintenance windows in which this maintenance may start. If empty, the top-level `windows` setting applies.
     package var windows: [MaintenanceWindowSettings] = []
+    /// The freezes of the site. An entry has none of its own.
+    package var freezes: [FreezeSettings] = []
     /// How many nodes may be out of service at once. If nil, the limit from the `policy` section of the settings
     /// applies.
     package var maxOut: CountOrPercent?

@@ -22,6 +22,7 @@ package struct Settings: Hashable, Sendable {
     package var policy: PolicySettings
     /// When maintenance is allowed; empty means always.
     package var windows: [MaintenanceWindowSettings]
+    package var freezes: [FreezeSettings] = []
     package var gates: [HealthGateSettings]
     package var hooks: [HookSettings]
     /// The command that moves a database's primary role before an eviction. Nil if the database fails over by itself.

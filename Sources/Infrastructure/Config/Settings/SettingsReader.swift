@@ -55,6 +55,9 @@ private enum SettingsReader {
             remoteAgent: section(document, .orders).map(orders) ?? RemoteAgentSettings()
         )
         settings.maintenance = document["maintenance"].map(ScheduledMaintenanceSettingsReader.all) ?? []
+        let windows = settings.windows + settings.maintenance.flatMap(\.windows)
+        let siteZone = windows.first?.zone ?? settings.remoteAgent.timeZone?.identifier ?? "UTC"
+        settings.freezes = document["freezes"].map { FreezeSettings.all($0, defaultZone: siteZone) } ?? []
         settings.resetCommand = document["resetCommand"]?.singleLine("the command")
         settings.allowOperatorSteps = document["allowOperatorSteps"]?.boolean() ?? false
         settings.deadMachines = deadMachines(document)
@@ -111,6 +114,7 @@ private enum SettingsReader {
         orders.allowedFiles = keys["allowedFiles"]?.oneOrMore(of: "files") { $0.filePath() } ?? []
         orders.silentAfter = keys["silentAfter"]?.duration() ?? defaults.silentAfter
         orders.sendsMonthlyReports = keys["sendReports"]?.boolean() ?? false
+        orders.sendsPlans = keys["sendPlans"]?.boolean() ?? false
         orders.sendsLogs = keys["sendLogs"]?.boolean() ?? false
         if let node = keys["timeZone"], let name = node.singleLine("a time zone") {
             orders.timeZone = TimeZoneParser.zone(name)
@@ -281,8 +285,9 @@ private enum SettingsReader {
 extension YAMLValueWithLocation {
     func window() -> MaintenanceWindowSettings? {
         guard let text = singleLine("the window") else { return nil }
-        guard let window = MaintenanceWindowSettings(text) else {
-            return reportProblem("`\(text)` is not a maintenance window", fix: MaintenanceWindowSettings.formatHint)
+        let window: MaintenanceWindowSettings
+        do { window = try MaintenanceWindowSettings(parsing: text) } catch {
+            return reportProblem("`\(text)` is not a maintenance window", fix: error.fix)
         }
         guard TimeZoneParser.zone(window.zone) != nil else {
             return reportProblem(

@@ -15,6 +15,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
     case pool = "policy.pools[]"
     case canary = "policy.canary"
     case waiver = "policy.waivers[]"
+    case freeze = "freezes[]"
     case gate = "gates[]"
     case hook = "hooks[]"
     case switchOver
@@ -32,7 +33,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
             [
                 "cluster", "kubernetes", "swarm", "compose", "ecs", "balancer", "ca", "secrets", "ssh", "nodes",
                 "policy", "windows", "gates", "hooks", "switchOver", "timeouts", "objectives", "report", "probes",
-                "orders", "maintenance", "deadMachines", "allowOperatorSteps", "machines", "resetCommand",
+                "orders", "maintenance", "deadMachines", "allowOperatorSteps", "machines", "resetCommand", "freezes",
             ]
         case .kubernetes: ["kubeconfig", "context", "endpoints", "via", "requestsPerSecond", "burst", "nodeConditions"]
         case .swarm: ["via", "socket"]
@@ -53,6 +54,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .canary: ["nodes", "soak"]
         case .waiver: ["rule", "subject", "until", "reason"]
         case .objective: ["workload", "selector", "availability", "window", "maintenance", "appliesTo", "name"]
+        case .freeze: ["from", "to", "reason", "timeZone"]
         case .report: ["customer", "contract", "vendor"]
         case .maintenance:
             [
@@ -62,7 +64,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
         case .orders:
             [
                 "site", "from", "branch", "reports", "signers", "approvals", "key", "every", "allowPrograms",
-                "uploadFolders", "allowedFiles", "silentAfter", "sendReports", "sendLogs", "timeZone",
+                "uploadFolders", "allowedFiles", "silentAfter", "sendReports", "sendLogs", "sendPlans", "timeZone",
             ]
         case .probe:
             [

@@ -1,11 +1,16 @@
 import BackendAPI
 import ClusterModel
 import Planning
-import Rollout
+package import Rollout
 import Support
 
 /// Tells the user what the run and its nodes are waiting for, and repeats these messages until the waiting ends.
 extension RunExecutor {
+    /// Lets the run obey freezes that were written into the settings after its start.
+    package func add(_ freezes: [MaintenanceFreeze]) {
+        if stateMachine.add(freezes) { enqueue(.outcome([], of: nil)) }
+    }
+
     /// The run tells the user what it is waiting for only after it has waited this long. Shorter delays are normal.
     private static let minReportedWait: Duration = .seconds(5)
 

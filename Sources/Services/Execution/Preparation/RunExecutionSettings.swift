@@ -54,6 +54,10 @@ extension RunExecutionSettings {
         if startSettings.maintenance == nil {
             (rules.startSettings.maintenance, rules.startSettings.order) = (earlier.maintenance, earlier.order)
         }
+        // The other computer's settings may lack the site's freezes.
+        if takesOver { rules.windows.freezes += (earlier.freezes ?? []).filter { !windows.freezes.contains($0) } }
+        let freezes = rules.windows.freezes
+        rules.startSettings.freezes = freezes.isEmpty ? nil : freezes
         guard startSettings.followsSettings, !earlier.followsSettings || takesOver && startSettings.windows.isEmpty
         else {
             return rules
@@ -61,8 +65,10 @@ extension RunExecutionSettings {
         (rules.startSettings.windows, rules.startSettings.followsSettings) = (earlier.windows, false)
         rules.windows = try MaintenanceWindowSchedule(
             earlier.windows.compactMap { MaintenanceWindowSettings($0) },
+            freezes: [],
             from: now
         )
+        rules.windows.freezes = freezes
         return rules
     }
 }

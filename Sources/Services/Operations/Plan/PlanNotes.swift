@@ -1,8 +1,11 @@
 import Availability
 package import ClusterModel
 package import Config
+import Execution
+import Foundation
 package import Planning
 package import Reporting
+package import Rollout
 
 /// Information for users in a plan file. Programs that read the plan ignore it. Keys without a value are omitted.
 package struct PlanNotes: Codable {
@@ -15,6 +18,18 @@ package struct PlanNotes: Codable {
     package var timeForFirstWave: Duration?
     /// The windows as the settings have them, in their own time zone.
     package var windowSettings: [String]?
+    /// The freezes that delay or interrupt the run. Nil if there is none.
+    package var freezes: [MaintenanceFreeze]?
+    /// The site's time zone, from its windows or from `orders.timeZone`. Nil if the settings name none.
+    package var timeZone: String?
+    /// The control-plane nodes of the plan. Set only if it has a canary.
+    package var controlPlane: [String]?
+    /// `report.customer` of the settings.
+    package var customer: String?
+    /// Why the change is made, for the change request.
+    package var reason: String?
+    /// True if an agent has made the plan for a signed order.
+    package var isOfOrder: Bool?
     /// The metadata that the replacement node gets from the old node, such as `label pool=gpu`.
     package var inherited: [String]?
     /// The expected result of rebalancing, which spreads pods over the nodes again after the last wave. Nil if the plan
@@ -64,7 +79,7 @@ package struct PlanNotes: Codable {
         case objectives, windows, inherited, rebalance, terms, runOptions, machinesChecked, requiredFiles,
             suggestedPlaybook, plannedBy, upToDate
         case cluster, clusterFolder, measuredNodes, estimateBasis, notChecked, presentVersions, windowSettings
-        case firstNodes
+        case firstNodes, freezes, timeZone, customer, reason, isOfOrder, controlPlane
         case provenFingerprint = "proven"
     }
 }
@@ -98,6 +113,13 @@ extension PlanNotes {
         self.objectives = objectives.isEmpty ? nil : objectives
         windows = try PlannedMaintenanceWindow.assignWaves(plan, settings, on: cluster, estimates)
         windowSettings = settings.windows.isEmpty ? nil : settings.windows.map(\.text)
+        let lastStart = windows?.last.flatMap { Instant(text: $0.opens) } ?? plan.createdAt
+        let delays = try MaintenanceWindowSchedule(settings, from: plan.createdAt).freezes.filter {
+            $0.start <= lastStart
+        }
+        (freezes, customer) = (delays.isEmpty || windows == nil ? nil : delays, settings.report.customer)
+        timeZone =
+            settings.windows.first?.zone ?? settings.remoteAgent.timeZone?.identifier ?? settings.freezes.first?.zone
         if case .replace(let name, let replacementNode?) = plan.request.purpose, !plan.waves.isEmpty {
             inherited = cluster.node(name).flatMap { node in
                 cluster.node(replacementNode).map { cluster.metadataToCopy(of: node).missing(on: $0).lines }
@@ -107,6 +129,7 @@ extension PlanNotes {
         terms = cluster.wording == PlatformSpecificTerminology() ? nil : cluster.wording
         self.runOptions = runOptions.isEmpty ? nil : runOptions
         let nodes = plan.nodes.compactMap(cluster.node)
+        if plan.waves.contains(where: \.isCanary) { controlPlane = plan.nodes.filter(cluster.controlPlane.contains) }
         presentVersions = PresentVersions(
             kubelets: Set(nodes.compactMap(\.kubeletVersion?.description)).sorted(),
             kernels: Set(nodes.map(\.kernelVersion)).filter { !$0.isEmpty }.sorted()

@@ -79,7 +79,7 @@ package struct PlanOperation: Sendable {
             document.notes.cluster = name.name
             document.notes.clusterFolder = folder.split(separator: "/").last.map(String.init)
         }
-        if !settings.windows.isEmpty {
+        if document.notes.windows != nil {
             document.notes.timeForFirstWave = document.plan.timeForFirstWave(
                 in: cluster,
                 settings.timeouts,

@@ -15,7 +15,7 @@ extension PlannedMaintenanceWindow {
         on cluster: Cluster,
         _ estimates: WaveDurationEstimates
     ) throws -> [PlannedMaintenanceWindow]? {
-        let schedule = try MaintenanceWindowSchedule(settings.windows, from: plan.createdAt)
+        let schedule = try MaintenanceWindowSchedule(settings, from: plan.createdAt)
         if schedule.isAlwaysOpen || !plan.hasWork { return nil }
         var times = estimates.waveDurations(of: plan, in: cluster)[...]
         let playbook = plan.tasks.isEmpty ? nil : plan.playbook?.parsed

@@ -74,6 +74,9 @@ package struct StagedSite {
             (state, reasons, needsPerson) = ("refused", ["it would refuse the order: \(refusal)"], true)
         } else {
             isFreeToStart = doubts.isEmpty
+            if let problem = status?.nextWindow?.problem(forOrderUntil: file.order.notAfter) {
+                (reasons, needsPerson) = (reasons + [problem], true)
+            }
         }
         if let end = order?.postponedUntil, now < end { postpone(until: end < file.order.notAfter ? end : nil) }
     }

@@ -29,7 +29,7 @@ package struct ScheduledMaintenance: Hashable, Sendable {
     init(_ entry: ScheduledMaintenanceSettings, orderSerial: Int? = nil, at now: Instant) throws {
         self.init(
             entry,
-            try MaintenanceWindowSchedule(entry.windows, from: now + (.zero - Self.lookback)),
+            try MaintenanceWindowSchedule(entry.windows, freezes: entry.freezes, from: now + (.zero - Self.lookback)),
             orderSerial: orderSerial
         )
     }

@@ -48,6 +48,7 @@ extension Settings {
     ) throws -> [ScheduledMaintenance] {
         try entries.map { entry in
             var entry = entry
+            entry.freezes = freezes
             if entry.windows.isEmpty { entry.windows = windows }
             if entry.windows.isEmpty {
                 throw UserError("\(source): maintenance \(entry.name): name a window", isUsageError: true)

@@ -45,8 +45,9 @@ extension RemoteSiteAgent {
 
     /// The agent waits for the window itself. A run that waited would start without asking the desk again.
     private func nextStep(of staged: StagedOrderRecord, _ order: WorkOrder) throws -> StagedOrderRecord.Step {
-        let (now, windows) = (time.now, try maintenance.settings().windows)
-        let isOpen = try windows.isEmpty || MaintenanceWindowSchedule(windows, from: now).closingTime(after: now) != nil
+        let now = time.now
+        let calendar = try MaintenanceWindowSchedule(maintenance.settings(), from: now)
+        let isOpen = calendar.isAlwaysOpen || calendar.closingTime(after: now) != nil
         return staged.nextStep(
             now: now,
             silentAfter: settings.silentAfter,
@@ -59,7 +60,7 @@ extension RemoteSiteAgent {
         let now = time.now
         guard let windows = document.notes.windows else { return now }
         guard let planned = windows.first.flatMap({ Instant(typed: $0.opens) }) else { return nil }
-        let schedule = try MaintenanceWindowSchedule(maintenance.settings().windows, from: now)
+        let schedule = try MaintenanceWindowSchedule(maintenance.settings(), from: now)
         let ofRun = document.notes.timeForFirstWave.flatMap {
             schedule.earliestStart(for: $0 + Self.timeBeforeFirstWave, from: now)
         }
@@ -77,14 +78,16 @@ extension RemoteSiteAgent {
     ) async throws -> PlanFileContent? {
         var obstacles: [LocalizableMessage]
         record.stagedOrders[index].needsCheck = false
+        let start = uptime()
         do {
             let tested = record.stagedOrders[index].testedByEarlierSites
             let (document, changes) = try await plan(verified, tested: tested, record)
+            try queue(document, changes, of: verified, index, &record)
             obstacles =
                 document.plan.obstacleTexts
                 + record.stagedOrders[index].admit(changes, untested: verified.order.staged?.untested)
             if try earliestStart(of: document) == nil {
-                obstacles.append("its first wave fits into none of its windows: make one longer")
+                obstacles.append("its first wave fits into none of its windows: add a longer or a later one")
             }
             if obstacles.isEmpty {
                 if step != .check, document.plan.hasWork { try await save(plan: document.text, of: verified.order) }
@@ -102,8 +105,33 @@ extension RemoteSiteAgent {
         for obstacle in obstacles { note("evenkeel: \(verified.incoming.name): blocked: \(obstacle)") }
         let more = obstacles.count - Self.maxReportedObstacles
         if more > 0 { obstacles = obstacles.dropLast(more) + ["and \(more) more"] }
-        record.stagedOrders[index].set(.blocked, obstacles)
+        record.stagedOrders[index].block(by: obstacles, afterCheckOf: uptime() - start)
         return nil
+    }
+
+    /// Sends the plan to the desk for its change request, if it has changed.
+    private func queue(
+        _ document: PlanFileContent,
+        _ changes: ChangesByKind,
+        of verified: VerifiedWorkOrder,
+        _ index: Int,
+        _ record: inout PersistedAgentState
+    ) throws {
+        guard settings.sendsPlans else { return }
+        var document = document
+        (document.notes.reason, document.notes.isOfOrder, document.notes.runOptions) = (verified.order.note, true, nil)
+        let plan = document.plan
+        let facts = [
+            plan.obstacleTexts.map(\.description), document.notes.windows?.map(\.closes) ?? [],
+            changes.targets.values.joined().sorted(),
+        ]
+        let digest = ParsedPlanWithRawJSON.digest(of: "\(plan.waves.map(\.nodes) + facts)")
+        if digest == record.stagedOrders[index].sentPlan { return }
+        try AtomicFile.write(
+            Data(try document.text.utf8),
+            to: "\(outbox)/\(RemoteSiteReportFolder.planFileName(of: verified.text.digest))"
+        )
+        record.stagedOrders[index].sentPlan = digest
     }
 
     private func plan(

@@ -20,9 +20,13 @@ struct StagedOrderRecord: Codable {
     let notAfter: Instant
     private var signal: StageSignal?
     var needsCheck = true
+    /// How long a blocked site still waits before it checks again by itself. Nil for the next poll.
+    private var secondsUntilRecheck: Int?
     var isPrepared = false
     /// Identifies the run of this order among the site's runs.
     var planDigest: String?
+    /// A digest of the last plan that the desk has got.
+    var sentPlan: String?
     /// The nodes that were Ready when the order began. Nil if release 1.1 has begun it.
     private var readyNodes: Set<String>?
     private var problemsBefore = ProblemsOfRelease11()
@@ -69,6 +73,7 @@ struct StagedOrderRecord: Codable {
         }
         (uptimeSeconds, clock, secondsSinceHealthCheck) = (seconds, now, secondsSinceHealthCheck + passed)
         progress.deskTime = progress.deskTime.map { $0 + .seconds(passed) }
+        secondsUntilRecheck = secondsUntilRecheck.flatMap { $0 > passed ? $0 - passed : nil }
     }
 
     mutating func receive(_ files: [StageSignalFile], at site: String) {
@@ -134,13 +139,19 @@ struct StagedOrderRecord: Codable {
     func nextStep(now: Instant, silentAfter: Duration, isWindowOpen: Bool) -> Step {
         guard isOpen, progress.state != .paused, doubt(now: now) == nil else { return .nothing }
         guard isReleased, isSignalRecent(now: now, silentAfter: silentAfter) else {
-            return needsCheck || progress.state == .blocked ? .check : .nothing
+            return needsCheck || progress.state == .blocked && secondsUntilRecheck == nil ? .check : .nothing
         }
         return isWindowOpen ? .start : isPrepared && progress.state == .ready ? .nothing : .prepare
     }
 
     mutating func set(_ state: StagedOrderProgress.State, _ reasons: [LocalizableMessage] = []) {
         (progress.state, progress.reasons) = (state, reasons)
+    }
+
+    /// A check logs in to every machine. If that is slow, the site spends at most a tenth of its time on it.
+    mutating func block(by obstacles: [LocalizableMessage], afterCheckOf length: Duration) {
+        set(.blocked, obstacles)
+        secondsUntilRecheck = length < .seconds(30) ? nil : Int(length.components.seconds) * 9
     }
 
     /// - Parameter plan: the digest of the plan. Nil if the site has nothing to do.

@@ -40,7 +40,18 @@ enum KoreanChangeRequestTranslations {
         "Present kernel: ….": "현재 커널: $1.",
         "The playbook decides the new versions.": "새 버전은 플레이북에 따라 정해집니다.",
         "The settings allow these times: ….": "설정에서 허용하는 시간: $1.",
-        "Maintenance windows (UTC): ….": "점검 시간대(UTC): $1.",
+        "Maintenance windows (…): ….": "점검 시간대($1): $2.",
+        "No maintenance window is long enough for this work.": "이 작업이 들어갈 만큼 긴 점검 시간대가 없습니다.",
+        "Freeze from … to …: ….": "변경 금지 기간은 $1부터 $2까지입니다: $3.",
+        "Customer": "고객",
+        "The control plane goes before the canary, and is not protected by it: ….":
+            "컨트롤 플레인은 카나리보다 먼저 진행하므로 카나리의 보호를 받지 않습니다: $1.",
+        "These nodes go before the canary, and are not protected by it: ….":
+            "다음 노드는 카나리보다 먼저 진행하므로 카나리의 보호를 받지 않습니다: $1.",
+        "…: maintained next, and watched for … before the other workers start.":
+            "그다음 $1 노드를 진행하고, $2 동안 지켜본 뒤 나머지 워커를 시작합니다.",
+        "The site's agent carries out the signed order. It plans again when its window opens, so the waves can differ.":
+            "사이트의 에이전트가 서명된 지시를 수행합니다. 점검 시간대가 열리면 계획을 다시 세우므로 웨이브가 달라질 수 있습니다.",
         "No maintenance window is set: it begins when it is started.": "점검 시간대가 지정되지 않아 실행하는 즉시 시작합니다.",
         "Expected duration: ….": "예상 소요 시간: $1.",
         "No canary is set. The first worker goes alone, and the others wait until it is back.":

@@ -83,7 +83,7 @@ package enum KoreanHTMLTranslations {
         "No workload was down in any run.": "어느 경우에도 중단된 워크로드가 없습니다.", "Down in so many runs": "중단된 비율",
         "Number": "회차", "With": "변경", "Runs by the time that they take, from … to …": "소요 시간별 횟수, $1부터 $2까지",
         "the window closes": "점검 시간대 종료",  // Texts of the page that shows a plan.
-        "Planned … (UTC)": "계획 작성: $1 (UTC)",
+        "Planned … (…)": "계획 작성: $1 ($2)",
         "Made by Evenkeel. Nothing has been changed yet.": "Evenkeel이 작성했습니다. 아직 바뀐 것은 없습니다.",
         "… of … nodes": "$1: 노드 $2대", "… of 1 node": "$1: 노드 1대", "Nodes that cannot be done": "작업할 수 없는 노드",
         "Accepted risks": "승인한 예외",

@@ -93,6 +93,8 @@ enum KoreanRunMessages {
         "…, but …: …": "$1. 그러나 $2: $3",
         "… cannot start, because … is not done": "$2 노드가 끝나지 않아 $1 작업을 시작할 수 없습니다",
         "… does not start now": "$1: 지금은 시작하지 않습니다",
+        "… cannot start, because no maintenance window opens within two years": "$1: 2년 안에 열리는 점검 시간대가 없어 시작할 수 없습니다",
+        "…, after a freeze: …": "$1. 변경 금지 기간 이후입니다: $2",
         "… is expected to take …, longer than every maintenance window": "$1: 예상 시간($2)이 모든 점검 시간대보다 깁니다",
         "… waits for the maintenance window that opens at …": "$1: $2에 열리는 점검 시간대를 기다립니다",
         "the run records what works before the maintenance": "점검 전에 동작하는 항목을 기록합니다",
@@ -656,8 +658,11 @@ enum KoreanRunMessages {
         "… is damaged, or the desk has not signed it: repeat `evenkeel order deliver`":
             "$1 파일이 손상되었거나 데스크의 서명이 없습니다. `evenkeel order deliver`를 다시 실행하세요",
         "its clock is behind that of the desk: set the wrong one right": "시계가 데스크보다 늦습니다. 틀린 쪽의 시계를 맞추세요",
-        "its first wave fits into none of its windows: make one longer": "첫 웨이브가 들어갈 작업 시간대가 없습니다. 시간대를 늘리세요",
+        "its first wave fits into none of its windows: add a longer or a later one":
+            "첫 웨이브가 들어갈 작업 시간대가 없습니다. 시간대를 늘리세요",
         "its run was aborted": "실행이 취소되었습니다",
+        "open now": "지금 열려 있음",
+        "next window: …": "다음 점검 시간대: $1",
         "it is silent": "보고가 없습니다",
         "its clock is ahead by at least …: set it right": "시계가 $1 이상 빠릅니다. 시계를 맞추세요",
         "it gets no orders: …": "지시를 받지 못합니다: $1",

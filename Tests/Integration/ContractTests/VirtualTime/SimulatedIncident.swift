@@ -73,7 +73,7 @@ struct IncidentGenerator {
 
     /// A daily window takes seven times as long to simulate, so it is chosen less often.
     private mutating func window() -> SimulatedMaintenanceWindow {
-        isOne(in: 25) ? .daily : pick(SimulatedMaintenanceWindow.allCases.filter { $0 != .daily })
+        isOne(in: 25) ? .daily : pick(SimulatedMaintenanceWindow.allCases.filter { ![.daily, .monthly].contains($0) })
     }
 
     mutating func site() -> (MaintenanceSimulationOptions, [SimulatedMaintenanceEntry]) {

@@ -19,9 +19,13 @@ enum SimulatedMaintenanceWindow: String, CaseIterable {
     case newYork = "Sun 00:30-03:10 America/New_York"
     case twice = "Wed,Sat 09:05-09:15 Asia/Seoul"
     case daily = "daily 00:55-01:10 Europe/Berlin"
+    /// Daylight saving time begins and ends inside it. It has a freeze in July and August.
+    case monthly = "last Sun 01:30-04:30 Europe/Berlin"
 
     /// Monday, 2027-01-04, at midnight in UTC.
     static let start = Instant(milliseconds: 1_799_020_800_000)
+
+    private static let freeze = "freezes: [{from: 2027-07-01, to: 2027-08-31, reason: holidays}]"
 
     struct OpenPeriod {
         var opening: Instant
@@ -40,7 +44,11 @@ enum SimulatedMaintenanceWindow: String, CaseIterable {
     private func makeTable() -> PrecomputedSchedule {
         let first = Self.start + .days(-30)
         guard let settings = MaintenanceWindowSettings(rawValue), let zone = TimeZone(identifier: settings.zone),
-            let schedule = try? MaintenanceWindowSchedule([settings], from: first)
+            let site = try? Settings.load(
+                file: "",
+                text: "windows: [\"\(rawValue)\"]\n\(self == .monthly ? Self.freeze : "")"
+            ),
+            let schedule = try? MaintenanceWindowSchedule(site, from: first)
         else { preconditionFailure("\(rawValue) is no window") }
         var table = PrecomputedSchedule(
             settings: settings,
@@ -51,6 +59,10 @@ enum SimulatedMaintenanceWindow: String, CaseIterable {
         for number in 0..<450 {
             let noon = (first + .days(number) + .hours(12)).date
             guard settings.days.contains(table.calendar.component(.weekday, from: noon) - 1) else { continue }
+            let (month, monthInAWeek) = (
+                table.calendar.component(.month, from: noon), table.calendar.component(.month, from: noon + 7 * 86_400)
+            )
+            if self == .monthly, month == monthInAWeek || [7, 8].contains(month) { continue }
             func moment(_ minutes: Int, on day: Date) -> Instant {
                 var parts = table.calendar.dateComponents([.year, .month, .day], from: day)
                 (parts.hour, parts.minute) = (minutes / 60, minutes % 60)

@@ -1,4 +1,5 @@
 import ClusterModel
+import Execution
 import TestSupport
 import Testing
 
@@ -19,6 +20,14 @@ struct SimulatedYearTests {
             Issue.record("\(violation), after:\n\(before.joined(separator: "\n"))")
         }
         #expect(site.outcomes.count >= 30 && site.patched.count >= 10, "a service that does nothing breaks no rule")
+    }
+
+    @Test(arguments: [false, true])
+    func `with a monthly window and a freeze, each other month is patched once, also under an order`(hasOrder: Bool) {
+        let scene = MaintenanceScenario((1..<52).map { (.days(7 * $0 + 3), .patch()) }) {
+            ($0.entries[0].window, $0.traits.hasOrder) = (.monthly, hasOrder)
+        }
+        #expect(scene.play(weeks: 52).results == Array(repeating: .done, count: 10))
     }
 
     @Test func `a seed always gives the same year`() {

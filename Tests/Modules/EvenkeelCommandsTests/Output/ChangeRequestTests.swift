@@ -145,12 +145,22 @@ struct ChangeRequestTests {
         ).markdown
         let words =
             language == .en
-            ? ["watched for 30 min", "supports no downgrade", "install kubeadm", "Approved by"]
+            ? [
+                "watched for 30 min", "supports no downgrade",
+                "install kubeadm", "Approved by",
+            ]
             : ["30분 동안", "다운그레이드", "kubeadm 설치", "승인자"]
         for part in words + ["v1.33.5 → v1.34.3", "2026-07-04 01:00", "shop/web", "evenkeel pause", playbook.digest] {
             #expect(text.contains(part), "\(text)")
         }
         #expect(!text.contains("run: ") && !text.contains("--ssh"), "\(text)")
+
+        // The canary is no longer the first wave.
+        var later = PlanFileContent(plan: plan, notes: notes)
+        later.plan.waves.swapAt(0, 1)
+        later.notes.controlPlane = later.plan.waves[0].nodes
+        let page = ChangeRequestDocument(later, file: "plan.json", language: language).markdown
+        #expect(page.contains(language == .en ? "The control plane goes before the canary" : "카나리보다 먼저"), "\(page)")
     }
 
     @Test func `the steps of the built-in playbooks have Korean names, and no other step has one`() throws {

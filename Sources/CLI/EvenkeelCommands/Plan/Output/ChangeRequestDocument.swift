@@ -1,4 +1,5 @@
 import ClusterModel
+import Foundation
 import Operations
 import Planning
 import Reporting
@@ -43,11 +44,12 @@ struct ChangeRequestDocument {
 
     /// The document as a self-contained HTML page, for a browser or a printer.
     var html: String {
-        let page = HTMLPageFormatter(language)
+        let page = HTMLPageFormatter(language, zone: notes.siteTimeZone)
         return page.document(
             title: title,
             heading: "\(title)",
-            header: "<p class=\"soft\">\(page.localize("Planned … (UTC)", page.time("\(plan.createdAt)")))</p>",
+            header:
+                "<p class=\"soft\">\(page.localize("Planned … (…)", page.time("\(plan.createdAt)"), "\(notes.timeZone ?? "UTC")"))</p>",
             main: "<div class=\"customer request\">\(blocks.map { $0.html(on: page) }.joined)</div>",
             footer: "\(page.localize("Made by Evenkeel. Nothing has been changed yet."))"
         )
@@ -179,6 +181,14 @@ struct ChangeRequestDocument {
     }
 
     private var execution: [ChangeRequestBlock] {
+        if notes.isOfOrder == true {
+            return [
+                heading("Carrying it out"),
+                text(
+                    "The site's agent carries out the signed order. It plans again when its window opens, so the waves can differ."
+                ),
+            ]
+        }
         if let obstacle = commands.obstacle { return [heading("Carrying it out"), text(obstacle)] }
         let rows = commands.steps.map { [Line(text: language.text($0.name)), Line(text: "", command: $0.command)] }
         return [

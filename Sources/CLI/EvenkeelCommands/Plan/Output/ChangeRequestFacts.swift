@@ -1,8 +1,10 @@
 import ClusterModel
 import Config
+import Foundation
 import Operations
 import Planning
 import Reporting
+import Rollout
 
 /// Answers the questions of a change board from a plan.
 struct ChangeRequestFacts {
@@ -25,7 +27,10 @@ struct ChangeRequestFacts {
     // MARK: The change
 
     var change: [Fact] {
-        [("Version", version), ("Time", time), ("Canary", canary + [changes.firstNodesSummary].compactMap(\.self))]
+        [
+            ("Customer", notes.customer.map { ["\($0)"] } ?? []), ("Reason", notes.reason.map { ["\($0)"] } ?? []),
+            ("Version", version), ("Time", time), ("Canary", canary + [changes.firstNodesSummary].compactMap(\.self)),
+        ]
     }
 
     private var version: [LocalizableMessage] {
@@ -46,14 +51,23 @@ struct ChangeRequestFacts {
     }
 
     private var time: [LocalizableMessage] {
-        func minute(_ text: String) -> String { String(text.prefix(16)).replacing("T", with: " ") }
-        let windows = list((notes.windows ?? []).map { "\(minute($0.opens)) – \(minute($0.closes))" })
-        let start: LocalizableMessage =
-            windows.map { "Maintenance windows (UTC): \($0)." }
-            ?? "No maintenance window is set: it begins when it is started."
+        let clock = LocalTimeFormatter(notes.siteTimeZone)
+        func minute(_ instant: Instant) -> String { String(clock.text(instant).prefix("2027-01-02 03:04".count)) }
+        let spans = (notes.windows ?? []).compactMap { window -> String? in
+            guard let opens = Instant(text: window.opens), let closes = Instant(text: window.closes) else { return nil }
+            return "\(minute(opens)) – \(closes < MaintenanceWindowSchedule.never ? minute(closes) : "…")"
+        }
+        let none: LocalizableMessage =
+            notes.windows == nil
+            ? "No maintenance window is set: it begins when it is started."
+            : "No maintenance window is long enough for this work."
+        let start = list(spans).map { "Maintenance windows (\(notes.timeZone ?? "UTC")): \($0)." } ?? none
+        let freezes = (notes.freezes ?? []).map {
+            "Freeze from \(minute($0.start)) to \(minute($0.end)): \($0.reason)." as LocalizableMessage
+        }
         let rules: [LocalizableMessage] =
             list(notes.windowSettings ?? []).map { ["The settings allow these times: \($0)."] } ?? []
-        return rules + [start] + (plan.estimate.map { ["Expected duration: \($0.text)."] } ?? [])
+        return rules + freezes + [start] + (plan.estimate.map { ["Expected duration: \($0.text)."] } ?? [])
     }
 
     private var canary: [LocalizableMessage] {
@@ -63,7 +77,18 @@ struct ChangeRequestFacts {
         else {
             return ["No canary is set. The first worker goes alone, and the others wait until it is back."]
         }
-        return ["\(nodes): maintained first, and watched for \(DurationFormatter.text(soak)) before the others start."]
+        let (earlier, time) = (
+            plan.waves.prefix { !$0.isCanary }.flatMap(\.nodes).withoutRepeats, DurationFormatter.text(soak)
+        )
+        guard let before = list(earlier) else {
+            return ["\(nodes): maintained first, and watched for \(time) before the others start."]
+        }
+        return [
+            Set(earlier).isSubset(of: notes.controlPlane ?? [])
+                ? "The control plane goes before the canary, and is not protected by it: \(before)."
+                : "These nodes go before the canary, and are not protected by it: \(before).",
+            "\(nodes): maintained next, and watched for \(time) before the other workers start.",
+        ]
     }
 
     // MARK: The checks
@@ -182,4 +207,9 @@ struct ChangeRequestFacts {
         let first = items.prefix(Self.maxListed).joined(separator: ", ")
         return items.count > Self.maxListed ? "\(first) and \(items.count - Self.maxListed) more" : "\(first)"
     }
+}
+
+extension PlanNotes {
+    /// The zone in which a change request shows its times.
+    var siteTimeZone: TimeZone { timeZone.flatMap(TimeZoneParser.zone) ?? .gmt }
 }

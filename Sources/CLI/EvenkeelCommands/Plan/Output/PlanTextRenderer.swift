@@ -3,6 +3,7 @@ import Config
 import Operations
 import Planning
 import Reporting
+import Rollout
 
 /// Renders a plan for the terminal: whether it can be executed, the blocking findings, the impact, the waves, and the
 /// next command.
@@ -131,6 +132,11 @@ struct PlanTextRenderer {
         }
         let title = "\(windows.count.counted("maintenance window")) needed (times in \(style.clock.name))"
         var lines = [title]
+        for freeze in notes.freezes ?? [] {
+            lines.append(
+                "    freeze from \(style.clock.dateAndTime(freeze.start)) to \(style.clock.dateAndTime(freeze.end)): \(freeze.reason)"
+            )
+        }
         for window in windows {
             guard let opens = Instant(text: window.opens) else { continue }
             guard let first = window.waves.first, let last = window.waves.last else {

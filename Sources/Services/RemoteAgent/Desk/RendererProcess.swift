@@ -3,11 +3,11 @@ import Subprocess
 package import Support
 import SystemPackage
 
-/// Renders one site's month in a process of its own. The renderers trust their figures, so figures that contradict each
-/// other can crash them. That must not cost the reports of the other sites.
-package enum MonthlyPagesProcess {
+/// Renders a site's month or plan in a process of its own. The renderers trust their figures, so figures that contradict each
+/// other can crash them. That must not cost the pages of the other sites.
+package enum RendererProcess {
     private static let timeout = Duration.seconds(600)
-    private static let maxOutputBytes = 1 << 20
+    private static let maxOutputBytes = 64 << 20
 
     /// Runs this program, and returns what it has printed.
     ///
@@ -27,7 +27,7 @@ package enum MonthlyPagesProcess {
             return (result.terminationStatus, result.standardOutput, result.standardError)
         }
         guard let (status, output, error) = result, case .exited = status else {
-            throw UserError("its figures of that month are damaged: fetch its reports again")
+            throw UserError("its file is damaged: fetch its reports again")
         }
         if output.isEmpty { throw UserError(String(error.trimmingPrefix("evenkeel: ").prefix { !$0.isNewline })) }
         return (output, status.isSuccess)
