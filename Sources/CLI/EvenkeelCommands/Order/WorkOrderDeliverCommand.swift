@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Operations
 import RemoteAgent
+import Reporting
 import Support
 
 struct WorkOrderDeliverCommand: AsyncParsableCommand {
@@ -86,7 +87,9 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
             }
             Console.writeOutput(screen.text)
             warnAboutOlderAgents(of: order, among: statuses)
-            for problem in found.unreadableSites + delivery.writeErrors { Console.printNote("evenkeel: \(problem)") }
+            for problem in found.unreadableSites + delivery.writeErrors.withoutRepeats {
+                Console.printNote("evenkeel: \(problem)")
+            }
             if let problem = delivery.recordProblem {
                 Console.printNote("evenkeel: the desk cannot remember this delivery: \(problem)")
             }
