@@ -5,6 +5,12 @@ import Reporting
 /// The status of one site (a remote location with an Evenkeel agent), summarized from the agent's reports. Used for the
 /// table, the HTML page and the JSON output.
 package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
+    struct ReportedFailure: Hashable, Sendable {
+        /// The serial number of the last order that the site had accepted at that time.
+        var serial: Int
+        var reason: LocalizableMessage
+    }
+
     package var site: String
     package var cluster: String
     /// The ID of the cluster. An order (a signed instruction for the agent) must have this ID in its `cluster` field.
@@ -41,6 +47,9 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     /// The orders that the site has not taken, the latest first.
     var refusals: [RemoteSiteReport.WorkOrderFailure] = []
 
+    /// The last failure of each order in the site's reports, by the order's file name.
+    private(set) var failuresByFile: [String: ReportedFailure] = [:]
+
     private static let maxShownRuns = 5
     /// Warn when the certificate expires within this many days. `evenkeel doctor` uses the same threshold.
     private static let certificateWarningDays = 30
@@ -59,6 +68,11 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         findings = reports.last { $0.findings != nil }?.findings
         notes = reports.last { $0.serial == last.serial && $0.notes != nil }?.notes ?? []
         runs = Self.runs(reports)
+        for report in reports {
+            for failure in report.failures {
+                failuresByFile[failure.order] = ReportedFailure(serial: report.serial, reason: failure.reason)
+            }
+        }
         waiting = (last.unsigned ?? []).map { "\($0.order): \($0.reason)" }
         problems = isSilent ? ["it is silent"] : []
         if last.isFromFuture(now: now) {

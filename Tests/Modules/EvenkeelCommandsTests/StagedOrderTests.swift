@@ -65,6 +65,17 @@ struct StagedOrderTests {
         }
     }
 
+    @Test func `an order that has failed is not shown as confirmed after a later order`() async throws {
+        try await withOrder { site in
+            let deliverUndo = "order deliver undo.order --reports reports --to out"
+            try await site.order("undo.order", "up.order --action undo --node worker-2")
+            try await site.run(deliverUndo)
+            try await site.pollOnce()
+            try await send("check", to: site)
+            try await site.run(deliverUndo, exits: 1).prints("there is no unfinished run").omits("confirmed")
+        }
+    }
+
     @Test func `a node that people at the site have skipped counts as done only with a signed skip`() async throws {
         try await withFailedNode { site in
             try await site.run("skip worker-2 --state-dir state")

@@ -19,7 +19,10 @@ package struct OrderReceipt {
         self.site = site.name
         let reported = status?.refusals.first { $0.order == file.fileName(at: site.name) }?.reason
         if let status, Self.hasAccepted(file, at: site, status.lastReport) {
-            state = reported.map(State.refused) ?? .confirmed
+            // A failure in a report with a lower serial number was a refusal before the site accepted the order.
+            let failure = status.failuresByFile[file.fileName(at: site.name)]
+            let afterAcceptance = failure.flatMap { $0.serial >= site.serial ? $0.reason : nil }
+            state = (reported ?? afterAcceptance).map(State.refused) ?? .confirmed
         } else {
             state = refusal.map(State.wouldBeRefused) ?? reported.map(State.refused) ?? .written
         }
