@@ -12,7 +12,7 @@ package struct SignedDocument: Hashable, Sendable {
 
     /// The text after this line is for the desk alone: see ``WorkOrderFile``. It is no part of the document.
     static let deskPartMarker = "-----FOR THE DESK ONLY-----"
-    /// No time in milliseconds, and no count, is larger. Arithmetic with a larger number could overflow.
+    /// A valid file has no larger number, not even a time in milliseconds. A larger one could overflow and crash the desk.
     private static let largestNumber = 1e14
 
     private static let begin = "-----BEGIN SSH SIGNATURE-----"

@@ -29,7 +29,7 @@ struct OrderFolders {
         let text = try SignedDocument(signal)
         let contents = try (key?.signing(text) ?? text).fileContents
         do { try AtomicFile.write(contents, to: target) } catch {
-            // The old file may be a permission to start. Its removal also makes room on a full disk.
+            // The old file might still let the site start, so it is deleted. That also frees space if the disk is full.
             DebugLog.dropped(error)
             tryOrLog { try FileManager.default.removeItem(atPath: target) }
             try AtomicFile.write(contents, to: target)

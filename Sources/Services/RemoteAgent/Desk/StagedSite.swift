@@ -41,7 +41,7 @@ package struct StagedSite {
         let hasBegun = progress?.hasBegun ?? order?.hasBegun ?? false
         mayHaveBegun = hasBegun || order?.lastPermission != nil
         if hasBegun, progress == nil, doubts.isEmpty {
-            doubts = ["it has begun the order, and no longer reports on it"]
+            doubts = ["it has started the order, but its last report does not list it"]
         }
 
         if let progress {

@@ -5,7 +5,7 @@ import Support
 
 /// The file with which `evenkeel order deliver` tells one site whether it may start a staged order.
 ///
-/// The ``DeskKey`` signs it. It can only start what people have signed for that site.
+/// The desk signs this file with its ``DeskKey``. The file can start only an order that people have signed for that site.
 struct StageSignal: Hashable, Sendable, Codable {
     enum Instruction: String, Sendable, Codable {
         /// The site plans again, and does not start.

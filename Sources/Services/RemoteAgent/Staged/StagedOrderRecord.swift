@@ -35,7 +35,7 @@ struct StagedOrderRecord: Codable {
     private(set) var secondsSinceHealthCheck = 0
     /// See ``StagedWork/deskKey``.
     private var deskKey: String?
-    /// See ``WorkOrder/isForGroup``.
+    /// True if the order is also for other sites. Its permission to start then expires.
     private var isForGroup: Bool?
     private var isReplaced: Bool?
     /// The name of a signal file that is damaged or forged. It may have been a hold.
