@@ -80,5 +80,5 @@ if [ -n "$skipped" ]; then
 fi
 [ "${EVENKEEL_THOROUGH:-}" = 1 ] || echo 'Tests with random cases ran a sample of them. The slow test thorough runs all.'
 grep -ah '^warning: ' "$logs"/* | sort -u || true
-echo "$(lines_about 'passed after' | wc -l) passed, $(lines_about 'failed after' | wc -l) failed, $(grep -c . <<<"$skipped") skipped"
+echo "$(lines_about 'passed after [0-9]' | wc -l) passed, $(lines_about 'failed after [0-9]' | wc -l) failed, $(grep -c . <<<"$skipped") skipped"
 exit "$code"
