@@ -219,6 +219,7 @@ extension RemoteSiteAgent {
             }
         )
         service.coverage = report.totals.coverage
+        service.felt = .init(availability: report.headline.measured.availability, coverage: report.headline.coverage)
         // Cache the result only if it has availability data. Data might arrive soon, and an empty result is fast to
         // compute.
         if service.availability != nil { try JSONEncoder().encode(service).write(to: url, options: .atomic) }

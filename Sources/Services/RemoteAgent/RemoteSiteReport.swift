@@ -62,6 +62,13 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         /// The fraction of the reported period that has availability measurements, from 0 to 1. Nil in reports of older
         /// versions.
         package var coverage: Double?
+        /// The headline of the site's own report. The figures above count only Ready pods. Nil from an earlier release.
+        var felt: Headline?
+
+        struct Headline: Hashable, Sendable, Codable {
+            var availability: Double?
+            var coverage: Double?
+        }
 
         package init(at: Instant, availability: Double?, objectives: [SLOResult]) {
             (self.at, self.availability, self.objectives) = (at, availability, objectives)
@@ -155,7 +162,10 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         let recent = (availability?.objectives ?? []).flatMap { [$0.target, $0.availability, $0.felt?.availability] }
         let monthly = (facts?.objectives ?? []).flatMap { [$0.target, $0.availability] }
         // A sum of measured times can be a little too large.
-        return (recent + monthly + [availability?.availability, availability?.coverage]).allSatisfy { abs($0 ?? 0) < 2 }
+        let felt = [availability?.felt?.availability, availability?.felt?.coverage]
+        return (recent + monthly + felt + [availability?.availability, availability?.coverage]).allSatisfy {
+            abs($0 ?? 0) < 2
+        }
     }
 
     /// False for an agent of an earlier release, which also takes no notes on incidents.

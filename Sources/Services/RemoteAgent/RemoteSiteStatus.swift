@@ -217,6 +217,7 @@ extension RemoteSiteReport.AvailabilitySummary {
     /// The availability as a percentage. The text is "no data" if the measurements cover too little of the reported
     /// period.
     var availabilityText: String {
+        let (availability, coverage) = felt.map { ($0.availability, $0.coverage) } ?? (availability, coverage)
         guard let availability else { return "no data" }
         if let coverage, !MinimumMonitoredTimeCheck.isEnough(coverage) { return "no data" }
         return ReportNumberFormatter.availability(availability)

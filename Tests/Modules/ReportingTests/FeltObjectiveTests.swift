@@ -19,8 +19,15 @@ struct FeltObjectiveTests {
         return zip(starts, starts.dropFirst() + [minutes]).map { ($0..<$1, !down.contains($0)) }
     }
 
-    /// Each workload has pods, probes or both. The objective is for `shop`, and judges two days, of which the report shows the second.
-    @Test(arguments: 0..<60) func `no outage on page 2 is missing from its objective`(seed: UInt64) throws {
+    /// The objective is for `shop`, and judges two days. The report shows the second.
+    private let promise = WorkloadSLO(
+        name: "shop/*",
+        objective: AvailabilitySLO(availability: 0.95, window: .seconds(60 * minutes))
+    ) { $0.namespace == "shop" }
+    private let lastDay = ReportPeriod(range(1440..<minutes), name: "day", zone: .gmt)
+
+    /// Each workload has pods, probes or both.
+    private func randomHistory(seed: UInt64) -> (history: AvailabilityHistory, downMinutes: [String: Set<Int>]) {
         var random = SplitMix(seed: seed)
         var (watch, probes, downMinutes) = (RecordedClusterHealth(), [ProbeMeasurements](), [String: Set<Int>]())
         func outages(of name: String) -> [(minutes: Range<Int>, isUp: Bool)] {
@@ -66,7 +73,6 @@ struct FeltObjectiveTests {
         )
         note.excluded = true
         watch.notes = [note]
-        let terms = AvailabilitySLO(availability: 0.95, window: .seconds(60 * Self.minutes))
         let history = AvailabilityHistory(
             cluster: "c",
             watch: watch,
@@ -74,11 +80,12 @@ struct FeltObjectiveTests {
             runs: [],
             now: Self.at(Self.minutes)
         )
-        let report = history.report(
-            on: ReportPeriod(Self.range(1440..<Self.minutes), name: "day", zone: .gmt),
-            objectives: [WorkloadSLO(name: "shop/*", objective: terms) { $0.namespace == "shop" }]
-        )
+        return (history, downMinutes)
+    }
 
+    @Test(arguments: 0..<60) func `no outage on page 2 is missing from its objective`(seed: UInt64) throws {
+        let (history, downMinutes) = randomHistory(seed: seed)
+        let report = history.report(on: lastDay, objectives: [promise])
         let (objective, page) = (report.objectives[0], try #require(report.contracted))
         let contracted = downMinutes.filter { $0.key.hasPrefix("shop/") }
         let spent = Dictionary(
@@ -89,11 +96,51 @@ struct FeltObjectiveTests {
         #expect(listed + objective.felt.secondsSpentBefore == objective.outcome.secondsSpent)
         let anyDown = Double(60 * Set(contracted.values.joined()).count { $0 >= 1440 })
         #expect(page.overall.measured.secondsDown == anyDown && page.incidents.map(\.seconds).reduce(0, +) == anyDown)
-        let lastDay = Double(60 * contracted.values.reduce(0) { $0 + $1.count { $0 >= 1440 } })
+        let downLastDay = Double(60 * contracted.values.reduce(0) { $0 + $1.count { $0 >= 1440 } })
         let rate = try #require(objective.felt.burnRates?.first { $0.seconds == 86_400 }).rate
-        #expect(abs(rate - lastDay / (3 * 86_400 * 0.05)) < 1e-6)
-        let promise = WorkloadSLO(name: "shop/*", objective: terms) { $0.namespace == "shop" }
-        #expect(history.recentBurnRate(of: promise, over: .seconds(86_400))?.spent.seconds == lastDay)
+        #expect(abs(rate - downLastDay / (3 * 86_400 * 0.05)) < 1e-6)
+        #expect(history.recentBurnRate(of: promise, over: .seconds(86_400))?.spent.seconds == downLastDay)
         #expect(objective.outcome.met == (objective.outcome.secondsSpent <= objective.outcome.secondsAllowed))
+    }
+
+    @Test(arguments: 0..<20, [true, false])
+    func `no page or screen has two figures for one workload`(seed: UInt64, hasObjective: Bool) throws {
+        let (history, downMinutes) = randomHistory(seed: seed)
+        let report = history.report(on: lastDay, objectives: hasObjective ? [promise] : [])
+        let expected = downMinutes.mapValues { Double(60 * $0.count { $0 >= 1440 }) }.filter { $0.value > 0 }
+        let rows = report.affectedWorkloads.map(\.row)
+        #expect(Dictionary(uniqueKeysWithValues: rows.map { ($0.workload, $0.figures.secondsDown) }) == expected)
+        let listed = report.incidents.flatMap(\.downtimes).map { ($0.affected, $0.seconds) }
+        #expect(Dictionary(listed, uniquingKeysWith: +) == expected)
+        #expect(rows.allSatisfy { abs(($0.figures.availability ?? 0) + $0.figures.secondsDown / 86_400 - 1) < 1e-9 })
+        #expect(report.objectives.allSatisfy { $0.felt.spending?.last?.secondsSpent ?? 0 == $0.outcome.secondsSpent })
+        #expect(pages(of: report) == pages(of: try halvingFiguresOfSingleSources(in: report)))
+    }
+
+    private func pages(of report: AvailabilityReport) -> [String] {
+        let html = ReportLanguage.allCases.map { HTMLReportPage.render(report, language: $0) }
+        return html.map { $0.components(separatedBy: "<script type=\"application/json\"")[0] } + [
+            TextReportRenderer.render(report, width: 200, color: false),
+            MarkdownReportRenderer.render(report, language: .en),
+        ]
+    }
+
+    /// Changes each figure that counts only Ready pods, or only one probe. A page that shows one changes with it.
+    private func halvingFiguresOfSingleSources(in report: AvailabilityReport) throws -> AvailabilityReport {
+        let prefixes = ["secondsDown", "secondsSpent", "secondsLeft", "availability", "spentShare", "mttr", "mtbf"]
+        func halved(_ value: Any, key: String) -> Any {
+            if key == "felt" { return value }
+            if let list = value as? [Any] { return list.map { halved($0, key: key) } }
+            if let object = value as? [String: Any] {
+                return Dictionary(uniqueKeysWithValues: object.map { ($0, halved($1, key: $0)) })
+            }
+            guard prefixes.contains(where: key.hasPrefix), let number = value as? NSNumber else { return value }
+            return number.doubleValue / 2
+        }
+        var json = try #require(JSONSerialization.jsonObject(with: JSONEncoder().encode(report)) as? [String: Any])
+        for key in ["workloads", "probes", "totals", "objectives"] {
+            json[key] = json[key].map { halved($0, key: key) }
+        }
+        return try JSONDecoder().decode(AvailabilityReport.self, from: JSONSerialization.data(withJSONObject: json))
     }
 }

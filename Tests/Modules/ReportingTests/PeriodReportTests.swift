@@ -161,16 +161,22 @@ struct PeriodReportTests {
         ])
         let cart: [(Double, Int, Int)] = isDisrupted ? [(-50_000, 1, 1), (0, 0, 1), (9, 1, 1)] : [(-50_000, 1, 1)]
         watch.workloads[.deployment("cart")] = .steps(cart)
-        let report = AvailabilityReport(watch: watch)
+        let report = AvailabilityReport(watch: watch, probes: [])
         #expect(report.table.contains("\n\(count) stayed healthy; no data of 1 workload\n"))
         #expect(report.page().contains(message))
         #expect(report.page().contains("Workloads without data: <span translate=\"no\">1<"))
     }
 
+    @Test func `a workload whose probe has failed has not stayed healthy, although its pods were Ready`() {
+        let report = AvailabilityReport(watch: RecordedClusterHealth([.web: .steps((-50_000, 3, 3))]))
+        #expect(!report.table.contains("stayed healthy"))
+        #expect(report.table.contains("shop/web"))
+    }
+
     @Test func `a kind without replicas has data as long as its budget was seen`() {
         var watch = RecordedClusterHealth([:])
         (watch.budgets, watch.workloadsByPDB) = ([.web: .steps((-50_000, 2, 2))], [.web: [.agent]])
-        let text = AvailabilityReport(watch: watch).table
+        let text = AvailabilityReport(watch: watch, probes: []).table
         #expect(text.contains("\n1 workload stayed healthy\n") && !text.contains("no data of"), "\(text)")
     }
 }

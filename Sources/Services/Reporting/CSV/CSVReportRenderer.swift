@@ -15,7 +15,7 @@ package enum CSVReportRenderer {
         for workload in report.workloads {
             add("workload", workload.workload, kind: workload.kind, Row(workload.figures))
         }
-        for (_, workload, outage) in report.outages { add("outage", workload, Row(outage)) }
+        for (workload, outage) in report.outages { add("outage", workload, Row(outage)) }
         for run in report.runs { add("run", run.id, kind: run.purposeTitle, Row(run, writer)) }
         for zone in report.zones {
             add("zone", zone.zone, zone: zone.zone, Row(zone.figures, out: zone.secondsOutOfService))

@@ -21,7 +21,7 @@ struct ReportAppendix {
             .init(title: "What was done", blocks: work.runs + work.notices + nodes + work.changes + work.tasks),
             .init(title: "Nodes over time", blocks: report.runs.withPaths("runs").flatMap { phases(of: $1, at: $0) }),
             .init(title: "Readiness of the affected workloads", blocks: [.chart(.readiness)]),
-            .init(title: "Error budget over time", blocks: errorBudgets + [.chart(.errorBudgets)]),
+            .init(title: "Error budget over time", blocks: [.chart(.errorBudgets)]),
             .init(title: "Durations by step", blocks: steps.blocks),
             .init(title: "Seen from outside", blocks: probes.blocks),
             .init(title: "What the figures mean", blocks: [.definitions(Self.definitions)]),
@@ -29,13 +29,13 @@ struct ReportAppendix {
     }
 
     private var workloads: [ReportDocument.Block] {
-        let affected = report.workloads.withPaths("workloads").filter(\.row.figures.wasAffected)
-        let unseen = report.workloadsWithoutData
-        let isSeen = unseen < report.workloads.count
-        var blocks = table("Downtime by workload", ReportColumns.workloads, affected) { $0.figures.secondsDown }
+        let (affected, others) = (report.affectedWorkloads, report.unaffectedWorkloads)
+        let (unseen, isSeen) = (others.withoutData.count, !affected.isEmpty || !others.healthy.isEmpty)
+        let columns = ReportColumns.workloads(of: report)
+        var blocks = table("Downtime by workload", columns, affected) { $0.figures.secondsDown }
         if affected.isEmpty {
             blocks.append(.note(isSeen ? "No workload was down or below a budget." : "No data of workloads."))
-        } else if affected.count + unseen < report.workloads.count {
+        } else if !others.healthy.isEmpty {
             blocks.append(.note("All other workloads stayed healthy, as far as health checks tell."))
         }
         if isSeen, report.hasTimeWithoutData { blocks.append(.note("This holds only for the time with data.")) }
@@ -57,36 +57,12 @@ struct ReportAppendix {
     }
 
     private var timeBetweenOutages: [ReportDocument.Block] {
-        guard let mean = report.totals.mtbf, mean > 0 else { return [] }
+        guard let mean = report.felt?.mtbf, mean > 0 else { return [] }
         return [
             .note(
-                "Mean time from one outage of a workload to its next: \(ReportText.duration(mean, at: "totals.mtbf"))"
+                "Mean time from one outage of a workload to its next: \(ReportText.duration(mean, at: "felt.mtbf"))"
             )
         ]
-    }
-
-    /// The objectives with and without planned downtime.
-    private var errorBudgets: [ReportDocument.Block] {
-        let judged = report.objectives.withPaths("objectives").filter { $0.row.measured.availability != nil }
-        let rows = judged.map { path, objective -> [ReportText] in
-            func share(_ usage: AvailabilityReport.ErrorBudgetUsage, _ key: String) -> ReportText {
-                .number(.availability(usage.availability, target: objective.target), at: "\(path).\(key).availability")
-            }
-            return [
-                .name(objective.title), share(objective.withPlanned, "withPlanned"),
-                share(objective.withoutPlanned, "withoutPlanned"),
-                .duration(objective.counted.secondsLeft, at: path + ".counted.secondsLeft"),
-            ]
-        }
-        let headings = ["Objective", "With maintenance", "Without maintenance", "Error budget left"]
-        let table = Table(caption: "Error budget", headings: headings, textColumns: 1, rows: rows)
-        let differs = report.objectives.contains {
-            $0.afterExclusions != nil || $0.appliesTo != .average || $0.outcome.secondsSpent != $0.measured.secondsSpent
-        }
-        return table.blocks
-            + (differs
-                ? [.note("This section counts only Ready pods, adds up all workloads, and includes excluded outages.")]
-                : [])
     }
 
     private var controlPlane: [ReportDocument.Block] {
@@ -166,7 +142,7 @@ struct ReportAppendix {
     }
 
     private static let definitions: [(term: ReportText, meaning: ReportText)] = [
-        ("Down", "a workload has no healthy pod although it wants some"),
+        ("Down", "a workload has no healthy pod although it wants some, or one of its probes fails"),
         ("Below PDB", "fewer pods are healthy than a PodDisruptionBudget requires"),
         ("Availability", "observed time that was not down, divided by all observed time"),
         ("Observed", "the part of the period that has health data; the rest counts neither as up nor as down"),

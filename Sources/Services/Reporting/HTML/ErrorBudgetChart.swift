@@ -13,8 +13,8 @@ struct ErrorBudgetChart {
 
     /// The chart as HTML. Empty if too little was observed, because a full budget would look like a success.
     var markup: HTMLMarkup {
-        let allowed = objective.counted.secondsAllowed
-        let hasData = objective.measured.met != nil || objective.counted.secondsSpent > 0
+        let (allowed, spent) = (objective.outcome.secondsAllowed, objective.outcome.secondsSpent)
+        let hasData = objective.felt.spending != nil && (objective.outcome.met != nil || spent > 0)
         guard allowed > 0, hasData, let from = Instant(text: objective.from), let to = Instant(text: objective.to)
         else {
             return ""
@@ -25,15 +25,15 @@ struct ErrorBudgetChart {
             right: Self.right,
             localTime: page.localTime
         )
-        let lowest = min(0, objective.counted.secondsLeft / allowed)
+        let lowest = min(0, 1 - spent / allowed)
         let name = page.localize(
             "Error budget of …: … spent, … left",
-            "\(objective.workload)",
-            "\(objective.counted.spentShare.map(ReportNumberFormatter.fraction) ?? "—")",
-            "\(page.duration(objective.counted.secondsLeft))"
+            "\(objective.title)",
+            "\(ReportNumberFormatter.fraction(spent / allowed))",
+            "\(page.duration(allowed - spent))"
         )
         return """
-            <figure class="card"><h3>\(page.untranslated(objective.workload)) · \(page.percent(objective.target, at: jsonPath + ".target"))</h3>\
+            <figure class="card"><h3>\(page.untranslated(objective.title)) · \(page.percent(objective.target, at: jsonPath + ".target"))</h3>\
             \(page.drawing(name, height: 172, """
                 \(axis.grid(top: Self.top, bottom: Self.bottom))\(scale(lowest))\
                 <line class="ideal" x1="\(Self.left)" y1="\(y(1, lowest))" x2="\(Self.right)" y2="\(y(0, lowest))"/>\
@@ -60,7 +60,7 @@ struct ErrorBudgetChart {
         var left = 1.0
         var last = axis.interval.start
         var path: HTMLMarkup = "M\(Self.left) \(y(1, lowest))"
-        for spending in objective.spending {
+        for spending in objective.felt.spending ?? [] {
             guard let from = Instant(text: spending.from), let to = Instant(text: spending.to) else { continue }
             path = "\(path)L\(axis.x(max(from, last))) \(y(left, lowest))"
             left = 1 - spending.secondsSpent / allowed

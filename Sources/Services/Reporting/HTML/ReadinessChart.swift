@@ -18,13 +18,7 @@ struct ReadinessChart {
         let shown = all.compactMap { $0.clamped(to: interval) }
         let maxCount = max(1, shown.map { max($0.healthy ?? 0, $0.wanted, $0.minHealthy ?? 0) }.max() ?? 1)
         let axis = TimeAxis(interval: interval, left: Self.left, right: Self.right, localTime: page.localTime)
-        let figures = workload.figures
-        let name = page.localize(
-            "Healthy pods of …: down for …, below budget for …",
-            "\(workload.workload)",
-            "\(page.duration(figures.secondsDown))",
-            "\(page.duration(figures.secondsBelowBudget))"
-        )
+        let name = page.localize("Healthy pods of …", "\(workload.workload)")
         return """
             <figure class="card"><h3>\(page.untranslated(workload.workload)) <span class="soft small" translate="no">\(workload.kind)</span></h3>\
             <p class="small soft">\(summary)</p>\(page.mergedIntervalsNote([workload]))\
@@ -42,7 +36,6 @@ struct ReadinessChart {
     private var summary: HTMLMarkup {
         let figures = workload.figures
         let text: HTMLMarkup = """
-            \(page.localize("Down")) \(page.duration(figures.secondsDown, at: jsonPath + ".secondsDown")) · \
             \(page.localize("Below PDB")) \(page.duration(figures.secondsBelowBudget, at: jsonPath + ".secondsBelowBudget"))
             """
         if workload.budgets.isEmpty { return text }

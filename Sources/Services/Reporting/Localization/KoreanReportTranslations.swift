@@ -72,7 +72,6 @@ enum KoreanReportTranslations {
         "No workload was down or below a budget.": "중단되거나 최소 파드 수에 미달한 워크로드가 없습니다.",
         "This holds only for the time with data.": "데이터가 있는 시간에 한한 결과입니다.",
         "Mean time from one outage of a workload to its next: …": "같은 워크로드의 평균 중단 간격: $1",
-        "With maintenance": "점검 포함", "Without maintenance": "점검 제외",
         "Made by … from its own records.": "$1에서 자체 기록을 바탕으로 작성했습니다.",
         "No data of workloads.": "워크로드 데이터가 없습니다.",
         "All other workloads stayed healthy, as far as health checks tell.": "그 밖의 워크로드는 상태 검사 기준으로 계속 정상이었습니다.",
@@ -96,7 +95,8 @@ enum KoreanReportTranslations {
         "These are the longest. The rest is in the JSON report.": "가장 긴 항목만 표시했습니다. 나머지는 JSON 보고서에 있습니다.",
         "The rest is in the JSON report.": "나머지는 JSON 보고서에 있습니다.", "work": "작업", "Not Ready": "응답 없음",
         "Outages": "중단 횟수", "Observed": "관측률", "Took": "소요 시간", "Pods moved": "이동한 파드",
-        "a workload has no healthy pod although it wants some": "파드가 필요하지만 정상 파드가 하나도 없는 상태",
+        "a workload has no healthy pod although it wants some, or one of its probes fails":
+            "파드가 필요하지만 정상 파드가 하나도 없거나, 프로브가 실패한 상태",
         "fewer pods are healthy than a PodDisruptionBudget requires": "정상 파드 수가 PDB에서 정한 최소 수보다 적은 상태",
         "observed time that was not down, divided by all observed time": "중단되지 않은 관측 시간을 전체 관측 시간으로 나눈 값",
         "the part of the period that has health data; the rest counts neither as up nor as down":
@@ -106,8 +106,6 @@ enum KoreanReportTranslations {
         "the downtime that the objective allows in the time that is judged": "판정 기간 전체에 대해 목표가 허용하는 중단 시간",
         "the time in which a node accepted no new pods, because of Evenkeel or of a person":
             "Evenkeel이나 담당자의 조치로 노드가 새 파드를 받지 않은 시간",
-        "This section counts only Ready pods, adds up all workloads, and includes excluded outages.":
-            "이 절은 파드 상태만을 기준으로 모든 워크로드를 합산하며, 산정 제외 중단을 포함합니다.",
         "With the workloads that have no objective: … of downtime, and … without any outage.":
             "목표가 없는 워크로드를 포함하면 중단 시간은 $1, 무중단 시간 비율은 $2입니다.",
         "by Ready pods": "파드 상태 기준",

@@ -192,7 +192,7 @@ extension AvailabilityReport.IncidentTotals {
     /// - Parameters:
     ///   - incidents: the outages of each incident.
     ///   - observed: the time of which the availability is a share. Zero if no availability may be given.
-    fileprivate init(_ incidents: [[RecordedOutage]], in window: TimeRange, of observed: Duration) {
+    init(_ incidents: [[RecordedOutage]], in window: TimeRange, of observed: Duration) {
         let times = incidents.map { Downtime(of: $0, in: window) }.filter { !$0.all.isEmpty }
         let down = times.flatMap(\.all).duration
         let unplanned = times.flatMap(\.unplanned).duration

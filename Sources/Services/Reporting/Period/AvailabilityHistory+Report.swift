@@ -118,7 +118,8 @@ extension AvailabilityHistory {
             zones: zones(of: nodes, in: window),
             runs: runs(in: window, about: focus),
             steps: steps(in: window, about: focus),
-            contracted: focus.isEverything ? contracted(objectives, in: window, zone: period.zone, outages) : nil
+            contracted: focus.isEverything ? contracted(objectives, in: window, zone: period.zone, outages) : nil,
+            felt: felt(in: window, about: focus, outages, Dictionary(uniqueKeysWithValues: tallies.map { ($0, $1) }))
         )
     }
 

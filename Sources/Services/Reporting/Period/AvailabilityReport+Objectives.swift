@@ -29,6 +29,8 @@ extension AvailabilityReport {
         package var secondsSpentBefore: Double
         /// Nil in the report of an earlier release.
         package var burnRates: [BurnRate]?
+        /// The use of the error budget that counts, outage by outage. Nil in the report of an earlier release.
+        package var spending: [ErrorBudgetSpentByOutage]?
     }
 
     /// The headline, the incidents and the calendar of the workloads that have an objective.
@@ -43,6 +45,9 @@ extension AvailabilityReport {
         package var otherIncidents: [Incident]
         package var before: Before?
     }
+
+    /// The headline of the customer's pages.
+    package var headline: Overall { contracted?.overall ?? overall }
 
     /// The report as the customer's pages show it, and the start of its paths in the JSON.
     var customerView: (report: AvailabilityReport, path: String) {

@@ -19,30 +19,23 @@ extension AvailabilityReport {
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
 
-    /// The number of workloads that have no recorded health data, from their replicas or from their PDBs.
-    var workloadsWithoutData: Int {
-        workloads.map(\.figures).count { figures in
-            let isSeenByBudgets = figures.coverage == nil && figures.secondsUnobserved < period.seconds
-            return figures.secondsObserved == 0 && !isSeenByBudgets && !figures.wasAffected
-        }
+    /// The outages of all workloads by their pods, the longest first.
+    var outages: [(workload: String, outage: Outage)] {
+        workloads.flatMap { workload in workload.outages.map { (workload: workload.workload, outage: $0) } }
+            .sorted { ($1.outage.seconds, $0.outage.from) < ($0.outage.seconds, $1.outage.from) }
     }
 
-    /// The outages of all workloads, the longest first, each with its path in the JSON.
-    var outages: [(path: String, workload: String, outage: Outage)] {
-        workloads.enumerated().flatMap { index, workload in
-            workload.outages.enumerated().map { ("workloads.\(index).outages.\($0)", workload.workload, $1) }
-        }.sorted { ($1.outage.seconds, $0.outage.from) < ($0.outage.seconds, $1.outage.from) }
+    var outagesByPodsAndProbes: [(workload: String, outage: Outage)] {
+        outages + probes.flatMap { probe in probe.outages.map { (probe.workload, $0) } }
     }
-}
 
-extension AvailabilityReport {
-    /// The outages that began before the run cordoned its first node or started its first task. The run did not cause
-    /// these outages.
-    var preexistingOutages: [(path: String, workload: String, outage: Outage)] {
+    /// The outages that began before the run cordoned its first node or started its first task, and the later ones.
+    /// The run has not caused the first.
+    var outagesAroundFirstChange: (before: [(workload: String, outage: Outage)], after: [Outage]) {
         let cordons = run?.maintenances.flatMap { $0.spans.map(\.from) } ?? []
         let taskStarts = run?.tasks?.compactMap(\.startedAt) ?? []
-        let firstChange = (cordons + taskStarts).min() ?? period.to
-        return outages.filter { $0.outage.from <= firstChange }
+        let (firstChange, all) = ((cordons + taskStarts).min() ?? period.to, outagesByPodsAndProbes)
+        return (all.filter { $0.outage.from <= firstChange }, all.map(\.outage).filter { $0.from > firstChange })
     }
 }
 

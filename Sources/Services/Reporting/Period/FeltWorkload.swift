@@ -87,11 +87,17 @@ extension AvailabilityReport.FeltResult {
         let deciding = members.filter {
             objective.appliesTo == .average || $0.id.qualifiedName == counted.workloads.first?.workload
         }
-        let earlier = TimeRange(from: window.start, to: periodStart)
-        secondsSpentBefore =
+        func spent(in time: TimeRange) -> [TimeRange] {
             deciding.flatMap { member in
-                let down = Downtime(of: member.outages.filter { !$0.isExcluded }, in: earlier)
+                let down = Downtime(of: member.outages.filter { !$0.isExcluded }, in: time)
                 return objective.countsPlanned ? down.all : down.unplanned
-            }.duration.seconds
+            }
+        }
+        secondsSpentBefore = spent(in: TimeRange(from: window.start, to: periodStart)).duration.seconds
+        var sum = Duration.zero
+        spending = spent(in: window).sorted { ($0.end, $0.start) < ($1.end, $1.start) }.map { time in
+            sum += time.duration
+            return .init(from: time.start.description, to: time.end.description, secondsSpent: sum.seconds)
+        }
     }
 }

@@ -1,7 +1,13 @@
 /// The columns of the report's tables of workloads, nodes, steps and probes, for the terminal and the pages.
 enum ReportColumns {
-    static var workloads: [ReportColumn<AvailabilityReport.Workload>] {
-        [
+    /// If the report has objectives, only they show an availability, because each has its own terms.
+    static func workloads(of report: AvailabilityReport) -> [ReportColumn<AvailabilityReport.AffectedWorkload>] {
+        let availability: ReportColumn<AvailabilityReport.AffectedWorkload> = .figure(
+            "AVAILABLE",
+            "Availability",
+            at: "figures.availability"
+        ) { .availability($0.figures.availability) }
+        let downtime: [ReportColumn<AvailabilityReport.AffectedWorkload>] = [
             .name("WORKLOAD", "Workload") { $0.workload }, .extraName("KIND", "Kind") { $0.kind },
             .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .duration($0.figures.secondsDown) },
             .figure("UNPLANNED", "Unplanned", at: "figures.secondsDownUnplanned") {
@@ -12,10 +18,9 @@ enum ReportColumns {
             .figure("BELOW PDB", "Below PDB", at: "figures.secondsBelowBudget", isExtra: true, alarm: .warning) {
                 .duration($0.figures.secondsBelowBudget)
             },
-            .figure("AVAILABLE", "Availability", at: "figures.availability") {
-                .availability($0.figures.knownAvailability)
-            },
-            .figure("DATA", "Observed", at: "figures.coverage") { .coverage($0.figures.coverage ?? 0) },
+        ]
+        return downtime + (report.objectives.isEmpty ? [availability] : []) + [
+            .figure("DATA", "Observed", at: "figures.coverage") { .coverage($0.figures.coverage ?? 0) }
         ]
     }
 
@@ -61,12 +66,8 @@ enum ReportColumns {
 
     /// The columns for the availability of the cluster's API.
     static var api: [ReportColumn<AvailabilityReport.ProbeStatistics>] {
-        [.name("", "Control plane") { _ in "API" }] + commonProbeColumns
-    }
-
-    /// The availability columns that all probe tables share.
-    private static var commonProbeColumns: [ReportColumn<AvailabilityReport.ProbeStatistics>] {
         [
+            .name("", "Control plane") { _ in "API" },
             .figure("AVAILABLE", "Availability", at: "figures.availability") {
                 .availability($0.figures.knownAvailability)
             },
@@ -76,12 +77,15 @@ enum ReportColumns {
         ]
     }
 
-    /// The columns for the external probes of workloads.
+    /// The checks of each probe. The outages that it has seen are a part of its workload's figures.
     static var probes: [ReportColumn<AvailabilityReport.ProbeStatistics>] {
-        [.name("PROBED", "Workload") { $0.workload }, probe] + commonProbeColumns + [
-            .figure("AT MOST", "At most", at: "secondsDownAtMost", isExtra: true) { .duration($0.secondsDownAtMost) },
-            .figure("BY READY PODS", "By ready pods", at: "secondsDownByReadiness", isExtra: true) {
-                .duration($0.secondsDownByReadiness)
+        [
+            .name("PROBED", "Workload") { $0.workload }, probe,
+            .figure("GOOD", "Good checks", at: "looks.good") {
+                $0.attempts.map { .count($0.succeeded) } ?? .duration(nil)
+            },
+            .figure("FAILED", "Failed checks", at: "looks.failed", alarm: .bad) {
+                $0.attempts.map { .count($0.failed) } ?? .duration(nil)
             },
             .figure("P50", "P50", at: "looks.latency.secondsP50", isExtra: true) {
                 .latency($0.attempts?.latency?.secondsP50)
@@ -89,9 +93,7 @@ enum ReportColumns {
             .figure("P99", "P99", at: "looks.latency.secondsP99", isExtra: true) {
                 .latency($0.attempts?.latency?.secondsP99)
             },
-            .figure("FAILED", "Failed checks", at: "looks.failed", isExtra: true) {
-                $0.attempts.map { .count($0.failed) } ?? .duration(nil)
-            },
+            .figure("DATA", "Observed", at: "figures.coverage") { .coverage($0.figures.coverage ?? 0) },
         ]
     }
 

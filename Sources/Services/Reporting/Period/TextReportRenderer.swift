@@ -23,8 +23,11 @@ package struct TextReportRenderer {
 
     private func text(height: Int?, color: Bool) -> String {
         let head = TextWrapper.text(TextReportSummary(report).lines, width: width, color: color)
-        let affected = report.workloads.filter(\.figures.wasAffected)
-        let workloads = TextTable(ReportColumns.workloads, affected, in: writer.wording)
+        let workloads = TextTable(
+            ReportColumns.workloads(of: report),
+            report.affectedWorkloads.map(\.row),
+            in: writer.wording
+        )
         let probes = TextTable(ReportColumns.probes, report.probes, in: writer.wording)
         let incidents = table("INCIDENT", of: report.customerView.report.incidents)
         let main = (report.run == nil ? [objectives, incidents] : []).filter { !$0.rows.isEmpty }
@@ -162,16 +165,14 @@ package struct TextReportRenderer {
     /// Returns the footer. It counts the workloads and nodes that the tables omit, because they were unaffected or have
     /// no data.
     private func footer(listsWorkloads: Bool) -> String {
-        let affected = report.workloads.count(where: \.figures.wasAffected)
-        let unseen = report.workloadsWithoutData
-        let healthy = report.workloads.count - affected - unseen
+        let (affected, others) = (report.affectedWorkloads.count, report.unaffectedWorkloads)
+        let (healthy, unseen) = (others.healthy.count, others.withoutData.count)
         var parts = affected > 0 && !listsWorkloads ? ["\(affected.counted("workload")) affected"] : []
         let observed = report.observation.secondsObserved / max(report.period.seconds, 1)
         if healthy > 0, report.run == nil, !MinimumMonitoredTimeCheck.isEnough(observed) {
             parts.append("too little data of \(healthy.counted(affected > 0 ? "other workload" : "workload"))")
         } else if healthy > 0 {
-            let longest =
-                report.workloads.filter { !$0.figures.wasAffected }.map(\.figures.secondsUnobserved).max() ?? 0
+            let longest = (others.healthy + others.withoutData).map(\.figures.secondsUnobserved).max() ?? 0
             let isPartial = report.run != nil || report.hasTimeWithoutData
             let proviso = isPartial && longest > 0 ? "; no data for up to \(length(longest))" : ""
             parts.append("\(healthy.counted(affected > 0 ? "other workload" : "workload")) stayed healthy\(proviso)")

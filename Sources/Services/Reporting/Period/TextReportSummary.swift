@@ -33,7 +33,10 @@ struct TextReportSummary {
         if report.contracted?.otherIncidents.isEmpty == false {
             lines.append((writer.wording.inOwnWords("with all workloads: ") + figures(allWorkloads), .plain))
         }
-        let down = report.workloads.filter { $0.outages.last?.over == false }.map(\.workload)
+        let lastOutages =
+            report.workloads.map { ($0.workload, $0.outages.last) }
+            + report.probes.map { ($0.workload, $0.outages.last) }
+        let down = lastOutages.filter { $1?.over == false }.map(\.0).withoutRepeats
         if !down.isEmpty { lines.append(line("still down when last seen: \(ReportText.names(down))", .bad)) }
         if let api = report.controlPlane?.figures, api.secondsObserved > 0 { lines.append(controlPlane(api)) }
         if let missing = report.missingRuns {
@@ -118,7 +121,7 @@ struct TextReportSummary {
         var lines: [Line] = [
             ("\(writer.write(run.headline)) in \(length(run.seconds))\(impact)\(timeWithoutData)", .bold)
         ]
-        let before = report.preexistingOutages.map(\.workload).withoutRepeats
+        let before = report.outagesAroundFirstChange.before.map(\.workload).withoutRepeats
         if !before.isEmpty {
             let subject = writer.wording.inOwnWords(
                 "\(before.count.counted("workload")) \(before.count == 1 ? "was" : "were")"
@@ -145,9 +148,8 @@ struct TextReportSummary {
 
     /// The time in which anything was down, without the outages that began before the run's work.
     private var secondsDownByRun: Double {
-        let before = Set(report.preexistingOutages.map(\.path))
+        let (before, own) = report.outagesAroundFirstChange
         if before.isEmpty { return report.overall.measured.secondsDown }
-        let own = report.outages.filter { !before.contains($0.path) }.map(\.outage)
         let ranges = own.compactMap { outage -> TimeRange? in
             guard let from = Instant(text: outage.from), let to = Instant(text: outage.to) else { return nil }
             return TimeRange(from: from, to: to)
