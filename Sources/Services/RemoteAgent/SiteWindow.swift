@@ -34,3 +34,7 @@ package struct SiteWindow: Hashable, Sendable, Codable {
             ? nil : "the order expires at \(end), before its next window (\(text)): make it with a longer --valid-for"
     }
 }
+
+extension MaintenanceWindowSchedule {
+    func isOpen(at now: Instant) -> Bool { isAlwaysOpen || closingTime(after: now) != nil }
+}

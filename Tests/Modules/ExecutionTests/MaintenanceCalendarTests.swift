@@ -2,6 +2,7 @@ import ClusterModel
 import Config
 import Execution
 import Rollout
+import Simulation
 import TestSupport
 import Testing
 
@@ -70,6 +71,31 @@ struct MaintenanceCalendarTests {
         let begun = try voyage.finish().moments(of: \.isAdmission).map { String("\($0)".prefix(13)) }
         #expect(begun == ["2027-01-16T02", "2027-01-17T03", "2027-01-19T03"])
         #expect(voyage.holds.contains { $0.hasSuffix("after a freeze: sale") })
+    }
+
+    /// A person or an agent continues the run shortly before each night opens, shortly before it closes, and after it.
+    @Test(arguments: [false, true])
+    func `in a year, a run starts nodes in each monthly night that is not frozen, and never outside`(
+        isUnattended: Bool
+    ) throws {
+        var voyage = RunSimulation(seed: 5, workers: 12, apps: 1)
+        voyage.setWindows(daily: 0..<1, maintenanceSeconds: 1800)
+        (voyage.outline.windows, voyage.outline.isUnattended) = (try calendar(CustomerYear.settings), isUnattended)
+        voyage.stepDuration = .seconds(150)
+        let nights = try CustomerYear.nights { Instant(text: $0) }
+        for (time, _) in nights {
+            let (opens, closes) = (time.lowerBound, time.upperBound)
+            let starts = [
+                opens + .seconds(-3700), opens + .seconds(isUnattended ? 0 : -60), closes + .seconds(-600), closes,
+            ]
+            for start in starts {
+                voyage.wait(start.since(voyage.stage.now))
+                _ = try voyage.runProcess(stoppedAt: start + .seconds(150))
+            }
+        }
+        let cordons = voyage.moments { if case .cordoned = $0 { true } else { false } }
+        let counts = nights.map { night in cordons.count(where: night.time.contains) }
+        #expect(counts == nights.map { $0.isFrozen ? 0 : 1 } && cordons.count == 10)
     }
 
     @Test func `a run whose only window has passed halts and says so`() throws {

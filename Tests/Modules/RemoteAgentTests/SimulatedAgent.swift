@@ -54,8 +54,8 @@ struct SimulatedAgent {
                 record.set(site.fault == .runFails ? .failed : .done)
                 hasFinished = site.fault != .runFails
             }
-            switch record.nextStep(now: clock, silentAfter: SimulatedSites.silentAfter, isWindowOpen: site.isWindowOpen)
-            {
+            let isOpen = site.isWindowOpen && site.calendar.isOpen(at: clock)
+            switch record.nextStep(now: clock, silentAfter: SimulatedSites.silentAfter, isWindowOpen: isOpen) {
             case .nothing: break
             case .start where site.fault != .blocked:
                 if start(&record, at: site) { started.append(record.progress.title) }

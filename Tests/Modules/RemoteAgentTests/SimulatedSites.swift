@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Foundation
+import Rollout
 import TestSupport
 import Testing
 
@@ -25,6 +26,7 @@ struct SimulatedSites {
         var fault: Fault?
         var clockError = Duration.zero
         var isWindowOpen = true
+        var calendar = MaintenanceWindowSchedule()
         /// The versions of one package that the site's mirror has, with the newest last. Nil for an agent that lists nothing.
         var mirror: [String]?
         var untested = StagedOrderSettings.Untested.hold

@@ -1,5 +1,7 @@
 import ClusterModel
 import Config
+import Execution
+import Rollout
 import TestSupport
 import Testing
 
@@ -40,6 +42,22 @@ struct StageRuleTests {
         let site = try #require(world.desk.decision).sites[1]
         #expect(site.reasons.first == "no earlier site has tested \("tool 2") on this kind of node: \("worker")")
         #expect(site.needsPerson == (untested == .hold))
+    }
+
+    @Test func `in a year of monthly orders, a site starts in each night that is not frozen, and never outside`() throws
+    {
+        var world = try SimulatedSites(stages: [1, 1])
+        let settings = try Settings.load(file: "evenkeel.yaml", text: CustomerYear.settings)
+        world.sites[1].calendar = try MaintenanceWindowSchedule(settings, from: world.now)
+        let nights = try CustomerYear.nights { Instant(text: $0) }.prefix(TestThoroughness.cases(3, of: 12))
+        for (month, night) in nights.enumerated() {
+            func passTime(until end: Instant) throws { try world.pass(hours: Int(end.since(world.now).seconds / 3600)) }
+            try passTime(until: night.time.lowerBound + .seconds(-3 * 86_400))
+            if month > 0 { try world.makeOrder() }
+            try passTime(until: night.time.upperBound + .seconds(86_400))
+        }
+        let (starts, open) = (world.sites[1].starts.values.sorted(), nights.filter { !$0.isFrozen })
+        #expect(starts.count == open.count && zip(open, starts).allSatisfy { $0.time.contains($1) }, "\(starts)")
     }
 
     /// The first site has passed, and the second is released but waits for its window.

@@ -65,8 +65,10 @@ struct ChangeRequestFacts {
         let freezes = (notes.freezes ?? []).map {
             "Freeze from \(minute($0.start)) to \(minute($0.end)): \($0.reason)." as LocalizableMessage
         }
+        let weekday = #/\b(?:mon|tue|wed|thu|fri|sat|sun)\b/#
+        let windows = (notes.windowSettings ?? []).map { $0.replacing(weekday) { $0.output.capitalized } }
         let rules: [LocalizableMessage] =
-            list(notes.windowSettings ?? []).map { ["The settings allow these times: \($0)."] } ?? []
+            list(windows).map { ["The settings allow these times: \($0)."] } ?? []
         return rules + freezes + [start] + (plan.estimate.map { ["Expected duration: \($0.text)."] } ?? [])
     }
 
