@@ -41,6 +41,11 @@ secrets:                          # a private file with secret inputs of playboo
 resetCommand:                     # resets the machine of $NODE once, if it hangs in a reboot; default: none
 allowOperatorSteps: false         # true: a takeover or an order may run steps with `on: operator` on this computer
 
+nodeCommands:                     # your commands for each node, on this computer; the run waits for them
+  beforeDrain:                    # if it fails, the node stays in service; default: none
+  afterReturn:                    # also runs after a failure and an abort; default: none
+  timeout: 2m
+
 ssh:
   user:                           # keys without a value: as for `ssh NODE`
   port:
@@ -143,6 +148,7 @@ orders:                           # for `evenkeel agent`, at a closed site
   reports:                        # a folder for reports, a branch of the same repository, or a URL that accepts files by PUT
   signers:                        # a file that lists who may sign, as in ssh-keygen(1)
   allowPrograms: true             # false: no order may replace the agent's program
+  allowNodeCommands: true         # false: the run of an order uses neither nodeCommands nor resetCommand
   uploadFolders:                  # the folders of this site from which orders may upload; default: all
   allowedFiles:                   # secrets or keys of this site that orders may upload; default: none
   silentAfter: 2h                 # after this time without a report, the desk counts the site as silent

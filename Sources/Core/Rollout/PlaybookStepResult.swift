@@ -51,6 +51,9 @@ extension PlaybookStepResult {
     /// The failure in one line: the step's name, the reason, and the error output of its script.
     package var failureMessage: LocalizableMessage { "step \u{201C}\(name)\u{201D}: \(cause)" }
 
+    /// The failure of one of the site's commands in one line.
+    package var commandFailureMessage: LocalizableMessage { "the command \(name) has failed: \(cause)" }
+
     /// The failure in one line, without the step's name.
     package var cause: LocalizableMessage {
         let end = errorLines.map { Self.shortened($0.drop(while: \.isWhitespace)) }.joined(separator: ": ")

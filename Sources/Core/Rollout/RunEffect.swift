@@ -13,6 +13,10 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case checkGate(gate: String, point: HealthGateTrigger)
     /// Run the playbook's preparation steps on the node, before it is cordoned.
     case prepare(node: String)
+    /// Run the site's command `beforeDrain` for the node.
+    case runBeforeDrain(node: String)
+    /// Run the site's command `afterReturn` for the node.
+    case runAfterReturn(node: String)
     case cordon(node: String)
     case evict(node: String, pod: PodID, uid: String)
     /// Delete the pod and ignore its PDBs. `waiver` describes the user's permission for this.
@@ -74,7 +78,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case undoStep = "undo"
         case runProbePod = "probe"
         case recordBaseline, retestNode, compareMachine, uncordon, deleteProbePod, reachPods, observeServices
-        case measureNode, tryConnections, recheckPermission
+        case measureNode, tryConnections, recheckPermission, runBeforeDrain, runAfterReturn
         case copyNodeMetadata = "inherit"
         case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, wake, conclude
     }
@@ -104,7 +108,8 @@ extension RunEffect {
             .runStep(let node, _, _),
             .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
             .deleteNode(let node), .runProbePod(let node), .retestNode(let node), .compareMachine(let node),
-            .deleteProbePod(let node, _), .measureNode(let node), .tryConnections(let node):
+            .deleteProbePod(let node, _), .measureNode(let node), .tryConnections(let node),
+            .runBeforeDrain(let node), .runAfterReturn(let node):
             node
         case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record, .wake,
             .conclude, .recordBaseline, .reachPods, .observeServices, .recheckPermission:
@@ -140,6 +145,9 @@ extension RunEffect {
             (.retestNode(let node), .nodeFailed(let other, _, _)):
             node == other
         case (.compareMachine(let node), .machineCompared(let other, _, _)): node == other
+        case (.runBeforeDrain(let node), .beforeDrainFinished(let other, _)),
+            (.runAfterReturn(let node), .afterReturnFinished(let other, _, _)):
+            node == other
         case (.tryConnections(let node), .nodeBaselineRecorded(let other, _)): node == other
         case (.validateEarlyStart, .startedEarly), (.rebalance, .relocating), (.rebalance, .rebalanced): true
         case (.checkGate(let gate, let point), .gatePassed(let other, let otherPoint)):

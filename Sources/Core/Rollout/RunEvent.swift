@@ -46,6 +46,11 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case machineCompared(node: String, changes: [MachineChange], hasPassed: Bool)
     /// The machine has not answered since its reboot from this boot ID, and the site's reset command runs next.
     case machineReset(node: String, rebootedFrom: String)
+    /// The site's commands begin for the node. From now on, `afterReturn` must run for it, if `hasAfterReturn` is true.
+    case nodeCommandsBegan(node: String, hasAfterReturn: Bool)
+    case beforeDrainFinished(node: String, report: PlaybookStepResult)
+    /// `isCordoned` is true if the run still had its cordon on the node when the command started.
+    case afterReturnFinished(node: String, report: PlaybookStepResult, isCordoned: Bool)
     /// A check of the machine has failed with this code, and the waiver has accepted that.
     case findingWaived(node: String, code: String, waiver: String)
     /// The run has cordoned the node.
@@ -180,6 +185,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case ownerHealthRecorded, baselineRecorded, checkSkipped, firstNodeTested, podFailed, nodeCleared
         case machineRecorded, machineCompared, baselineExtended, failureExcused, podRestarted, nodeRestored
         case nodeBaselineRecorded, machineReset, findingWaived
+        case nodeCommandsBegan, beforeDrainFinished, afterReturnFinished
         case cordoned, evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished,
             podStarted, probeUnavailable, stepNotice, stepRetried, verified, uncordoned
         case foundUncordoned = "foundOpen"
@@ -259,7 +265,8 @@ extension RunEvent {
             .checkSkipped(_, _, .some(let node)), .undoRequested(let node, _), .nodeBaselineRecorded(let node, _),
             .nodeFailed(let node, _, _), .undoing(let node, _), .undone(let node, _, _), .leftCordoned(let node, _),
             .skipped(let node, _, _), .skipRequested(let node, _, _), .machineReset(let node, _),
-            .findingWaived(let node, _, _),
+            .findingWaived(let node, _, _), .nodeCommandsBegan(let node, _), .beforeDrainFinished(let node, _),
+            .afterReturnFinished(let node, _, _),
             .startedEarly(let node, _), .gatePassed(_, .node(let node)), .gateFailed(_, .node(let node), _):
             node
         default: nil

@@ -84,6 +84,12 @@ package struct RunStateMachineConfiguration: Hashable, Sendable {
     package var podCheck: PodStartCheckOptions?
     /// True if a node gets the playbook alone, until a node of its kind is back in service with the same changes.
     package var startsWithOneNode = false
+    /// True if the settings have the command `nodeCommands.beforeDrain`.
+    package var hasBeforeDrain = false
+    /// True if the settings have the command `nodeCommands.afterReturn`.
+    package var hasAfterReturn = false
+    /// True if a user uncordons the drained node later, so that `afterReturn` runs only then.
+    package var awaitsManualUncordon = false
     /// Tells which nodes can be the test for which others.
     package var testGroups = TestGroups()
     /// How long further drains wait at most until the cluster shows an uncordoned node as schedulable.

@@ -198,6 +198,15 @@ extension TimestampedRunEvent {
             report.output = ""
             return TimestampedRunEvent(at: at, event: .taskStepFinished(task: task, step: step, report: report))
         }
+        if case .beforeDrainFinished(let node, var report) = event {
+            report.output = ""
+            return TimestampedRunEvent(at: at, event: .beforeDrainFinished(node: node, report: report))
+        }
+        if case .afterReturnFinished(let node, var report, let isCordoned) = event {
+            report.output = ""
+            let short = RunEvent.afterReturnFinished(node: node, report: report, isCordoned: isCordoned)
+            return TimestampedRunEvent(at: at, event: short)
+        }
         guard case .stepFinished(let node, let step, var report) = event else { return self }
         report.output = ""
         return TimestampedRunEvent(at: at, event: .stepFinished(node: node, step: step, report: report))

@@ -10,6 +10,7 @@ package struct RunExecutorConfiguration: Sendable {
     package var jobs: [String: NodePlaybookSteps]
     /// The playbook steps that run once instead of on every node, grouped by where they run.
     package var onceJobs: [NodePlaybookSteps] = []
+    package var nodeCommands = NodeCommandSettings()
     /// The time after which the Lease expires unless it is renewed.
     package var leaseDuration: Duration
     /// The user and the process that start or resume the run. They are written to the journal in a `sessionStarted` event. If

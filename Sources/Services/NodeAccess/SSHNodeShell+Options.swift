@@ -43,7 +43,7 @@ extension SSHNodeShell {
         /// prints its name and exits with ``rebootInhibitedExitCode``.
         package var rebootCommand: String
         /// The site's command that resets the machine `$NODE`. It runs on this computer.
-        package var resetCommand: String?
+        package var resetCommand: SiteCommand?
         /// A file on the nodes whose content changes with each boot.
         package var bootIDFile: String
         /// Measures how long a script runs.

@@ -13,8 +13,6 @@ extension SSHNodeShell {
         var wasReset = false
     }
 
-    private static let resetTimeout: Duration = .seconds(120)
-
     /// Waits for an acceptable boot ID. After `limit`, resets the machine if that is allowed, and waits once more.
     func waitOrReset(
         _ work: PlaybookStepExecution,
@@ -33,7 +31,8 @@ extension SSHNodeShell {
         let obstacle =
             try await isAlive(work.node) ? "it answers at its SSH port" : await stepGuard.requestReset(rebootedFrom)
         if let obstacle { return RebootResult(failure: "\(late); not reset: \(obstacle)") }
-        if let failure = try await reset(with: command, work) {
+        let variables = SiteCommand.variables(node: work.node.node, address: work.node.ssh.host)
+        if let failure = try await run(command, variables: variables) {
             return RebootResult(failure: "\(late); resetCommand: \(failure)")
         }
         let bootID = try await wait()
@@ -57,16 +56,5 @@ extension SSHNodeShell {
             default: return false
             }
         }
-    }
-
-    /// Runs the command on this computer. Returns why it has failed, or nil if it has succeeded.
-    private func reset(with command: String, _ work: PlaybookStepExecution) async throws -> LocalizableMessage? {
-        let step = PlaybookStep(name: "reset", run: command, timeout: Self.resetTimeout, location: .operator)
-        let variables = work.variables.filter { ["NODE", "NODE_ADDRESS"].contains($0.key) }
-        var call = PlaybookStepExecution(step: step, node: work.node, variables: variables, rebootTimeout: .zero)
-        call.takesLock = false
-        let tail = ScriptOutputTail(secrets: options.allSecrets)
-        guard let failure = try await execute(command, call, tail).failure(limit: step.timeout) else { return nil }
-        return tail.text.split(whereSeparator: \.isNewline).last.map { "\(failure): \(String($0))" } ?? failure
     }
 }

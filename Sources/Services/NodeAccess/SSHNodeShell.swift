@@ -16,6 +16,8 @@ package actor SSHNodeShell: NodeShell {
     /// Limits the network tests that run on each node at the same time.
     var testSemaphores: [String: SSHLoginSemaphore] = [:]
     var connections: [NodeSSHTarget: SSHConnection] = [:]
+    /// How many of the site's commands run on each machine.
+    var runningSiteCommands: [NodeSSHTarget: Int] = [:]
     /// The pools of connections to jump hosts: one pool for each chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
     let files = LocalFileDigestCache()

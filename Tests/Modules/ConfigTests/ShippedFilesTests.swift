@@ -109,7 +109,8 @@ extension Playbook {
         #expect(
             empty.sorted() == [
                 "ca", "cluster", "compose.hosts", "ecs.cluster", "ecs.endpoint", "ecs.profile", "ecs.region",
-                "kubernetes.context", "kubernetes.kubeconfig", "kubernetes.nodeConditions", "orders.allowedFiles",
+                "kubernetes.context", "kubernetes.kubeconfig", "kubernetes.nodeConditions", "nodeCommands.afterReturn",
+                "nodeCommands.beforeDrain", "orders.allowedFiles",
                 "orders.from", "orders.key",
                 "orders.reports", "orders.signers", "orders.site", "orders.timeZone", "orders.uploadFolders",
                 "policy.perZone",

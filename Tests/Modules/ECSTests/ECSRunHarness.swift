@@ -91,6 +91,9 @@ final class ECSRunHarness: Sendable {
                 journal: self.journal,
                 time: self.stage,
                 wasCordoned: false,
+                commands: NodeCommandSettings(),
+                for: .operatorComputer,
+                shell: self,
                 report: { _ in }
             )
             return try await run.run()

@@ -1,4 +1,5 @@
 import Config
+import NodeAccess
 import Testing
 
 @testable import EvenkeelCommands
@@ -19,7 +20,11 @@ struct ScriptedLoadBalancerTests {
     @Test func `a host is closed to traffic only once it is idle`() async throws {
         try await ScratchFolder.with { scratch in
             let shut = "touch '\(scratch.path("shut"))'"
-            let balancer = ScriptBasedLoadBalancerClient(settings(in: scratch, shut: shut), machines: [], shell: nil)
+            let balancer = ScriptBasedLoadBalancerClient(
+                settings(in: scratch, shut: shut),
+                machines: [],
+                shell: .local()
+            )
             try scratch.write("", to: "served-web-1")
             #expect(try await !balancer.finishDraining("web-1"))
             #expect(try scratch.contents()["shut"] == nil)
@@ -31,7 +36,11 @@ struct ScriptedLoadBalancerTests {
     @Test func `a connection that arrives just before the host is closed is waited for`() async throws {
         try await ScratchFolder.with { scratch async throws in
             let shut = "touch '\(scratch.path("served"))-'\"$HOST\""
-            let balancer = ScriptBasedLoadBalancerClient(settings(in: scratch, shut: shut), machines: [], shell: nil)
+            let balancer = ScriptBasedLoadBalancerClient(
+                settings(in: scratch, shut: shut),
+                machines: [],
+                shell: .local()
+            )
             #expect(try await !balancer.finishDraining("web-1"))
         }
     }

@@ -1,5 +1,6 @@
 import BackendAPI
 import ClusterModel
+import Config
 import Execution
 import Planning
 import Rollout
@@ -28,8 +29,15 @@ struct ManualDrainTests {
 
     private func drain(_ control: FakeControl, wasCordoned: Bool) async throws -> RunFinalStatus {
         let drain = NodeDrain("a", plan, as: try record(plan), timeout: .seconds(600), podTimeout: nil)
-        let run = drain.makeExecutor(on: control, journal: FakeJournal(), time: ManualClock(), wasCordoned: wasCordoned)
-        { _ in }
+        let run = drain.makeExecutor(
+            on: control,
+            journal: FakeJournal(),
+            time: ManualClock(),
+            wasCordoned: wasCordoned,
+            commands: NodeCommandSettings(),
+            for: .operatorComputer,
+            shell: FakeShell()
+        ) { _ in }
         return try await run.run()
     }
 

@@ -23,8 +23,8 @@ struct ResetTests {
             route.proxyCommand = "sh -c 'test -e \(node.path("down")) || exec socat - TCP:127.0.0.1:\(node.host.port)'"
             node.options.nodeRoutes = [node.target.node: route]
             node.options.rebootCommand = rebootCommand
-            node.options.operatorComputer.folder = node.host.folder.path
-            node.options.resetCommand = "printf %s \"$NODE\" >>resets; \(resetCommand)"
+            let script = "[ \"$NODE\" = \(node.target.node) ]; printf a >>resets; \(resetCommand)"
+            node.options.resetCommand = SiteCommand(name: "resetCommand", script: script, folder: node.host.folder.path)
             var stepGuard = PlaybookStepPermissionCallbacks()
             stepGuard.requestReset = { _ in obstacle }
             let step = PlaybookStep(name: "reboot", reboot: true)

@@ -95,6 +95,9 @@ struct JournalFormatTests {
         .nodeBaselineRecorded(node: "w-1", baseline: nodeBaseline),
         .machineRecorded(node: "w-1"),
         .machineReset(node: "w-1", rebootedFrom: "b"),
+        .nodeCommandsBegan(node: "w-1", hasAfterReturn: true),
+        .beforeDrainFinished(node: "w-1", report: PlaybookStepResult(name: "c", outcome: .done)),
+        .afterReturnFinished(node: "w-1", report: PlaybookStepResult(name: "c", outcome: .done), isCordoned: false),
         .findingWaived(node: "w-1", code: "lost", waiver: "why"),
         .machineCompared(
             node: "w-1",
@@ -203,6 +206,12 @@ struct JournalFormatTests {
                 + #""sources":[{"probePod":{}}],"test":{"host":"h","kind":"tcp","port":443},"worksElsewhere":false}]},"node":"w-1"}}"#
         case .machineRecorded: #"{"machineRecorded":{"node":"w-1"}}"#
         case .machineReset: #"{"machineReset":{"node":"w-1","rebootedFrom":"b"}}"#
+        case .nodeCommandsBegan: #"{"nodeCommandsBegan":{"hasAfterReturn":true,"node":"w-1"}}"#
+        case .beforeDrainFinished:
+            #"{"beforeDrainFinished":{"node":"w-1","report":{"attempts":1,"name":"c","outcome":"done","output":""}}}"#
+        case .afterReturnFinished:
+            #"{"afterReturnFinished":{"isCordoned":false,"node":"w-1","#
+                + #""report":{"attempts":1,"name":"c","outcome":"done","output":""}}}"#
         case .findingWaived: #"{"findingWaived":{"code":"lost","node":"w-1","waiver":"why"}}"#
         case .machineCompared:
             #"{"machineCompared":{"changes":[{"after":"2","before":"1","kind":"package","name":"a"}],"#
@@ -290,6 +299,8 @@ struct JournalFormatTests {
         .measureNode(node: "w-1"),
         .tryConnections(node: "w-1"),
         .recheckPermission(name: "w-1"),
+        .runBeforeDrain(node: "w-1"),
+        .runAfterReturn(node: "w-1"),
         .compareMachine(node: "w-1"),
         .uncordon(node: "w-1"),
         .copyNodeMetadata(node: "w-1", replacementNode: "w-9"),
@@ -328,6 +339,8 @@ struct JournalFormatTests {
         case .tryConnections: #"{"tryConnections":{"node":"w-1"}}"#
         case .measureNode: #"{"measureNode":{"node":"w-1"}}"#
         case .recheckPermission: #"{"recheckPermission":{"name":"w-1"}}"#
+        case .runBeforeDrain: #"{"runBeforeDrain":{"node":"w-1"}}"#
+        case .runAfterReturn: #"{"runAfterReturn":{"node":"w-1"}}"#
         case .observeServices: #"{"observeServices":{}}"#
         case .retestNode: #"{"retestNode":{"node":"w-1"}}"#
         case .runProbePod: #"{"probe":{"node":"w-1"}}"#

@@ -2,7 +2,6 @@ import BackendAPI
 import ClusterModel
 import Config
 import Execution
-import Monitoring
 import NodeAccess
 import Operations
 import SSH
@@ -14,7 +13,7 @@ extension ClusterOptions {
     /// - Parameter access: the SSH access to the load balancers. Nil uses the command-line options and the settings.
     func loadBalancer(_ settings: Settings, access: SSHAccessResolver?) async throws -> (any NodeLoadBalancer)? {
         guard let balancer = settings.loadBalancer else { return nil }
-        if balancer.via.isEmpty { return ScriptBasedLoadBalancerClient(balancer, machines: [], shell: nil) }
+        if balancer.via.isEmpty { return ScriptBasedLoadBalancerClient(balancer, machines: [], shell: .local()) }
         var access = try access ?? SSHAccessResolver(settings, self)
         let machines = try balancer.via.map { try access.gateway($0, of: "balancer.via") }
         return ScriptBasedLoadBalancerClient(balancer, machines: machines, shell: try await access.makeShell())
@@ -25,11 +24,11 @@ extension ClusterOptions {
 struct ScriptBasedLoadBalancerClient: NodeLoadBalancer {
     private let settings: LoadBalancerSettings
     private let machines: [NodeSSHTarget]
-    private let shell: SSHNodeShell?
+    private let shell: SSHNodeShell
 
     private static let timeout: Duration = .seconds(60)
 
-    init(_ settings: LoadBalancerSettings, machines: [NodeSSHTarget], shell: SSHNodeShell?) {
+    init(_ settings: LoadBalancerSettings, machines: [NodeSSHTarget], shell: SSHNodeShell) {
         (self.settings, self.machines, self.shell) = (settings, machines, shell)
     }
 
@@ -82,18 +81,9 @@ struct ScriptBasedLoadBalancerClient: NodeLoadBalancer {
     }
 
     private func failure(of script: String, _ host: String, on machine: NodeSSHTarget?) async throws -> String? {
-        guard let machine, let shell else {
-            return try await ShellCommandRunner.failure(of: script, variables: ["HOST": host], timeout: Self.timeout)
-        }
-        let command = "HOST=\(ShellCommandFormatter.quoted(host)) sh -c \(ShellCommandFormatter.quoted(script))"
-        let answer = try await shell.sendAndDisconnect(
-            command,
-            purpose: "load balancer command",
-            to: machine,
-            timeout: Self.timeout
-        )
-        if answer.exitCode == 0 { return nil }
-        let output = answer.exitCode == nil ? ScriptAnswer.unknownResultText.description : answer.output + answer.errors
-        return "\(machine.node): \(output.split(whereSeparator: \.isNewline).last.map(String.init) ?? "it failed")"
+        // Unlike a step, a command of the balancer continues after an error in one of its lines.
+        let command = SiteCommand(name: "balancer", script: "set +e; \(script)", timeout: Self.timeout)
+        let failure = try await shell.run(command, variables: ["HOST": host], on: machine)
+        return failure.map { "\(machine.map { "\($0.node): " } ?? "")\($0)" }
     }
 }

@@ -86,6 +86,7 @@ struct UncordonCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let settings = try clusterOptions.settings()
+            let commands = try ManualNodeCommands(settings, clusterOptions)
             try await clusterOptions.withBackend(settings) { backend in
                 let password = try SudoOptions.parse([]).optionalPassword(orFrom: settings.ssh.sudoPasswordFile)
                 let steps = tryOrLog { try SSHAccessResolver(settings, clusterOptions) }.map {
@@ -103,6 +104,9 @@ struct UncordonCommand: AsyncParsableCommand {
                     await states.recordUncordons(in: cordonOwner, on: backend, settings, state: state)
                 }
                 try Console.printResult(states, as: change.output, text: states.text)
+                if !change.dryRun {
+                    try await commands.runAfterReturn(for: states.nodes.filter(\.changed).map(\.node), on: backend)
+                }
                 let left = states.stillCordoned
                 if !left.isEmpty {
                     throw CommandError(

@@ -104,8 +104,9 @@ struct DrainCommand: AsyncParsableCommand {
                 if forecast.isBlocked { throw ExitCode(ExitStatus.nothingPlanned.rawValue) }
                 return
             }
+            let commands = try ManualNodeCommands(settings, clusterOptions)
             let outcome = try await clusterOptions.withBackend(settings.following(policy)) { backend in
-                try await drain.run(on: backend, settings, state: state, verbosity.level)
+                try await drain.run(on: backend, settings, commands, state: state, verbosity.level)
             }
             switch outcome {
             case .drained(let result):

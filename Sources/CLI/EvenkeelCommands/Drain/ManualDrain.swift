@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Monitoring
+import NodeAccess
 import Operations
 import Planning
 import Reporting
@@ -57,6 +58,7 @@ struct ManualDrain: Sendable {
     func run(
         on backend: any ClusterBackend,
         _ settings: Settings,
+        _ commands: ManualNodeCommands,
         state: String?,
         _ verbosity: Verbosity
     ) async throws -> Outcome {
@@ -76,7 +78,7 @@ struct ManualDrain: Sendable {
             process: CurrentUser.processID,
             at: MonotonicWallClock().now
         )
-        try await execute(plan, as: record, on: backend, in: cluster, journal, settings, verbosity)
+        try await execute(plan, as: record, on: backend, in: cluster, journal, settings, commands, verbosity)
         let events = try await journal.events(of: record.id)
         return .drained(DrainResult(node, events, since: record.startedAt, in: cluster.wording))
     }
@@ -88,6 +90,7 @@ struct ManualDrain: Sendable {
         in cluster: Cluster,
         _ journal: SQLiteJournal,
         _ settings: Settings,
+        _ commands: ManualNodeCommands,
         _ verbosity: Verbosity
     ) async throws {
         let wasCordoned = cluster.node(node)?.unschedulable == true
@@ -104,6 +107,9 @@ struct ManualDrain: Sendable {
             journal: journal,
             time: MonotonicWallClock(),
             wasCordoned: wasCordoned,
+            commands: commands.settings,
+            for: commands.target(of: cluster.node(node)),
+            shell: commands.shell(lockFolders: StateFolder.scriptLockFolders(beside: journal.file, earlier: [])),
             report: { update in
                 notices.handle(update)
                 if !update.isIrrelevantForDrain { progress.report(update) }

@@ -90,7 +90,8 @@ extension StartResumeOrAbortCommand {
             guard let code = try BackgroundProcess.start() else { return }
             throw ExitCode(code)
         }
-        let settings = try clusterOptions.settings()
+        var settings = try clusterOptions.settings()
+        if options.fromOrder, !settings.remoteAgent.allowsNodeCommands { settings.nodeCommands = NodeCommandSettings() }
         let systemOptions = clusterOptions.systemOptions + rules.flags.systemOptions + (off?.systemOptions ?? [])
         try clusterOptions.requireEffect(of: systemOptions, settings)
         let providedInputs = inputs.providedInputs(settings: settings)

@@ -43,6 +43,9 @@ struct RunResultPrinter {
                 commands: launch.commands
             )
             warnOfNextWindow()
+            for node in await run.recordedRun.nodesOwedAfterReturn {
+                Console.printNote("evenkeel: warning: afterReturn has not succeeded for \(node): run it by hand")
+            }
             return try result.show(as: launch.output)
         }
         let recorded = await run.recordedRun

@@ -21,6 +21,7 @@ extension RecordedRun {
         case .machineRecorded(let node): machinesToCompare.insert(node)
         case .machineCompared(let node, _, let hasPassed): if hasPassed { machinesToCompare.remove(node) }
         case .machineReset(let node, let bootID): resets[node] = bootID
+        case .nodeCommandsBegan, .beforeDrainFinished, .afterReturnFinished: applyNodeCommand(event, at: instant)
         case .stopRequested, .findingWaived: break
         case .interrupted: stopOnRequest()
         case .quickStopRequested:

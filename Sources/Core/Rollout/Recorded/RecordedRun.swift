@@ -28,6 +28,7 @@ package struct RecordedRun: Sendable {
     package internal(set) var machinesToCompare: Set<String> = []
     /// For each machine that was reset, the boot ID from before that reboot. A reboot gets only one reset.
     package internal(set) var resets: [String: String] = [:]
+    package internal(set) var nodeCommands: [String: NodeCommandProgress] = [:]
     /// The end of the observation period after a canary wave. The next wave waits until then.
     package internal(set) var soakEnd: Instant?
     /// For each target version: the number of nodes in the plan's canary waves. A canary wave is a small wave that

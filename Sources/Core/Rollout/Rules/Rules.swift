@@ -26,6 +26,7 @@ enum Rules {
     static let background: [any BackgroundRule] = [
         RecordPods(),
         RecordExcuses(),
+        RunAfterReturn(),
         RepeatChecks(),
         DeleteProbePods(),
         ReachPods(),
@@ -66,6 +67,7 @@ enum Rules {
     private static let drain: [any NodeRule] = [
         WaitForWatch(),
         SkipDeletedNode(),
+        RunBeforeDrain(),
         CopyNodeMetadata(),
         CordonNode(),
         WaitForCordonsOfWave(),
@@ -86,6 +88,7 @@ enum Rules {
         WaitForMaintainedNodes(),
         WaitForServicesBeforeStep(),
         TryConnections(),
+        RunBeforeDrain(),
         WaitForMaintenanceSlot(),
         RunNextStep(),
     ]

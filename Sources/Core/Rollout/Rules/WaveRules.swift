@@ -44,6 +44,7 @@ struct WorkOnWave: RunRule {
         guard let cluster = run.cluster else { return .idle }
         wave.nodes = run.nodeCounts().unrecovered
         var decision = run.work(on: wave, cluster)
+        if let wait = run.waitForAfterReturn { return Decision.wait(wait).beside(decision) }
         if wave.nodes.allSatisfy({ run.isFinished($0) }) {
             decision.wait = waitForRecovery(in: run, cluster)
             let lastReturn = wave.nodes.filter { run.nodes[$0]?.phase == .returned }.compactMap {

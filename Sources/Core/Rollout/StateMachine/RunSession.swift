@@ -76,6 +76,9 @@ struct RunSession: Sendable {
     var tasksWithoutScript: Set<BetweenWavesTask> = []
     /// The probe pods that exist, by node.
     var probePods: [String: PodID] = [:]
+    /// The nodes whose `beforeDrain` has failed, each with the reason. Only a resume tries a command again.
+    var failedBeforeDrain: [String: LocalizableMessage] = [:]
+    var failedAfterReturn: Set<String> = []
     var maintainedPods = MaintainedPodTracker()
     var untouchedPods = UntouchedPodTracker()
     var services = ServiceAnswers()

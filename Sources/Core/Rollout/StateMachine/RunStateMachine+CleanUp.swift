@@ -58,7 +58,11 @@ extension RunStateMachine {
     private func undoLastStep(on node: String, _ progress: NodeProgress) -> Decision {
         guard progress.hasFailedInService, let pods = podsToLeave(node), pods > 0, cluster?.node(node)?.ready == true
         else {
-            return act(.undoStep(node: node, step: progress.stepsToUndo.last ?? 0), progress)
+            if let reason = session.failedBeforeDrain[node] {
+                return .record(.leftCordoned(node: node, reason: reason))
+            }
+            return awaitBeforeDrain(of: node)
+                ?? act(.undoStep(node: node, step: progress.stepsToUndo.last ?? 0), progress)
         }
         let since = max(progress.phaseStartedAt, recorded.evictedPods[node]?.last?.at ?? progress.phaseStartedAt)
         let end = deadline(for: min(Self.isolationTimeout, spec.timeouts.drain), since: since)

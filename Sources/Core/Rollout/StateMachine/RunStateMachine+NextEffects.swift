@@ -28,7 +28,8 @@ extension RunStateMachine {
             started += attempts + start(effects(of: decision))
             waits += decision.otherWaits + [decision.wait].compactMap(\.self)
         }
-        let decision = decideForRun()
+        var decision = decideForRun()
+        decision = awaitAfterReturn(before: effects(of: decision)) ?? decision
         session.runWait = decision.wait?.description
         let wanted = start(withTaintUpdates(before: effects(of: decision).filter { !session.inFlight.contains($0) }))
         if wanted.contains(where: \.isProof) { session.validationRequestedAt = now }

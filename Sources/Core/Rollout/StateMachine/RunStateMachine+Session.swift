@@ -53,6 +53,10 @@ extension RunStateMachine {
             trackPods(on: node)
             session.openGates = session.openGates.filter { $0.point != .node(node) }
             resetEarlyStartDelay()
+        case .beforeDrainFinished(_, let report) where report.outcome == .failed:
+            session.failedBeforeDrain[node] = report.commandFailureMessage
+        case .afterReturnFinished(_, let report, _) where report.outcome == .failed:
+            session.failedAfterReturn.insert(node)
         case .nodeFailed: session.notReadySince[node] = nil
         case .skipped: (session.lostCordons[node], session.notReadySince[node]) = (nil, nil)
         default: break

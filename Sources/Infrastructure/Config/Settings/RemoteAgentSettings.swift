@@ -23,6 +23,8 @@ package struct RemoteAgentSettings: Hashable, Sendable {
     package var pollInterval: Duration
     /// False if no order may replace the agent's executable.
     package var allowsPrograms = true
+    /// False if the run of an order uses neither `nodeCommands` nor `resetCommand`.
+    package var allowsNodeCommands = true
     /// The folders of the site from which orders may upload. Nil for all.
     package var uploadFolders: [String]?
     /// The files of the site that orders may upload in any case, even if they are secrets.

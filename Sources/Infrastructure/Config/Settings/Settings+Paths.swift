@@ -28,6 +28,7 @@ extension Settings {
                 whole(remoteAgent.source), whole(remoteAgent.reportDestination)
             )
         }
+        settings.nodeCommands.setFolder(folder)
         for index in nodes.indices {
             settings.nodes[index].ssh.identity = whole(nodes[index].ssh.identity)
         }

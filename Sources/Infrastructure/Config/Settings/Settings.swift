@@ -44,8 +44,7 @@ package struct Settings: Hashable, Sendable {
     /// True if remote playbooks may run steps on this computer. A remote playbook comes from the cluster, or from a
     /// signed instruction for the agent.
     package var allowOperatorSteps = false
-    /// A shell command that resets the machine of `$NODE`, if it hangs in a reboot.
-    package var resetCommand: String?
+    package var nodeCommands = NodeCommandSettings()
 
     /// The settings that apply if there is no file.
     package static let `default` = Settings()

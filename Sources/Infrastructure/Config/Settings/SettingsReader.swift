@@ -58,7 +58,7 @@ private enum SettingsReader {
         let windows = settings.windows + settings.maintenance.flatMap(\.windows)
         let siteZone = windows.first?.zone ?? settings.remoteAgent.timeZone?.identifier ?? "UTC"
         settings.freezes = document["freezes"].map { FreezeSettings.all($0, defaultZone: siteZone) } ?? []
-        settings.resetCommand = document["resetCommand"]?.singleLine("the command")
+        settings.nodeCommands = NodeCommandSettings(document)
         settings.allowOperatorSteps = document["allowOperatorSteps"]?.boolean() ?? false
         settings.deadMachines = deadMachines(document)
         settings.machines = document["machines"].map(NonNodeMachineSettingsReader.all) ?? []
@@ -110,6 +110,7 @@ private enum SettingsReader {
             pollInterval: keys["every"]?.duration() ?? defaults.pollInterval
         )
         orders.allowsPrograms = keys["allowPrograms"]?.boolean() ?? true
+        orders.allowsNodeCommands = keys["allowNodeCommands"]?.boolean() ?? true
         orders.uploadFolders = keys["uploadFolders"]?.oneOrMore(of: "folders") { $0.filePath() }
         orders.allowedFiles = keys["allowedFiles"]?.oneOrMore(of: "files") { $0.filePath() } ?? []
         orders.silentAfter = keys["silentAfter"]?.duration() ?? defaults.silentAfter

@@ -18,6 +18,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
     case freeze = "freezes[]"
     case gate = "gates[]"
     case hook = "hooks[]"
+    case nodeCommands
     case switchOver
     case timeouts
     case objective = "objectives[]"
@@ -34,6 +35,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
                 "cluster", "kubernetes", "swarm", "compose", "ecs", "balancer", "ca", "secrets", "ssh", "nodes",
                 "policy", "windows", "gates", "hooks", "switchOver", "timeouts", "objectives", "report", "probes",
                 "orders", "maintenance", "deadMachines", "allowOperatorSteps", "machines", "resetCommand", "freezes",
+                "nodeCommands",
             ]
         case .kubernetes: ["kubeconfig", "context", "endpoints", "via", "requestsPerSecond", "burst", "nodeConditions"]
         case .swarm: ["via", "socket"]
@@ -65,6 +67,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
             [
                 "site", "from", "branch", "reports", "signers", "approvals", "key", "every", "allowPrograms",
                 "uploadFolders", "allowedFiles", "silentAfter", "sendReports", "sendLogs", "sendPlans", "timeZone",
+                "allowNodeCommands",
             ]
         case .probe:
             [
@@ -73,6 +76,7 @@ package enum SettingsSection: String, CaseIterable, Sendable {
             ]
         case .gate: HealthGateSettingsReader.keys
         case .hook: ["on", "webhook", "command", "body", "timeout", "retries"]
+        case .nodeCommands: ["beforeDrain", "afterReturn", "timeout"]
         case .switchOver: ["command", "timeout"]
         case .timeouts: ["drain", "pod", "nodeReady", "recover"]
         }

@@ -1,6 +1,6 @@
 package import BackendAPI
 package import ClusterModel
-import Config
+package import Config
 package import Planning
 package import Rollout
 package import Support
@@ -21,7 +21,7 @@ package struct NodeDrain: Sendable {
     ///   - podTimeout: for one pod to terminate. If nil, only `timeout` applies.
     package init(_ node: String, _ plan: Plan, as record: RunMetadata, timeout: Duration, podTimeout: Duration?) {
         (self.node, self.plan, self.record, self.timeout) = (node, plan, record, timeout)
-        spec = RunStateMachineConfiguration(
+        var spec = RunStateMachineConfiguration(
             waves: [plan.wave(draining: node)],
             steps: [:],
             defaultBudget: plan.policy.defaultBudget,
@@ -30,14 +30,21 @@ package struct NodeDrain: Sendable {
             returnsNodes: false,
             timeouts: RunTimeouts(drain: timeout, pod: podTimeout, nodeReady: timeout, recover: timeout)
         )
+        spec.awaitsManualUncordon = true
+        self.spec = spec
     }
 
     /// Returns the executor that performs the drain. If `wasCordoned` is true, the existing cordon is never removed.
+    ///
+    /// - Parameter shell: runs only the site's `commands`, for the machine at `target`.
     package func makeExecutor(
         on control: any ClusterMaintenanceAPI,
         journal: any RunJournal,
         time: any WallClock,
         wasCordoned: Bool,
+        commands: NodeCommandSettings,
+        for target: NodeSSHTarget,
+        shell: any NodeShell,
         report: @escaping @Sendable (RunProgressUpdate) -> Void
     ) -> RunExecutor {
         let proof = LiveWaveValidator(
@@ -47,15 +54,18 @@ package struct NodeDrain: Sendable {
             time: time,
             drainLimit: timeout
         )
+        let job = NodePlaybookSteps(target: target, steps: [], variables: [:])
+        var setup = RunExecutorConfiguration(run: record, spec: spec, jobs: [node: job])
+        setup.nodeCommands = commands
         return RunExecutor(
-            RunExecutorConfiguration(run: record, spec: spec, jobs: [:]),
+            setup,
             control: ManualDrainClusterClient(
                 base: control,
                 node: node,
                 user: record.startedBy,
                 wasCordoned: wasCordoned
             ),
-            shell: NoOpNodeShell(),
+            shell: shell,
             journal: journal,
             time: time,
             validator: ManualDrainValidator(node: node, proof: proof),
@@ -94,29 +104,5 @@ extension Plan {
     /// Returns the wave that drains `node`. A manual drain has only this one wave.
     fileprivate func wave(draining node: String) -> Wave {
         Wave(number: 1, rounds: waves.first?.rounds ?? 1, nodes: [node], moves: [])
-    }
-}
-
-/// A shell that does nothing. A manual drain runs no commands on the node.
-private struct NoOpNodeShell: NodeShell {
-    func checkNeeded(
-        script: String,
-        on node: NodeSSHTarget,
-        variables: [String: String]
-    ) async throws -> PlaybookStepResult {
-        PlaybookStepResult(name: "needed", outcome: .done)
-    }
-
-    func checkConnection(_ node: NodeSSHTarget) async throws {}
-
-    func perform(
-        _ step: PlaybookStep,
-        on node: NodeSSHTarget,
-        variables: [String: String],
-        rebootTimeout: Duration,
-        rebootedFrom: String?,
-        stepGuard: PlaybookStepPermissionCallbacks
-    ) async throws -> PlaybookStepResult {
-        throw UserError("\(node.node): a drain has no steps")
     }
 }

@@ -13,6 +13,8 @@ extension RunExecutor {
         case .validateEarlyStart(let nodes, _): try await validateEarlyStarts(nodes)
         case .checkGate(let gate, let position): try await checkGate(gate, position)
         case .prepare(let node): try await prepare(node)
+        case .runBeforeDrain(let node): try await runBeforeDrain(on: node)
+        case .runAfterReturn(let node): try await runAfterReturn(on: node)
         case .cordon(let node): try await cordon(node)
         case .evict(let node, let pod, let uid): try await evict(pod, uid, from: node)
         case .delete(let node, let pod, let uid, let waiver): try await delete(pod, uid, from: node, by: waiver)

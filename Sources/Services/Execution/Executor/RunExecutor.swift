@@ -1,5 +1,6 @@
 package import BackendAPI
 package import ClusterModel
+import Config
 import Planning
 package import Rollout
 package import Support
@@ -140,6 +141,8 @@ package actor RunExecutor {
         self.report = report
         var spec = setup.spec
         spec.run = setup.run.id
+        spec.hasBeforeDrain = setup.nodeCommands.beforeDrain != nil
+        spec.hasAfterReturn = setup.nodeCommands.afterReturn != nil
         if case .made(let checker) = connectionChecks, checker.api != nil { spec.podCheck?.checksConnections = true }
         stateMachine = RunStateMachine(spec)
         conditions = MaintenanceNodeConditionTracker(of: setup.run.id)

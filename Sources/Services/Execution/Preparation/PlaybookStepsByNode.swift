@@ -125,8 +125,3 @@ extension NodePlaybookSteps {
         (preparations, steps) = (playbook.preparations(for: role), playbook.steps(for: role))
     }
 }
-
-extension NodeSSHTarget {
-    /// A placeholder target for a one-time step on the user's own computer. Such a step has no node.
-    fileprivate static let operatorComputer = NodeSSHTarget(node: "", ssh: NodeSSHAddress(host: "", port: 0, user: ""))
-}

@@ -95,6 +95,9 @@ package struct NodeSSHTarget: Hashable, Sendable {
     package var node: String
     package var ssh: NodeSSHAddress
 
+    /// A placeholder for a script on the user's own computer that belongs to no node.
+    package static let operatorComputer = NodeSSHTarget(node: "", ssh: NodeSSHAddress(host: "", port: 0, user: ""))
+
     package init(node: String, ssh: NodeSSHAddress) {
         self.node = node
         self.ssh = ssh

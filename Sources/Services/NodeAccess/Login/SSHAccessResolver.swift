@@ -142,7 +142,7 @@ package struct SSHAccessResolver: Sendable {
             hostKeys: .strict(KnownHosts(text: "")),
             timeouts: SSHTimeouts(connect: connectTimeout)
         )
-        (options.uploadRules, options.resetCommand) = (uploadRules, settings.resetCommand)
+        (options.uploadRules, options.resetCommand) = (uploadRules, settings.nodeCommands.reset)
         if settings.ssh.become == .sudo { options.sudoPassword = sudoPassword }
         options.warn = { [note] in if WarningDeduplicator.isNew($0) { note("warning: \($0)") } }
         if let folder = settings.ssh.stagingFolder { options.stagingFolder = "\(folder)/.evenkeel" }

@@ -217,7 +217,10 @@ package struct PreparedRun {
         (session.conditions, session.changes) = (conditions, changes)
         session.approvals = approvals.isEmpty ? nil : approvals
         session.requiredNodes = requiredNodes(in: environment.cluster)
-        if !playbook.operatorSteps.isEmpty { session.lockFolders = machines.options.operatorComputer.lockFolders }
+        let commands = request.settings.nodeCommands
+        if !playbook.operatorSteps.isEmpty || commands.beforeDrain != nil || commands.afterReturn != nil {
+            session.lockFolders = machines.options.operatorComputer.lockFolders
+        }
         var setup = RunExecutorConfiguration(
             run: run,
             spec: spec,
@@ -232,7 +235,7 @@ package struct PreparedRun {
             poweredOffNode: poweredOffNode.flatMap { node in node.proof.map { (node.name, $0) } }
         )
         setup.onceJobs = machines.jobs.once
-        setup.nodeToUndo = request.action.nodeToUndo
+        (setup.nodeToUndo, setup.nodeCommands) = (request.action.nodeToUndo, commands)
         return setup
     }
 }

@@ -47,11 +47,10 @@ extension RemoteSiteAgent {
     private func nextStep(of staged: StagedOrderRecord, _ order: WorkOrder) throws -> StagedOrderRecord.Step {
         let now = time.now
         let calendar = try MaintenanceWindowSchedule(maintenance.settings(), from: now)
-        let isOpen = calendar.isAlwaysOpen || calendar.closingTime(after: now) != nil
         return staged.nextStep(
             now: now,
             silentAfter: settings.silentAfter,
-            isWindowOpen: isOpen && now >= order.notBefore ?? now
+            isWindowOpen: calendar.isOpen(at: now) && now >= order.notBefore ?? now
         )
     }
 

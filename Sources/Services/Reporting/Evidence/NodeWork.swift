@@ -60,6 +60,8 @@ struct NodeWork {
         case .taskStarted, .drained, .stepFinished, .taskStepFinished: end(.unfinished)
         case .undone, .machineCompared: break
         case .machineReset: incidents.append("resetCommand has run, because it did not answer after its reboot")
+        case .afterReturnFinished(_, let report, _) where report.outcome == .failed:
+            incidents.append(report.commandFailureMessage)
         case .findingWaived(_, let code, let waiver): incidents.append(Self.incident(waiving: code, by: waiver))
         case .verified: isVerified = true
         case .uncordoned, .leftCordoned: if isVerified { finishTurn() }

@@ -445,6 +445,12 @@ enum KoreanRunMessages {
         "did not come back within …": "$1 안에 돌아오지 않았습니다",
         "did not answer, and was reset: …": "응답이 없어 리셋했습니다: $1",
         "…; not reset: …": "$1. 리셋하지 않았습니다: $2",
+        "the command … has failed: …": "명령 $1 실패: $2",
+        "the command beforeDrain has to end": "beforeDrain 명령이 끝나야 합니다",
+        "the command afterReturn has to end": "afterReturn 명령이 끝나야 합니다",
+        "the run began with it, but this process has none: set `nodeCommands.afterReturn`":
+            "실행을 시작할 때는 이 명령이 있었으나 현재 프로세스에는 없습니다. `nodeCommands.afterReturn`을 설정하십시오",
+        "it has not started, because the Lease could not be confirmed": "Lease를 확인할 수 없어 시작하지 않았습니다",
         "…; resetCommand: …": "$1. resetCommand 실행 결과: $2",
         "…, also after a reset": "$1. 리셋한 뒤에도 마찬가지입니다",
         "it answers at its SSH port": "SSH 포트가 응답합니다",

@@ -251,7 +251,7 @@ struct VirtualTimeRun {
             return []
         case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode,
             .awaitScript, .deleteProbePod, .reachPods, .observeServices, .measureNode, .tryConnections,
-            .recheckPermission:
+            .recheckPermission, .runBeforeDrain, .runAfterReturn:
             return []
         }
     }

@@ -78,7 +78,7 @@ extension SimulatedWorld {
             safetyViolations.append("\(step.name) on \(node) by \(holder ?? "nobody") at \(now): \(what)")
         }
         if lease?.holder != holder { breach("the cluster is \(lease?.holder ?? "nobody")'s") }
-        guard let seen = nodes[node] else { return }
+        guard let seen = nodes[node], !SimulatedSiteCommands.names.contains(step.name) else { return }
         if !seen.unschedulable { return breach("the node is in service") }
         if seen.cordonOwner == nil { breach("somebody else has cordoned the node") }
         let pods = cluster.snapshot.pods.filter { $0.node == node && !$0.isFinished }

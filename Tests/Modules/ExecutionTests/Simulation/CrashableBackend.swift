@@ -262,6 +262,11 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     ) async throws -> PlaybookStepResult {
         let node = target.node
         if !step.reboot { try await begin(step, on: node, stepGuard) }
+        if SimulatedSiteCommands.names.contains(step.name) {
+            try await time.sleep(until: time.now + SimulatedSiteCommands.duration)
+            return try act { $0.site.run(step.name, variables, isCordoned: $0.nodes[node]?.unschedulable == true) }
+        }
+        shared.state.withLock { $0.site.noteWork(on: node) }
         let boot = try act { state in
             if state.random.chance(state.faults.connectionFails) {
                 throw ClusterAPIError.unreachable("connection reset")

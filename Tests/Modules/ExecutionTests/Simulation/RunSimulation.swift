@@ -43,6 +43,7 @@ struct RunSimulation {
     /// The kinds of the nodes and their updates.
     var changes: PlannedChanges?
     var unreachableNodes: [String: String] = [:]
+    var nodeCommands = NodeCommandSettings()
     var gateSettings: [HealthGateSettings] = []
     /// True if the run state is also stored in the cluster.
     var storesStateInCluster = false
@@ -200,7 +201,7 @@ struct RunSimulation {
             gates: gateSettings,
             unreachableNodes: unreachableNodes
         )
-        setup.onceJobs = Array(onceJobs.values)
+        (setup.onceJobs, setup.nodeCommands) = (Array(onceJobs.values), nodeCommands)
         return RunExecutor(
             setup,
             control: wrapControl(ports),

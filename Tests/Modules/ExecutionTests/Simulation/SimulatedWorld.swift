@@ -69,6 +69,7 @@ struct SimulatedWorld {
     var members: Set<String> = []
     /// The names of the steps that run while their node is still in service.
     var preparations: Set<String> = []
+    var site = SimulatedSiteCommands()
     /// The safety violations that were found when scripts started.
     var safetyViolations: [String] = []
     /// The violations of the rules in `RunSimulation+Rules.swift`.

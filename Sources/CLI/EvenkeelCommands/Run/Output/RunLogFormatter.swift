@@ -81,6 +81,8 @@ struct RunLogFormatter {
         case .nodeNotReady(_, _, let inMaintenance): return scope == .nodesInTable && inMaintenance
         // The line of the node's failure or skip follows a failed step, and has its reason.
         case .stepFinished: return scope == .nodesInTable
+        case .beforeDrainFinished(_, let report), .afterReturnFinished(_, let report, _):
+            return scope == .nodesInTable && report.outcome != .failed
         default: return false
         }
     }
@@ -132,6 +134,9 @@ struct RunLogFormatter {
         case .failureExcused(let reason): "no node is blamed while this lasts: \(reason)"
         case .podRestarted(let node, let pod, _, _): "\(node): \(pod) has restarted"
         case .machineReset(let node, _): "\(node): does not answer after its reboot, so resetCommand runs"
+        case .beforeDrainFinished(let node, let report), .afterReturnFinished(let node, let report, _):
+            report.outcome == .failed
+                ? "\(node): \(report.commandFailureMessage)" : report.outcome == .done ? step(report, on: node) : nil
         case .findingWaived(let node, let code, let waiver): "\(node): \(code) is waived: \(waiver)"
         case .undoRequested(let node, let user): "\(node): \(user) has asked to take its steps back"
         case .baselineExtended, .nodeRestored, .nodeBaselineRecorded: nil
