@@ -25,10 +25,8 @@ package struct KubernetesBreakingChangeTable: Sendable {
     /// upgrade.
     package let objectChanges: [KubernetesBreakingChange]
     /// The table is complete up to this Kubernetes minor version. For later versions, it has only announced changes.
-    ///
-    /// This is the version of the table's newest feature gate entry. That works because every release removes some
-    /// feature gates.
-    package let lastKnownMinor: Int
+    /// Raise it only when the rows of a release have been checked against the final release.
+    package let lastKnownMinor = 37
 
     package static let kubernetes = KubernetesBreakingChangeTable(
         read([KubernetesBreakingChange].self, from: embedded_kubernetes_json)
@@ -54,7 +52,6 @@ package struct KubernetesBreakingChangeTable: Sendable {
         nodeChanges = facts.filter { $0.when?.affectsNodes ?? false }
         etcdMemberChanges = facts.filter(\.affectsAllEtcdMembers)
         objectChanges = facts.filter { $0.when?.affectsObjects ?? false }
-        lastKnownMinor = facts.filter { $0.kind == .gate }.map(\.minor).max() ?? 0
     }
 
     /// Returns a note that this Kubernetes minor version cannot be checked, because it is newer than the table. Nil if
@@ -66,6 +63,20 @@ package struct KubernetesBreakingChangeTable: Sendable {
             "what later releases of Kubernetes remove",
             because: "this Evenkeel knows releases up to \(last)",
             fix: "use a newer Evenkeel, or read the release notes of Kubernetes yourself"
+        )
+    }
+
+    /// Nil unless the cluster sets feature gates, and goes through a release whose removed gates the table lacks.
+    package func missedCheckOfGates(in cluster: Cluster) -> UpgradeCheckSkippedWarning? {
+        guard let first = gates.values.joined().map(\.minor).min(),
+            cluster.nodes.contains(where: { $0.kubeletVersion.map { $0.minor + 1 < first } == true }),
+            cluster.upgradeCheckData.arguments.contains(where: { $0.name == KubernetesComponentSetting.featureGates })
+        else { return nil }
+        let release = "1.\(first)"
+        return UpgradeCheckSkippedWarning(
+            "the feature gates that the cluster sets",
+            because: "this Evenkeel knows their removals only from \(release) on",
+            fix: "read the release notes of Kubernetes: a component does not start with a gate that it no longer knows"
         )
     }
 

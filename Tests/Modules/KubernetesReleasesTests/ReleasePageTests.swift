@@ -23,7 +23,7 @@ struct ReleasePageTests {
             `evenkeel plan upgrade` looks for all of this in your cluster, for each release on the way. What would not start is an
             obstacle, and the rest is a warning. `evenkeel doctor` does the same for the next two releases.
 
-            Evenkeel knows releases up to 1.\(KubernetesBreakingChangeTable.kubernetes.lastKnownMinor), whose facts come from a preview. For later ones it has only some announced
+            Evenkeel knows releases up to 1.\(KubernetesBreakingChangeTable.kubernetes.lastKnownMinor). For later ones it has only previews and announced
             removals, so a plan to such a release gets the warning `not-checked`.
 
             \(minors.map(section).joined(separator: "\n\n"))

@@ -13,6 +13,7 @@ struct ReleaseTableTests {
         #expect(table.removal(of: GroupVersionKind("resource.k8s.io/v1beta2", "ResourceClaim"))?.minor == 39)
         let policy = GroupVersionKind("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicy")
         #expect(table.removal(of: policy)?.minor == 40)
-        #expect(table.lastKnownMinor == 38)
+        #expect(table.facts.contains { $0.minor == 38 } && table.missedCheck(for: 38) != nil)
+        #expect(table.missedCheck(for: 37) == nil)
     }
 }

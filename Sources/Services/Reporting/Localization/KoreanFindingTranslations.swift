@@ -583,6 +583,10 @@ enum KoreanFindingTranslations {
         "the kubelet's arguments on …": "$1 노드의 kubelet 실행 인자",
         "make SSH and sudo work there, and plan again": "그 노드에서 SSH와 sudo가 동작하게 한 뒤 다시 계획하세요",
         "what later releases of Kubernetes remove": "이후의 쿠버네티스 릴리스에서 제거되는 항목",
+        "the feature gates that the cluster sets": "클러스터에 설정된 기능 게이트",
+        "this Evenkeel knows their removals only from … on": "이 Evenkeel은 $1 이후에 제거된 게이트만 알고 있습니다",
+        "read the release notes of Kubernetes: a component does not start with a gate that it no longer knows":
+            "Kubernetes 릴리스 노트를 확인하세요. 제거된 게이트가 설정되어 있으면 구성 요소가 시작되지 않습니다",
         "this Evenkeel knows releases up to …": "이 Evenkeel은 $1 릴리스까지만 알고 있습니다",
         "use a newer Evenkeel, or read the release notes of Kubernetes yourself":
             "더 새로운 Evenkeel을 사용하거나 쿠버네티스 릴리스 노트를 직접 확인하세요",

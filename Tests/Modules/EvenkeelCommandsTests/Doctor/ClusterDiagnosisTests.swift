@@ -48,7 +48,7 @@ struct ClusterDiagnosisTests {
     @Test func `the next releases are named, and what has to change before each`() {
         var cluster = Cluster(nodes: [Node(name: "w-1", allocatable: .zero, kubeletVersion: Version("1.36.2"))])
         func diagnosis() -> ClusterDiagnosis { ClusterDiagnosis(of: cluster, HealthReport(), at: Self.now) }
-        #expect(diagnosis().notes.last == "ready for 1.37; ready for 1.38")
+        #expect(diagnosis().notes.last == "ready for 1.37; not fully checked for 1.38")
         var machines = PreUpgradeNodeConfigs()
         let words = "words\t\t/usr/bin/kubelet --boot-id-file=/x --v=2 --machine-id-file /y\n"
         machines.add(
@@ -58,7 +58,7 @@ struct ClusterDiagnosisTests {
         )
         cluster.upgradeCheckData.merge(machines.evidence)
         let found = diagnosis()
-        #expect(found.notes.last == "2 things have to change before 1.37; ready for 1.38")
+        #expect(found.notes.last == "2 things have to change before 1.37; not fully checked for 1.38")
         #expect(found.nextReleases.map(\.missing) == [2, 0])
         #expect(found.findings.filter { $0.check == "next-release" }.count == 2)
     }

@@ -88,14 +88,29 @@ struct NotCheckedTests {
         #expect(text.contains("not fully checked for 1.35") && text.hasSuffix("0 broken, 1 warning, 0 notes."))
     }
 
+    @Test(arguments: [("1.20.5", "1.21.0", true), ("1.23.5", "1.24.0", false)])
+    func `feature gates are not checked for releases before the first one of the table`(
+        version: String,
+        target: String,
+        isMissed: Bool
+    ) throws {
+        var cluster = cluster(at: version)
+        #expect(try findings(.notChecked, cluster, to: target).isEmpty)
+        cluster.upgradeCheckData.arguments = KubernetesComponentSetting.parse(
+            ["--feature-gates=BlockVolume=true"],
+            of: "kube-apiserver"
+        )
+        #expect(try findings(.notChecked, cluster, to: target).contains { $0.contains("feature gates") } == isMissed)
+    }
+
     @Test func `releases after the last one of the table are not checked`() throws {
         let message =
-            "could not check what later releases of Kubernetes remove: this Evenkeel knows releases up to 1.38"
+            "could not check what later releases of Kubernetes remove: this Evenkeel knows releases up to 1.37"
         #expect(try findings(.notChecked, cluster(at: "1.40.2"), to: "1.41.0") == ["warning: \(message)"])
-        #expect(try findings(.notChecked, cluster(at: "1.37.2"), to: "1.38.0").isEmpty)
+        #expect(try findings(.notChecked, cluster(at: "1.36.2"), to: "1.37.0").isEmpty)
         #expect(try findings(.notChecked, cluster(at: "1.41.0"), to: "1.41.1").isEmpty)
         #expect(diagnosis(cluster(at: "1.38.0")).findings.map(\.message) == [message])
-        #expect(diagnosis(cluster(at: "1.37.0")).notes.last == "ready for 1.38; not fully checked for 1.39")
+        #expect(diagnosis(cluster(at: "1.36.0")).notes.last == "ready for 1.37; not fully checked for 1.38")
     }
 
     @Test func `an outdated add-on counts against both next releases, and is reported once`() throws {

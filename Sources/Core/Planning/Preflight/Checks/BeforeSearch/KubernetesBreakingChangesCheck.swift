@@ -245,6 +245,9 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
         if changesMinor, let beyond = KubernetesBreakingChangeTable.kubernetes.missedCheck(for: target.minor) {
             missed.append(beyond)
         }
+        if changesMinor, let gates = KubernetesBreakingChangeTable.kubernetes.missedCheckOfGates(in: cluster) {
+            missed.append(gates)
+        }
         for (node, reason) in cluster.upgradeCheckData.unreadNodes.sorted(by: { $0.key < $1.key }) {
             let check: LocalizableMessage = "the kubelet's arguments on \(node)"
             missed.append(
