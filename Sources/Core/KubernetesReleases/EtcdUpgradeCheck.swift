@@ -107,6 +107,8 @@ package struct EtcdUpgradeCheck: Sendable {
     /// False once a member runs the next minor: blocking the others would leave that upgrade half done.
     private func isTooOld(_ name: String, for change: KubernetesBreakingChange) -> Bool {
         guard let member = members[name], let limit = change.when?.member.flatMap({ Version($0) }) else { return false }
+        // A release tells only the oldest etcd that it might have, which is too little for a mere warning.
+        guard member.hasPod || change.severity == .blocking else { return false }
         return member.etcd < limit && !members.values.contains { $0.etcd.hasLaterMinor(than: limit) }
     }
 

@@ -41,7 +41,7 @@ import Testing
     @Test func `the cluster is healthy, and nothing that runs on its machines reaches this computer`() async throws {
         try await withCluster(["demo", "--stay"]) { terminal in
             try await terminal.type("evenkeel doctor --ssh")
-                .prints("etcd reports 3.6.6: 3 members", "Nothing is wrong.")
+                .prints("etcd reports 3.6.11: 3 members", "Nothing is wrong.")
             try await terminal.type("KUBECONFIG=/nonexistent evenkeel lock show").ends(.exited(0))
             try await terminal.type("evenkeel lock show --config evenkeel.yaml").ends(.exited(1))
                 .says("set up for the practice cluster")

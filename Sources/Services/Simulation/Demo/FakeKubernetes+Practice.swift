@@ -17,7 +17,7 @@ extension FakeKubernetes {
         for node in controlPlaneNodes {
             cluster.update(.pod, ObjectKey(namespace: "kube-system", name: "etcd-\(node)")) { pod in
                 var container = pod["spec", "containers"]?.array?.first ?? [:]
-                container["image"] = "registry.k8s.io/etcd:3.6.6-0"
+                container["image"] = "registry.k8s.io/etcd:3.6.11-0"
                 pod["spec", "containers"] = .array([container])
             }
         }

@@ -41,6 +41,22 @@ struct NextReleaseTests {
         #expect(found.first?.fix == plan.findings.first { $0.rule == .versionNote }?.fix)
     }
 
+    @Test(arguments: [("1.36.3", "3.6.8", true), ("1.35.4", "3.6.6", true), ("1.36.3", "3.6.11", false)])
+    func `a plan to 1.37 warns about etcd before 3.6.11, also across two minors`(
+        version: String,
+        etcd: String,
+        warns: Bool
+    ) {
+        let plan = Planner(
+            cluster: cluster(at: version, etcd: etcd),
+            policy: MaintenancePolicy(),
+            request: PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 37, patch: 3))),
+            createdAt: Self.now
+        ).plan()
+        #expect(plan.obstacles.isEmpty)
+        #expect(plan.findings.contains { $0.severity == .warning && $0.message.contains("3.6.11") } == warns)
+    }
+
     @Test func `the last line allows reboots only if every broken item concerns the next release`() {
         var diagnosis = ClusterDiagnosis(of: cluster(etcd: "3.5.21"), HealthReport(), at: Self.now)
         #expect(diagnosis.isBroken && !diagnosis.blocksMaintenance)

@@ -98,7 +98,7 @@ answer_as_etcd() {
     *) exit 3 ;;
     esac
     printf '{"header":{"member_id":"%s"},"leader":"1",' "${address##*.}"
-    echo '"version":"3.6.6","dbSize":"25165824","dbSizeInUse":"20971520"}'
+    echo '"version":"3.6.11","dbSize":"25165824","dbSizeInUse":"20971520"}'
     echo '{"members":[{"ID":"1","name":"cp-1"},{"ID":"2","name":"cp-2"},{"ID":"3","name":"cp-3"}]}'
     echo '{}'
 }
