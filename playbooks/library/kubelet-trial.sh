@@ -14,7 +14,7 @@ try_new_kubelet() {
   if does_new_kubelet_start; then return 0; fi
   case $code:$error in
   # The real flags are valid, so those of the sandbox are the cause.
-  0:*'failed to validate kubelet'*) report_untried_kubelet "$error" ;;
+  0:*'failed to validate kubelet'* | 0:*'unknown flag'*) report_untried_kubelet "$error" ;;
   124:*) report_untried_kubelet "it did not finish its start in a minute" ;;
   0:*'read-only file system'* | 0:*'network is unreachable'* | 0:*/run/* | [!0]*) report_untried_kubelet "$error" ;;
   *) retry_new_kubelet "$error" ;;
