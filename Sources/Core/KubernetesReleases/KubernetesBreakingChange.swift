@@ -121,6 +121,7 @@ package enum DeprecatedPodFeature: String, Hashable, Sendable, Decodable, CaseIt
     case hasSeccompAnnotations = "have seccomp annotations"
     case isStaticWithSeccompAnnotations = "are static and have seccomp annotations"
     case isStaticWithReferences = "are static and name objects of the API"
+    case usesPullSecretOfAnother = "use an image that another pod pulls with a secret"
 }
 
 extension KubernetesBreakingChange {

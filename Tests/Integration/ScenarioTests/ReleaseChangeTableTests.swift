@@ -158,6 +158,10 @@ extension TestCluster {
         case .toleratesOnlyMaster:
             let toleration: FakeAPIJSONValue = ["key": .string(master), "operator": "Exists", "effect": "NoSchedule"]
             return pod("shop/a", on: "cp-1", spec: ["tolerations": [toleration]])
+        case .usesPullSecretOfAnother:
+            let spec = SpecBuilder.main(["image": "registry.example/private:1"])
+            return pod("shop/a", on: "cp-1", spec: spec)
+                .pod("shop/b", on: "cp-1", spec: spec.and(["imagePullSecrets": [["name": "registry"]]]))
         case .hasSeccompAnnotations:
             let template: FakeAPIJSONValue = ["metadata": ["annotations": seccomp], "spec": ["containers": []]]
             return object("Deployment", "shop/web", ["spec": ["replicas": "1", "template": template]])
