@@ -132,6 +132,8 @@ extension Finding {
         case podGroup = "pod-group"
         /// An evicted pod would be recreated from a different revision of its pod template.
         case newRevision = "new-revision"
+        /// A pod was resized in place, and its successor gets less memory.
+        case smallerPod = "smaller-pod"
         /// The scheduler might put a pod on a node that cannot run its images or attach its volume.
         case wrongNode = "wrong-node"
         /// Other nodes might be unable to pull the image of a pod that has to move.
@@ -337,6 +339,7 @@ package struct FindingHeadline: Hashable, Sendable {
         ),
         .podGroup: .init("pod group", "may stop as a whole"),
         .newRevision: .init("StatefulSet", "will update pods that move"),
+        .smallerPod: .init("pod", "will come back with less memory"),
         .imageUnavailable: .init(
             "pod",
             "may not get its image on another node",

@@ -36,6 +36,19 @@ private enum PodTemplateCases {
                 .isRefused(onlySaying: "wave 1: node w-2 has 4000 cpu free, the pods moved there request 6000")
                 .given(cache(kind, cpu: "6", template: "1")).removing("w-1").moves(to: ["w-2"])
         }
+        let resized = { (key: String, now: String, next: String) in
+            let container = { (memory: String) -> FakeAPIJSONValue in
+                [["name": "main", "resources": [key: ["memory": .string(memory)]]]]
+            }
+            return cache(template: "1").with("cache-0", "spec.containers", container(now))
+                .with("cache", "spec.template.spec.containers", container(next))
+        }
+        for key in ["limits", "requests"] {
+            PlanCase("a pod that comes back with less memory gets a warning: \(key)")
+                .given(resized(key, "2Gi", "1Gi")).warns(.smallerPod).saying("…has 2 GiB of memory, and gets 1 GiB…")
+                .given(resized(key, "1Gi", "2Gi"), resized(key, "1Gi", "1Gi")).never(.smallerPod)
+                .given(resized(key, "2Gi", "1Gi").with("cache-0", "metadata.generation", 1)).never(.smallerPod)
+        }
         let scaled = cache("StatefulSet", template: "1")
             .object("VerticalPodAutoscaler", "shop/cache", api: "autoscaling.k8s.io/v1")
             .with("cache", "spec.targetRef", ["kind": "StatefulSet", "name": "cache"])

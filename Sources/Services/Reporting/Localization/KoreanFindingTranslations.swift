@@ -637,6 +637,20 @@ enum KoreanFindingTranslations {
         "… restarts as a whole with each drain": "$1: 드레인할 때마다 전체가 재시작합니다",
         "… has data, and may start with a newer image: it pulls … at each start":
             "$1 파드는 데이터를 갖고 있는데, 시작할 때마다 $2 이미지를 받으므로 더 새 이미지로 시작할 수 있습니다",
+        "… manages …: its health check may delete a machine that is not Ready for some minutes, as in a reboot. Evenkeel cannot see whether it has one":
+            "$1에서 $2를 관리합니다. 재부팅 등으로 몇 분 동안 Ready가 아닌 머신은 헬스 체크가 삭제할 수 있습니다. 헬스 체크가 있는지는 Evenkeel이 확인할 수 없습니다",
+        "in the management cluster, give their Machines the annotation cluster.x-k8s.io/skip-remediation until the run ends":
+            "실행이 끝날 때까지 관리 클러스터에서 해당 Machine에 cluster.x-k8s.io/skip-remediation 어노테이션을 붙이세요",
+        "… adds a node only for a Pending pod: create an idle pod of that size, and plan again when the node is Ready":
+            "$1에서는 Pending 파드가 있을 때만 노드를 추가합니다. 같은 크기의 빈 파드를 만들고, 노드가 Ready가 되면 다시 계획하세요",
+        "… adds a node only for a Pending pod: create an idle pod of that size, and plan again when the node is Ready, or …":
+            "$1에서는 Pending 파드가 있을 때만 노드를 추가합니다. 같은 크기의 빈 파드를 만들고, 노드가 Ready가 되면 다시 계획하세요. 또는 $2",
+        "will come back with less memory": "더 적은 메모리로 다시 시작됩니다",
+        "… was resized in place: its container … has …, and gets … in the next pod":
+            "$1: 실행 중에 크기가 조정되었습니다. 컨테이너 $2의 크기는 지금 $3이고, 다음 파드에서는 $4입니다",
+        "write the present size into the pod's template first, or make sure that the smaller one is enough":
+            "먼저 현재 크기를 파드 템플릿에 반영하거나, 더 작은 크기로 충분한지 확인하세요",
+        "Evenkeel's own limit for …": "$1에 대한 Evenkeel 자체",
         "… has its own work pending on … (…)": "$1: $2에 자체 작업이 대기 중입니다($3)",
         "let it finish first, or pause it: it may drain a node beside the run":
             "그 작업이 끝나기를 기다리거나 잠시 멈추세요. 실행 중에 다른 노드를 드레인할 수 있습니다",

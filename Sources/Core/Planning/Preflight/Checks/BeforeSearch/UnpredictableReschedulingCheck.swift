@@ -127,6 +127,12 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
                     + "another revision than now: the drain updates \(pods.count == 1 ? "it" : "them")",
                 "let the StatefulSet update its pods first, or make sure that the update may happen now"
             )
+        case .lessMemory(let container, let now, let next):
+            let amounts = [now, next].map { ResourceQuantityFormatter.text($0, of: "memory") }
+            return (
+                "\(first) was resized in place: its container \(container) has \(amounts[0]), and gets \(amounts[1]) in the next pod",
+                "write the present size into the pod's template first, or make sure that the smaller one is enough"
+            )
         case .forbidden(let why, let fix), .immovable(let why, let fix): return (why, fix)
         }
     }
@@ -141,6 +147,7 @@ extension EvictionRisk {
         case .scheduler: .otherScheduler
         case .group: .podGroup
         case .revision: .newRevision
+        case .lessMemory: .smallerPod
         case .forbidden, .immovable: .evictionForbidden
         }
     }
@@ -158,7 +165,7 @@ extension EvictionRisk {
         case .forbidden: pod.waiverSubjects + [node]
         case .immovable: []
         case .group(let group): ["\(group)"] + pod.waiverSubjects
-        case .revision: pod.waiverSubjects
+        case .revision, .lessMemory: pod.waiverSubjects
         }
     }
 }
