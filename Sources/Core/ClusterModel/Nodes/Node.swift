@@ -105,6 +105,10 @@ package struct Node: Hashable, Sendable {
         get { storage[0].externalMaintenance }
         _modify { yield &storage[0].externalMaintenance }
     }
+    package var managers: [NodeManager] {
+        get { storage[0].managers }
+        _modify { yield &storage[0].managers }
+    }
     /// True if a run has told autoscalers not to remove this node.
     package var isKeptFromScaleDown: Bool {
         get { storage[0].isKeptFromScaleDown }
@@ -218,6 +222,7 @@ private struct NodeCopyOnWriteStorage: Hashable, Sendable {
     var systemImage: String = ""
     var kernelVersion: String = ""
     var externalMaintenance: NodeMaintenanceByOthers?
+    var managers: [NodeManager] = []
     var isKeptFromScaleDown: Bool = false
     var hasMaintenanceConditions: Bool = false
     var etcdMemberProblem: EtcdMemberProblem?

@@ -118,8 +118,14 @@ struct UnschedulableDiagnosis {
             + (totalShortageText(on: others) ?? ", though it does alone")
         return (
             "fits on no other node after all waves that can be planned\(why)",
-            "add a node or free that much, and plan again"
+            autoscalerFix ?? "add a node or free that much, and plan again"
         )
+    }
+
+    private var autoscalerFix: LocalizableMessage? {
+        indexed.node(node).managers.first(where: \.addsNodesOnDemand).map {
+            "\($0.name) adds a node only for a Pending pod: create an idle pod of that size, and plan again when the node is Ready"
+        }
     }
 
     /// The scheduler reserves capacity for each Pending pod with a `nominatedNodeName`. This text lists such pods, if

@@ -34,6 +34,7 @@ extension Node {
         resourceVersion = head.resourceVersion
         labels = head.labels
         cordonOwner = unschedulable && isExternalCordon ? nil : head.annotations[Node.cordonOwnerAnnotation]
+        managers = NodeManager.all(labels: labels, annotations: head.annotations)
         isKeptFromScaleDown = head.annotations[Node.scaleDownAnnotation] != nil
         let sign = NodeMaintenanceByOthers(
             labels: labels,

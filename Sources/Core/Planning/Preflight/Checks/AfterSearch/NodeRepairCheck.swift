@@ -1,0 +1,26 @@
+import ClusterModel
+
+/// Warns that another program may delete a machine while its maintenance keeps it not Ready.
+struct NodeRepairCheck: PreflightCheck {
+    let context: PreflightContext
+    let nodes: [Int]
+
+    func run() -> PreflightCheckResult {
+        var result = PreflightCheckResult()
+        if case .replace = context.request.purpose { return result }
+        let counts = Dictionary(nodes.flatMap { cluster.nodes[$0].managers }.map { ($0, 1) }, uniquingKeysWith: +)
+        for (manager, count) in counts.sorted(by: { $0.key.key < $1.key.key }) {
+            guard let fix = manager.repairSwitch else { continue }
+            result.add(
+                Finding(
+                    rule: .externalMaintenance,
+                    severity: .warning,
+                    message: "\(manager.name) manages \(count, "node"): its health check may delete a machine that "
+                        + "is not Ready for some minutes, as in a reboot. Evenkeel cannot see whether it has one",
+                    fix: fix
+                )
+            )
+        }
+        return result
+    }
+}
