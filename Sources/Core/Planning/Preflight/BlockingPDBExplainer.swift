@@ -211,11 +211,14 @@ struct BlockingPDBExplainer {
             return ("let another pod of \(workload) take over its part first, or lower minAvailable", fields)
         }
         guard let first = limit.podCountByWorkload.keys.min() else { return ("lower minAvailable to \(lower)", fields) }
-        if context.cluster.workloads[first]?.usesRecreateStrategy == true {
-            return ("lower minAvailable to \(lower), as \(first) never runs two pods at once", fields)
-        }
         if let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) {
             return lowerMinAvailable(to: context.indexed.initialNode[pod] == nil ? limit.healthy - 1 : lower)
+        }
+        if limit.expected == 1 || context.cluster.workloads[first]?.usesRecreateStrategy == true,
+            let pod = representativePod(of: limit),
+            let reason = context.reasonAgainstSecondReplica(of: context.indexed.pod(pod))
+        {
+            return ("lower minAvailable to \(lower), as \(reason)", fields)
         }
         if let autoscaler = context.cluster.autoscalers[first] {
             let text: LocalizableMessage =

@@ -4,8 +4,7 @@ extension PreflightContext {
     /// Suggests how to avoid the outage of a workload's only pod. Start-first is the first advice where it is possible.
     func singlePodFix(for pod: Pod) -> LocalizableMessage {
         guard let id = pod.workload else { return Self.acceptOutage }
-        // An ephemeral volume does not count, because its data is lost with the pod in any case.
-        if cluster.volumes(of: pod).contains(where: { $0.binding != .waitsForPod }) || pod.hostFolder != nil {
+        if keepsOwnData(pod) {
             return "accept the outage, and choose a quiet time for it: a second replica would not have its data"
         }
         guard let option = cluster.startFirstOption(of: pod) else {
@@ -23,6 +22,25 @@ extension PreflightContext {
         return addReplicaFix(for: pod, of: id, "\(startFirst); or add a replica") ?? startFirst
     }
 
+    /// Why the workload of this pod must not get a second replica. Nil if nothing speaks against one.
+    func reasonAgainstSecondReplica(of pod: Pod) -> LocalizableMessage? {
+        guard let id = pod.workload else { return nil }
+        let workload = cluster.workloads[id]
+        // `Recreate` usually means that two pods must not run at once. A pod owns the workers of a LeaderWorkerSet.
+        if workload?.owner?.kind == "Pod" || workload?.usesRecreateStrategy == true {
+            return "\(id) never runs two pods at once"
+        }
+        // A request could reach either replica. An operator might know how to fill a new one.
+        let hasUnsharedData = workload?.owner == nil && (id.kind == "StatefulSet" || pod.hasEmptyDir)
+        return hasUnsharedData || keepsOwnData(pod) ? "a second replica would not have its data" : nil
+    }
+
+    /// An ephemeral volume does not count, because its data is lost with the pod in any case. Replicas can share a
+    /// `ReadWriteMany` volume.
+    private func keepsOwnData(_ pod: Pod) -> Bool {
+        cluster.volumes(of: pod).contains { $0.binding != .waitsForPod && !$0.isForManyNodes } || pod.hostFolder != nil
+    }
+
     private static let acceptOutage: LocalizableMessage = "accept the outage, and choose a quiet time for it"
 
     /// Completes `advice` with the way to add a replica. It names the workload's owner or autoscaler, because these
@@ -30,14 +48,10 @@ extension PreflightContext {
     ///
     /// - Returns: nil if a second replica would not help.
     private func addReplicaFix(for pod: Pod, of id: WorkloadID, _ advice: LocalizableMessage) -> LocalizableMessage? {
-        let workload = cluster.workloads[id]
-        // `Recreate` usually means that two pods must not run at once. A pod owns the workers of a LeaderWorkerSet.
-        if workload?.owner?.kind == "Pod" || workload?.usesRecreateStrategy == true { return nil }
-        if let owner = workload?.owner {
+        if reasonAgainstSecondReplica(of: pod) != nil { return nil }
+        if let owner = cluster.workloads[id]?.owner {
             return "\(advice), in the \(owner.kind) \(owner.name) that manages the \(id.kind)"
         }
-        // Each replica of these would have different data, and a request could reach either replica.
-        if id.kind == "StatefulSet" || pod.hasEmptyDir { return nil }
         if pod.owner?.recreatesPods == true, !id.keepsReplicas { return nil }
         if let autoscaler = cluster.autoscalers[id] {
             return "\(advice): set minReplicas of its HorizontalPodAutoscaler \(autoscaler) to 2"

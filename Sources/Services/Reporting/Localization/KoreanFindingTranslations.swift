@@ -882,8 +882,9 @@ enum KoreanFindingTranslations {
         "let another pod of … take over its part first, or lower minAvailable":
             "먼저 $1의 다른 파드가 역할을 넘겨받게 하거나, minAvailable을 낮추세요",
         "lower minAvailable to …": "minAvailable을 $1까지 낮추세요",
-        "lower minAvailable to …, as … never runs two pods at once":
-            "minAvailable을 $1까지 낮추세요. $2에서는 파드 두 개를 동시에 실행하지 않습니다",
+        "lower minAvailable to …, as …": "minAvailable을 $1까지 낮추세요. $2",
+        "… never runs two pods at once": "$1에서는 파드 두 개를 동시에 실행하지 않습니다",
+        "a second replica would not have its data": "레플리카를 하나 더 두어도 데이터를 함께 쓰지 못합니다",
         "lower minAvailable to …, as another replica would find no place on another node":
             "minAvailable을 $1까지 낮추세요. 레플리카를 추가해도 다른 노드에 자리가 없습니다",
         "raise minReplicas of its HorizontalPodAutoscaler … to …, and maxReplicas if that is lower; or lower minAvailable":

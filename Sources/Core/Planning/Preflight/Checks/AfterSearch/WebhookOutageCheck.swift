@@ -49,7 +49,6 @@ struct WebhookOutageCheck: PreflightCheck {
         let coversOwnPod = webhooks.contains { $0.interceptsCreation(pod, inNamespaceWith: namespace) }
         // Remove duplicate names, because a validating and a mutating webhook often have the same name.
         let names = Set(webhooks.map(\.name)).sorted()
-        let isRecreated = pod.workload.flatMap { cluster.workloads[$0] }?.usesRecreateStrategy == true
         let subject: LocalizableMessage =
             names.count == 1 ? "the webhook \(names[0])" : "\(names.count) webhooks, such as \(names[0])"
         let others = cluster.pods.count { $0.id != pod.id && $0.isHealthy && webhooks[0].isServed(by: $0) }
@@ -64,7 +63,7 @@ struct WebhookOutageCheck: PreflightCheck {
             pod: pod.id,
             message: "\(servers) \(subject), which must not fail: \(moment), \(effect)\(deadlock)",
             fix: (others > 0 ? "let one of them run on another node, or " : "")
-                + (isRecreated || others > 0
+                + (others > 0 || context.reasonAgainstSecondReplica(of: pod) != nil
                     ? "" : "give it a second replica for the maintenance, if it can run twice, or ")
                 + (coversOwnPod ? "except its own namespace from the webhook, or " : "")
                 + "choose a quiet time for it"
