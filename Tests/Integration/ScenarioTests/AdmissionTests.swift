@@ -229,7 +229,9 @@ private enum SinglePodWebhookCases {
         let mesh = TestCluster(workers: 3).service("mesh/inject")
             .webhook("Mutating", at: "mesh/inject", for: "CREATE pods")
         PlanCase("the only pod behind a webhook that must answer is told of")
-            .given(mesh.pods("mesh/inject", on: ["w-1"])).reports(.singleWebhookPod)
+            .given(mesh.pods("mesh/inject", on: ["w-1"])).waiving(.evictionForbidden, ["w-1"]).reports(
+                .singleWebhookPod
+            )
             .saying("…while it moves, no pod can be created")
             .given(mesh.pods("mesh/inject", on: twoWorkers)).never(.singleWebhookPod)
         let own: FakeAPIJSONValue = [["apiGroups": ["cert-manager.io"], "operations": ["*"], "resources": ["*/*"]]]
@@ -243,7 +245,7 @@ private enum SinglePodWebhookCases {
                 .reports(.singleWebhookPod).saying("…the scheduler can place no pod")
             PlanCase("the only pod of a webhook that judges its own binding is not evicted: \(request)")
                 .given(answering(request)).only("w-1").obstacles([.evictionForbidden])
-                .saying("…the scheduler cannot place its next pod").forced(["w-1"], ["guard/hook": "w-2"]).isRefused()
+                .saying("…its next pod cannot be created or placed").forced(["w-1"], ["guard/hook": "w-2"]).isRefused()
         }
 
         // The node could never be uncordoned, because only this pod can admit that update.
@@ -264,16 +266,22 @@ private enum SinglePodWebhookCases {
                     answering("CREATE secrets")
                         .webhook("Mutating", at: "guard/hook", for: "CREATE pods", ["name": "\(name)"])
                 )
-                .only("w-1").reports(.singleWebhookPod, times: 1).saying(
+                .only("w-1").waiving(.evictionForbidden, ["w-1"]).reports(.singleWebhookPod, times: 1).saying(
                     "…alone answers \(subject),…no pod can be created"
                 )
         }
         let some = "…the pods that it judges cannot be created"
         for (fields, judgesItself, stopsAll) in selections {
             PlanCase("a webhook is to except its own namespace only if it judges its own pods: \(fields.text)")
-                .given(answering("CREATE pods", fields)).only("w-1").reports(.singleWebhookPod)
+                .given(answering("CREATE pods", fields)).only("w-1").obstacles(judgesItself ? [.evictionForbidden] : [])
+                .given(answering("CREATE pods", fields)).only("w-1").waiving(.evictionForbidden, ["w-1"]).reports(
+                    .singleWebhookPod
+                )
                 .advising("…except its own namespace…", judgesItself).saying(stopsAll ? "…no pod can be created" : some)
         }
+        PlanCase("a webhook whose conditions might except its own pod blocks nothing")
+            .given(answering("CREATE pods", ["matchConditions": [["name": "a", "expression": "true"]]])).only("w-1")
+            .takes(["w-1"])
         PlanCase("a webhook for some pods only stops those")
             .given(answering("CREATE pods", ["namespaceSelector": ["matchLabels": ["team": "a"]]])).only("w-1")
             .reports(.singleWebhookPod).saying(some)

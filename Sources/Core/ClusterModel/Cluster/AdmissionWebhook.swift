@@ -68,14 +68,22 @@ package struct AdmissionWebhook: Hashable, Sendable {
     ///
     /// - Parameter labels: The labels of the webhook's namespace. Nil if they are unknown.
     package func interceptsOwnBinding(inNamespaceWith labels: Labels?) -> Bool {
+        // The request has a Binding as its object, and a Binding does not have the labels of its pod.
+        scope.contains(.bindings) && certainlyMatchesOwnNamespace(labels) && objectSelector.matches([:])
+    }
+
+    /// True if the API server certainly needs the webhook's answer to create the successor of this pod of the webhook.
+    ///
+    /// - Parameter labels: The labels of the webhook's namespace. Nil if they are unknown.
+    package func interceptsOwnCreation(of pod: Pod, inNamespaceWith labels: Labels?) -> Bool {
+        certainlyMatchesOwnNamespace(labels) && interceptsCreation(pod, inNamespaceWith: labels ?? [:])
+    }
+
+    private func certainlyMatchesOwnNamespace(_ labels: Labels?) -> Bool {
         let nameKey = "kubernetes.io/metadata.name"
         let keys = Array(namespaceSelector.matchLabels.keys) + namespaceSelector.matchExpressions.map(\.key)
-        guard scope.contains(.bindings), !hasConditions, labels != nil || keys.allSatisfy({ $0 == nameKey }) else {
-            return false
-        }
-        // The request has a Binding as its object, and a Binding does not have the labels of its pod.
-        let known = [nameKey: service.namespace].merging(labels ?? [:]) { _, read in read }
-        return namespaceSelector.matches(known) && objectSelector.matches([:])
+        guard !hasConditions, labels != nil || keys.allSatisfy({ $0 == nameKey }) else { return false }
+        return namespaceSelector.matches([nameKey: service.namespace].merging(labels ?? [:]) { _, read in read })
     }
 
     private func matches(_ pod: Pod, inNamespaceWith labels: Labels) -> Bool {

@@ -27,8 +27,8 @@ package struct EvictionRiskFinder: Sendable {
     private let refusedTemplates: [WorkloadID: String]
     private let admittedTemplates: Set<WorkloadID>
     private let unavailableWebhooks: [UnavailableWebhook]
-    /// For the only pod of a webhook that the scheduler must ask to place that pod: the name of the webhook.
-    private var ownBindingWebhooks: [PodID: String] = [:]
+    /// For the only pod of a webhook that must be asked to create or place its successor: the name of the webhook.
+    private var ownWebhooks: [PodID: String] = [:]
     private let unavailableComponents: [UnhealthyDrainCriticalController]
     /// The volumes by claim, to find pods that need an unavailable CSI controller. Filled only if there are
     /// `unavailableComponents`.
@@ -52,8 +52,8 @@ package struct EvictionRiskFinder: Sendable {
         let revisions = cluster.workloads.compactMapValues(\.revisions)
         self.revisions = revisions
         brokenRevisions = revisions.isEmpty ? [:] : cluster.brokenRevisions(of: revisions)
-        for (webhook, servers) in cluster.webhooksJudgingOwnBinding where servers.count == 1 {
-            if servers[0].isHealthy, !servers[0].startsFirst { ownBindingWebhooks[servers[0].id] = webhook.name }
+        for (webhook, servers) in cluster.webhooksJudgingOwnPods where servers.count == 1 {
+            if servers[0].isHealthy, !servers[0].startsFirst { ownWebhooks[servers[0].id] = webhook.name }
         }
         for index in cluster.pods.indices where !cluster.pods[index].ready || cluster.pods[index].terminating {
             let pod = cluster.pods[index]
@@ -99,8 +99,8 @@ package struct EvictionRiskFinder: Sendable {
                 )
             )
         }
-        if !ownBindingWebhooks.isEmpty, let webhook = ownBindingWebhooks[pod.id] {
-            caveats.append(.judgesOwnBinding(in: webhook))
+        if !ownWebhooks.isEmpty, let webhook = ownWebhooks[pod.id] {
+            caveats.append(.judgesOwnSuccessor(in: webhook))
         }
         if !unavailableComponents.isEmpty {
             let own =
@@ -159,7 +159,7 @@ package struct EvictionRiskFinder: Sendable {
             && volumesWithOnlyLocalReplica.isEmpty
             && revisions.isEmpty
             && claimsBlockingMigration.isEmpty && strictNamespaces.isEmpty && exceededQuotas.isEmpty
-            && unavailableWebhooks.isEmpty && ownBindingWebhooks.isEmpty
+            && unavailableWebhooks.isEmpty && ownWebhooks.isEmpty
             && unavailableComponents.isEmpty && refusedTemplates.isEmpty
     }
 }
@@ -214,9 +214,9 @@ extension EvictionRisk {
         )
     }
 
-    fileprivate static func judgesOwnBinding(in webhook: String) -> EvictionRisk {
+    fileprivate static func judgesOwnSuccessor(in webhook: String) -> EvictionRisk {
         .forbidden(
-            why: "it alone answers the webhook \(webhook), without which the scheduler cannot place its next pod",
+            why: "it alone answers the webhook \(webhook), without which its next pod cannot be created or placed",
             fix: "except its own namespace from the webhook, or give it a second replica on another node"
         )
     }

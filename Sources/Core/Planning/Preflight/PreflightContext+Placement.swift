@@ -104,9 +104,9 @@ extension PreflightContext {
                 ": it alone answers a webhook without which no node can be uncordoned",
                 cluster.onlyNode == nil ? replica : SingleNodeClusterCheck.webhookFix
             )
-        case .answersOwnBindingWebhook:
+        case .answersOwnWebhook:
             return (
-                ": it answers a webhook that the scheduler must ask before it can start again",
+                ": it answers a webhook that must be asked before it can start again",
                 "except its own namespace from the webhook"
             )
         case .migratesLive:

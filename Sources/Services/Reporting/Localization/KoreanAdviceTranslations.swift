@@ -17,10 +17,10 @@ enum KoreanAdviceTranslations {
         "data": "데이터", "files": "파일",
         "give that folder a PersistentVolumeClaim, or save what you need from it first":
             "그 폴더에 PersistentVolumeClaim을 연결하거나, 필요한 내용을 먼저 저장하세요",
-        ": it answers a webhook that the scheduler must ask before it can start again":
-            ": 이 파드가 응답하는 웹훅이 없으면 스케줄러가 이 파드를 다시 배치할 수 없습니다",
-        "it alone answers the webhook …, without which the scheduler cannot place its next pod":
-            "이 파드만 웹훅 $1에 응답하며, 그 응답이 없으면 스케줄러가 다음 파드를 배치할 수 없습니다",
+        ": it answers a webhook that must be asked before it can start again":
+            ": 이 파드가 응답하는 웹훅이 없으면 이 파드를 다시 시작할 수 없습니다",
+        "it alone answers the webhook …, without which its next pod cannot be created or placed":
+            "이 파드만 웹훅 $1에 응답하며, 그 응답이 없으면 다음 파드를 만들거나 배치할 수 없습니다",
         "except its own namespace from the webhook": "웹훅의 대상에서 자체 네임스페이스를 제외하세요",
         "except its own namespace from the webhook, or give it a second replica on another node":
             "웹훅의 대상에서 자체 네임스페이스를 제외하거나, 다른 노드에 두 번째 레플리카를 두세요",

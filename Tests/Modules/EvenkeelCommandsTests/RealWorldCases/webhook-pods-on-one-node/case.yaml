@@ -1,5 +1,5 @@
-situation: "Both pods that answer a webhook for all new pods are tied to one node."
+situation: "Both pods that answer a webhook for all new pods are tied to one node. Once they are gone, nothing can create them."
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --selector '!node-role.kubernetes.io/control-plane' --output json
-    blocked: []
-    warnings: ["lone-webhook", "pinned-pod"]
+    blocked: ["w-1"]
+    says: ["except its own namespace from the webhook"]

@@ -56,9 +56,7 @@ struct SingleNodeClusterCheck: PreflightCheck {
     /// there is no deadlock.
     private func effect(ofStopping webhook: AdmissionWebhook, servedBy pod: Pod) -> LocalizableMessage? {
         let namespace = cluster.namespaces[pod.id.namespace]
-        if namespace != nil || webhook.namespaceSelector.isEmpty,
-            webhook.interceptsCreation(pod, inNamespaceWith: namespace ?? [:])
-        {
+        if webhook.interceptsOwnCreation(of: pod, inNamespaceWith: namespace) {
             return "its next pod cannot be created"
         }
         if webhook.interceptsOwnBinding(inNamespaceWith: namespace) { return "the scheduler can place no pod" }
