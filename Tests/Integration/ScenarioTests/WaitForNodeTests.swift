@@ -142,6 +142,26 @@ private enum BlockedNodeCases {
                 "…nvidia.com/gpu…"
             )
 
+        let stores = { (homes: [String]) in
+            TestCluster(workers: 3).statefulSet("shop/db", replicas: homes.count).each(homes.indices) {
+                cluster,
+                index in
+                cluster.volume("disk-\(index)", SpecBuilder.disk().and(SpecBuilder.reached(from: [homes[index]])))
+                    .claim("shop/data-\(index)", to: "disk-\(index)")
+                    .pod(
+                        "shop/db-\(index)",
+                        on: homes[index],
+                        of: "StatefulSet",
+                        spec: SpecBuilder.mounting("data-\(index)")
+                    )
+            }
+        }
+        PlanCase("without a PDB, pods with local volumes wait together only if a majority runs elsewhere")
+            .given(stores(["w-1", "w-1", "w-2", "w-2", "w-3"])).waves(ofSizes: [1, 1, 1])
+            .given(stores(["w-1", "w-1", "w-2", "w-3"])).takes(inAnyOrder: ["w-2", "w-3"])
+            .obstacles(only: [.volume]).saying("…Evenkeel's own limit for StatefulSet shop/db lets 1 go…")
+            .forced(["w-1"], ["shop/db-0": "w-1", "shop/db-1": "w-1"]).isRefused()
+
         // A pod without a controller also blocks the node.
         let two = database(on: ["w-1", "w-1", "w-2"], pinned: true)
         PlanCase("pods that their PDB lets wait only one by one are told of at once, whatever else keeps the node")

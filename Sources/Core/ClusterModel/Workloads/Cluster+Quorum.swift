@@ -24,4 +24,13 @@ extension Cluster {
         else { return nil }
         return members
     }
+
+    /// True if the pod has a volume that no other node can reach, so that it returns to its node after each drain.
+    package func isTiedToNodeByVolume(_ pod: Pod) -> Bool {
+        volumes(of: pod).contains { volume in
+            !volume.nodeAffinity.isEmpty
+                && !nodes.contains { node in node.name != pod.node && volume.nodeAffinity.contains { $0.matches(node) }
+                }
+        }
+    }
 }

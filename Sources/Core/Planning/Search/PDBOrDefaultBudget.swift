@@ -142,6 +142,13 @@ extension PDBOrDefaultBudget {
         }
     }
 
+    /// True if some pods share a node that they can never leave, and a majority of the replicas is healthy elsewhere.
+    private static func keepsMajorityWithoutAnyNode(_ indices: [Int], of replicas: Int, in cluster: Cluster) -> Bool {
+        let pods = indices.map { cluster.pods[$0] }.filter(\.isHealthy)
+        let most = Dictionary(grouping: pods, by: \.node).values.map(\.count).max() ?? 0
+        return most > 1 && 2 * (pods.count - most) > replicas && pods.allSatisfy(cluster.isTiedToNodeByVolume)
+    }
+
     /// Creates Evenkeel's default limit for a workload without a PDB.
     init(_ maxUnavailable: CountOrPercent, of workload: WorkloadID, pods: [Int], in cluster: Cluster) {
         let counts = PodCountsUnderBudget(pods, in: cluster)
@@ -165,6 +172,7 @@ extension PDBOrDefaultBudget {
         let home = pods.first.map { cluster.pods[$0].node }
         toleratesNodeOutage =
             isShared || workload.hasInterchangeablePods || pods.allSatisfy { cluster.pods[$0].node == home }
+            || Self.keepsMajorityWithoutAnyNode(pods, of: expected, in: cluster)
         unready = counts.unready
         firstUnready = counts.firstUnready
         desired = rule.desiredHealthy(of: expected)

@@ -167,13 +167,18 @@ private struct PodCountsPerTemplate {
     var nonTerminating = 0
     /// True if all pods are on the same node.
     private(set) var isOnOneNode = true
+    /// The node of each healthy pod. It is filled only if the pods have claims.
+    private(set) var nodesWithData: [String?] = []
 
     init(_ row: Range<Int>, in cluster: Cluster) {
         examplePod = cluster.pods[row.first { !cluster.pods[$0].isFinished } ?? row.lowerBound]
         for index in row where !cluster.pods[index].isFinished {
             pods += 1
             if isOnOneNode, cluster.pods[index].node != examplePod.node { isOnOneNode = false }
-            if cluster.pods[index].isHealthy { healthy += 1 }
+            if cluster.pods[index].isHealthy {
+                healthy += 1
+                if !examplePod.claims.isEmpty { nodesWithData.append(cluster.pods[index].node) }
+            }
             if !cluster.pods[index].terminating { nonTerminating += 1 }
         }
     }
@@ -194,6 +199,7 @@ private struct PodCountsPerDisruptionBudget {
     var hasVolumeForOneNode = false
     /// The node on which all counted pods run. Nil if they run on several nodes.
     private var onlyNode: String?
+    private var podsWithDataByNode: [String?: Int] = [:]
     private var known: Set<WorkloadID> = []
     /// The first pod that was counted.
     private var examplePod: Pod?
@@ -207,11 +213,19 @@ private struct PodCountsPerDisruptionBudget {
     /// True if all pods are on one node.
     var isOnOneNode: Bool { pods == 0 || onlyNode != nil }
 
+    /// True if volumes tie several pods to one node, and the loss of no node takes the majority.
+    func survivesEachNode(in cluster: Cluster) -> Bool {
+        let counts = podsWithDataByNode.values
+        return counts.contains { $0 > 1 } && counts.allSatisfy { healthy - $0 > expected / 2 }
+            && examplePod.map(cluster.isTiedToNodeByVolume) == true
+    }
+
     mutating func add(_ counts: PodCountsPerTemplate, in cluster: Cluster) {
         let pod = counts.examplePod
         examplePod = examplePod ?? pod
         let isAtHome = counts.isOnOneNode && (pods == 0 || onlyNode == pod.node)
         onlyNode = isAtHome ? pod.node : nil
+        for node in counts.nodesWithData { podsWithDataByNode[node, default: 0] += 1 }
         pods += counts.pods
         healthy += counts.healthy
         nonTerminating += counts.nonTerminating
@@ -287,7 +301,9 @@ extension PlanVerifier.DisruptionBudgetCalculator.BudgetStatus {
         let isShared = groups == nil && cluster.serviceGroups[workload] != nil
         // Evenkeel's own limit for workloads without a PDB must not block a drain forever. For example, if all pods run
         // on one node, they may go down together.
-        toleratesNodeOutage = isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
+        toleratesNodeOutage =
+            isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
+            || limitCounts.survivesEachNode(in: cluster)
         // Allow one eviction in spite of unhealthy pods, if all replicas exist and half are healthy. At least two must
         // be healthy, so that one keeps serving.
         let hasEnough = healthy >= max(2, (expected + 1) / 2) && limitCounts.nonTerminating >= expected

@@ -197,8 +197,10 @@ struct UndrainableNodeCheck: PreflightCheck {
                 )
                 return
             }
+            let owner: LocalizableMessage =
+                budget.isDefault ? "Evenkeel's own limit for \(budget.name)" : "\(budget.name)"
             reason = (
-                why: ": \(budget.name) lets \(allowed) go at once, and \(podsDown) would be away as long as the node",
+                why: ": \(owner) lets \(allowed) go at once, and \(podsDown) would be away as long as the node",
                 fix: context.fixToAllow(podsDown: podsDown, under: budget, context.indexed.pod(pod).workload)
             )
         }
