@@ -110,6 +110,7 @@ private struct PodOutcomePredictor {
 
     private func reasonToStay(_ pod: Pod) -> String? {
         if pod.isDaemon {
+            if pod.owner?.name == pod.id.name { return "is bound to this node, as the pod of a DaemonSet is" }
             return pod.isGuard ? "OpenShift would make it again right here" : "\(cluster.wording.daemonPodText)"
         }
         if pod.isMirror { return "the kubelet runs it from a file" }

@@ -187,11 +187,23 @@ private enum BatchWorkCases {
         }
         let (bareBuild, bareServer) = (build(of: nil, "Never"), build(of: nil, "Always"))
         PlanCase("a build without a controller is to be waited for, not to be put under a Deployment")
-            .given(bareBuild).only("w-1").obstacles([.barePod]).advising("plan again once it has ended, or delete it")
+            .given(bareBuild).only("w-1").obstacles([.barePod]).advising(
+                "…`evenkeel cordon`, and plan again once it has ended…"
+            )
             .given(bareBuild).only("w-1").jobs(.never).obstacles([.jobRunning])
             .given(bareServer).only("w-1").obstacles([.barePod])
             .given(bareServer).only("w-1").jobs(.never).obstacles([.barePod])
             .given(bareBuild, bareServer).only("w-1").waitingForJobs().takes([])
+
+        let helper = { (policy: FakeAPIJSONValue) in
+            let home = SpecBuilder.nodeAffinity(["matchFields": [SpecBuilder.requirement("metadata.name", in: ["w-1"])]]
+            )
+            let spec = home.and(["tolerations": [["operator": "Exists"]], "restartPolicy": policy])
+            return TestCluster(workers: 2).pod("csi/mount", on: "w-1", of: nil, spec: spec)
+        }
+        PlanCase("a pod without a controller stays if it is bound as a DaemonSet's is, and starts again after a reboot")
+            .given(helper("OnFailure"), helper("Always")).only("w-1").takes(["w-1"]).moves(pods: [])
+            .given(helper("Never")).only("w-1").takes([])
 
         PlanCase("workers are kept where their launcher would end for good")
             .given(group(limit: 0)).blocks(threeWorkers).of(.evictionForbidden).saying("…MPIJob hpc/weather…")

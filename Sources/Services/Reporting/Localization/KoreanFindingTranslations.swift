@@ -914,7 +914,8 @@ enum KoreanFindingTranslations {
         "put it under a Deployment or a Job, or delete it": "Deployment나 Job으로 관리하거나, 삭제하세요",
         "copy the data to a new claim, and let the next pod use that": "데이터를 새 클레임으로 복사하고, 다음 파드가 그 클레임을 쓰게 하세요",
         "copy the data to a new claim, and keep the volume until then: …": "데이터를 새 클레임으로 복사하고, 그때까지 볼륨을 보존하세요: $1",
-        "plan again once it has ended, or delete it": "끝난 뒤에 다시 계획하거나, 삭제하세요",
+        "keep new pods from its node with `evenkeel cordon`, and plan again once it has ended; or delete it":
+            "`evenkeel cordon`으로 그 노드에 새 파드가 오지 않게 하고, 파드가 끝난 뒤에 다시 계획하세요. 또는 파드를 삭제하세요",
         "delete it": "삭제하세요",
         "use --jobs wait:DURATION": "--jobs wait:DURATION을 쓰세요",
         "ask its owner to take the annotation away, or waive it": "담당자에게 애너테이션을 지워 달라고 하거나, --waive로 예외를 승인하세요",

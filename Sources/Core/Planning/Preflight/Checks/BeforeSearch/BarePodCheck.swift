@@ -5,6 +5,9 @@ struct BarePodCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
+    static let waitForEndFix: LocalizableMessage =
+        "keep new pods from its node with `evenkeel cordon`, and plan again once it has ended; or delete it"
+
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         for node in nodes {
@@ -20,7 +23,7 @@ struct BarePodCheck: PreflightCheck {
                         pod: pod,
                         subjects: ["\(pod)", nodeName(node)],
                         message: "\(pod) \(wording.barePodText)",
-                        fix: isBatch ? "plan again once it has ended, or delete it" : wording.barePodFix
+                        fix: isBatch ? Self.waitForEndFix : wording.barePodFix
                     )
                 )
             }

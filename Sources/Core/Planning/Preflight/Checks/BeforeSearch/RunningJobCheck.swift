@@ -24,7 +24,7 @@ struct RunningJobCheck: PreflightCheck {
                         message:
                             "\(id) on \(nodeName(node)) \(description), and those are never to be \(wording.evicted)",
                         fix: isBare
-                            ? "plan again once it has ended, or delete it"
+                            ? BarePodCheck.waitForEndFix
                             : "plan again once it has ended, or use --jobs wait:DURATION"
                     )
                 )

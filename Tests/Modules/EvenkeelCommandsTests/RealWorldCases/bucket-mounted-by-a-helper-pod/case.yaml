@@ -1,0 +1,8 @@
+source: "awslabs/mountpoint-s3-csi-driver#607"
+situation: "Beside each reader of a bucket runs a pod without an owner that holds the mount. It must outlast its readers."
+runs:
+  - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
+    planned: ["w-1", "w-2", "w-3"]
+    blocked: []
+    noFindings: ["bare-pod"]
+    neverSays: ["mount-s3/mp-"]
