@@ -82,6 +82,19 @@ struct EvictionBudgetTests {
         #expect(machine.observe(after: .seconds(1)) == [.eviction(of: "db-0")])
     }
 
+    @Test func `a drain that times out names the operator that has not released the primary`() {
+        var machine = guarded()
+        machine.pods.remove(at: 1)
+        machine.pods[0].isPrimary = true
+        machine.budgets[0].managingOperator = .init(name: "CloudNativePG", actionText: "switches over")
+        machine.observe()
+        machine.record(.cordoned(node: "a"), .refused("db-0", until: machine.now + .seconds(3600)))
+        let reason =
+            "not drained in 30 min: shop/db-0 is still there: CloudNativePG has not released it from PDB shop/db; "
+            + "another pod has to take over, for example by `switchOver`"
+        #expect(machine.observe(after: .seconds(1801)) == [.record(.failed(.draining, reason))])
+    }
+
     @Test func `a waived pod is first evicted, and deleted after its operator has had a minute`() {
         var machine = guarded(waivers: [.agreed(.impossibleBudget, "shop/db")])
         machine.pods.remove(at: 1)

@@ -60,6 +60,15 @@ struct NodeReturnTests {
         #expect(reason.hasSuffix("DaemonSet kube-system/network has no Ready pod there"))
     }
 
+    @Test func `the failure names the kubelet's reason why the pod of a DaemonSet does not start`() {
+        var machine = withAgent.begun([.readinessRecorded(node: "a", readiness: NodeReadiness(agents: [network]))])
+        machine.record(.afterFirstStep)
+        machine.pods[2].ready = false
+        machine.pods[2].startProblem = PodStartProblem(code: "CreateContainerConfigError", message: "no key network")
+        let effects = machine.observe(after: .seconds(3600))
+        #expect("\(effects)".contains("\(machine.pods[2].id): CreateContainerConfigError: no key network"))
+    }
+
     @Test(arguments: [1, 2]) func `a node that is lost after its return fails, and only once`(maxFailures: Int) {
         var machine = StateMachineHarness([["a", "b"]]) { $0.maxFailures = maxFailures }.begun(.maintained("a"))
         machine.nodes[0].ready = false

@@ -13,7 +13,8 @@ struct EvictPods: NodeRule {
         let service = free.isEmpty ? run.sharedServiceWaitText(on: node.name, progress, &node.wave.serverPods) : nil
         let request = oldestRequest(on: node)
         let reason = request?.reason ?? service ?? limit ?? node.podsToLeave.first.map { "\($0.id) is ending" }
-        var wait = run.drainWait(of: node, for: reason ?? "its last pods", onTimeout: service ?? node.remainingPodsText)
+        let cause = service ?? operatorText(among: running, cluster) ?? node.remainingPodsText
+        var wait = run.drainWait(of: node, for: reason ?? "its last pods", onTimeout: cause)
         wait.since = request?.since ?? wait.since
         if let pull = run.waitForFailedPull(on: node, cluster) {
             (wait.reason, wait.since) = (pull.reason, pull.since)
@@ -122,6 +123,20 @@ struct EvictPods: NodeRule {
 
     private func endOfWaitForOtherPods(on node: NodeInWave, in run: RunStateMachine) -> Instant {
         max(node.progress.phaseStartedAt, run.recorded.podStartTracker.lastEviction) + RunStateMachine.schedulingTimeout
+    }
+
+    /// Names the operator that had to release one of these pods from its PDB.
+    private func operatorText(among pods: [Pod], _ cluster: WatchedClusterCache) -> LocalizableMessage? {
+        for pod in pods {
+            for budget in cluster.budgets(of: pod) {
+                guard let name = budget.managingOperator?.name, cluster.count(under: budget).allowed(by: budget) == 0
+                else { continue }
+                let text: LocalizableMessage =
+                    "\(pod.id) is still there: \(name) has not released it from PDB \(budget.id)"
+                return pod.isPrimary ? "\(text); another pod has to take over, for example by `switchOver`" : text
+            }
+        }
+        return nil
     }
 
     private func jobText(among pods: [Pod], _ progress: NodeProgress, in run: RunStateMachine) -> LocalizableMessage? {

@@ -32,6 +32,7 @@ extension RunStateMachine {
         case .notReady, .noReportSinceReboot, .missingComponent:
             // After a reboot, the probe pod can start while the node waits for its kubelet and its DaemonSet pods.
             if isVerifying, progress.lastReboot != nil { effects = probe }
+            if case .missingComponent = blocker { detail = startProblemOfAgent(on: node) }
             if case .missingComponent = blocker, let (crash, text) = crashingAgent(on: node) {
                 detail = text
                 let lost = deadline(for: lossTimeout, since: max(start, crash))
@@ -66,6 +67,15 @@ extension RunStateMachine {
         // The probe pod might be very new when the node's timeout expires, so it gets some time of its own.
         let end = deadline(for: limit, since: start)
         return max(end, deadline(for: grace, since: check?.since ?? end))
+    }
+
+    /// The kubelet's reason why a DaemonSet pod that the node needs does not start, such as a key that its Secret lacks.
+    private func startProblemOfAgent(on node: String) -> LocalizableMessage? {
+        let agents = requiredReadiness(of: node).agents
+        return cluster?.pods(on: node).lazy.compactMap { pod -> LocalizableMessage? in
+            guard !pod.ready, pod.workload.map(agents.contains) == true else { return nil }
+            return pod.startProblem.map { "\(pod.id): \($0.text)" }
+        }.first
     }
 
     /// Returns the first crash of a DaemonSet pod that the node needs, unless that DaemonSet has another cause to crash.

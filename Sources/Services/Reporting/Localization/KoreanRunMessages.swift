@@ -67,6 +67,8 @@ enum KoreanRunMessages {
         "drained, but … of its volumes are still attached after …": "드레인했지만 $2 뒤에도 볼륨 $1개가 연결되어 있습니다",
         "not drained in …: …": "$1 안에 드레인하지 못했습니다: $2",
         "… is still there … after it was told to go": "$1 파드가 종료 요청 후 $2 뒤에도 남아 있습니다",
+        "… is still there: … has not released it from PDB …": "$1 파드가 남아 있습니다. $2에서 PDB $3의 보호를 풀지 않았습니다",
+        "…; another pod has to take over, for example by `switchOver`": "$1. `switchOver` 등으로 다른 파드가 역할을 넘겨받아야 합니다",
         "… is still there": "$1 파드가 남아 있습니다",
         "… pods are still there, … among them": "파드 $1개가 남아 있습니다 ($2 포함)",
         "1 volume": "볼륨 1개",
