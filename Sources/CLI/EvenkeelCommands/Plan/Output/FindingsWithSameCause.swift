@@ -81,7 +81,8 @@ struct FindingsWithSameCause {
         let others = count - 1
         if others == 0 { return first.problem }
         if usesFirstMessage {
-            return "\(first.problem); the same is true for \(others, "other node")"
+            let rest: LocalizableMessage = first.node == nil ? "\(others) more" : "\(others, "other node")"
+            return "\(first.problem); the same is true for \(rest)"
         }
         // Some headlines state a number of pods. Count the pods then, because one finding can stand for a whole
         // workload.
