@@ -178,7 +178,8 @@ extension EndToEndTests {
                 )
                 #expect(page.at("looks.good").doubleOrNaN > 0 && page.at("figures.secondsDown").doubleOrNaN == 0)
                 #expect(page.at("looks.latency.secondsP99").doubleOrNaN > 0)
-                try await site.run("report --state-dir state --last 1h").prints("BY READY PODS")
+                try await site.run("report --state-dir state --last 1h")
+                    .prints("still down when last seen: shop/cart\n", "shop/cart  closed     0")
             }
         }
     }
