@@ -190,6 +190,9 @@ package struct Node: Hashable, Sendable {
     /// `USER@HOST`.
     package static func isRun(_ owner: String) -> Bool { owner.hasPrefix("run-") }
 
+    /// The annotation with which Cluster API names the Machine of a node.
+    package static let machineAnnotation = "cluster.x-k8s.io/machine"
+
     /// The annotation that records `isKeptFromScaleDown`.
     package static let scaleDownAnnotation = "evenkeel.io/kept-from-scale-down"
 

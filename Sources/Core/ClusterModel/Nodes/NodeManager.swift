@@ -12,7 +12,7 @@ package struct NodeManager: Hashable, Sendable {
     private static let all = [
         NodeManager(
             name: "Cluster API",
-            key: "cluster.x-k8s.io/machine",
+            key: Node.machineAnnotation,
             repairSwitch:
                 "in the management cluster, give their Machines the annotation cluster.x-k8s.io/skip-remediation until the run ends"
         ),

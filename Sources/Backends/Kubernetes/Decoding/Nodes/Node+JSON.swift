@@ -57,8 +57,6 @@ extension Node {
         }
     }
 
-    static let machineAnnotation = "cluster.x-k8s.io/machine"
-
     /// Guesses that Cluster API has cordoned the node. Cluster API does not mark its cordons. So any unmarked cordon on
     /// one of its nodes might be from it.
     private func clusterAPIMaintenance(_ annotations: Labels) -> NodeMaintenanceByOthers? {
