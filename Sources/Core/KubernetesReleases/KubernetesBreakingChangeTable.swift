@@ -66,7 +66,7 @@ package struct KubernetesBreakingChangeTable: Sendable {
         )
     }
 
-    /// Nil unless the cluster sets feature gates, and goes through a release whose removed gates the table lacks.
+    /// Nil unless the cluster sets feature gates, and goes through a release for which the table lists none.
     package func missedCheckOfGates(in cluster: Cluster) -> UpgradeCheckSkippedWarning? {
         guard let first = gates.values.joined().map(\.minor).min(),
             cluster.nodes.contains(where: { $0.kubeletVersion.map { $0.minor + 1 < first } == true }),
@@ -76,7 +76,7 @@ package struct KubernetesBreakingChangeTable: Sendable {
         return UpgradeCheckSkippedWarning(
             "the feature gates that the cluster sets",
             because: "this Evenkeel knows their removals only from \(release) on",
-            fix: "read the release notes of Kubernetes: a component does not start with a gate that it no longer knows"
+            fix: "read the release notes of Kubernetes: a removed feature gate keeps its component from starting"
         )
     }
 

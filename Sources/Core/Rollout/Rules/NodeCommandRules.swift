@@ -3,7 +3,7 @@ import ClusterModel
 // The site's commands enclose the work on a node. No cordon, step or undo begins unless `beforeDrain` has succeeded.
 // `afterReturn` runs when the run has finished with the node, and at the latest before the run halts.
 
-/// A failure leaves the node in service. If the node might be cordoned already, the run stops.
+/// If `beforeDrain` fails, the node stays in service. If the node might be cordoned already, the run stops.
 struct RunBeforeDrain: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
         guard !node.progress.isPoweredOff else { return nil }

@@ -35,7 +35,7 @@ package struct SiteCommand: Hashable, Sendable {
     }
 }
 
-/// The site's commands for the points of a node's maintenance. They run on this computer.
+/// The site's commands before a node's drain and after its return. They run on this computer.
 package struct NodeCommandSettings: Hashable, Sendable {
     package var beforeDrain: SiteCommand?
     package var afterReturn: SiteCommand?

@@ -585,7 +585,7 @@ enum KoreanFindingTranslations {
         "what later releases of Kubernetes remove": "이후의 쿠버네티스 릴리스에서 제거되는 항목",
         "the feature gates that the cluster sets": "클러스터에 설정된 기능 게이트",
         "this Evenkeel knows their removals only from … on": "이 Evenkeel은 $1 이후에 제거된 게이트만 알고 있습니다",
-        "read the release notes of Kubernetes: a component does not start with a gate that it no longer knows":
+        "read the release notes of Kubernetes: a removed feature gate keeps its component from starting":
             "Kubernetes 릴리스 노트를 확인하세요. 제거된 게이트가 설정되어 있으면 구성 요소가 시작되지 않습니다",
         "this Evenkeel knows releases up to …": "이 Evenkeel은 $1 릴리스까지만 알고 있습니다",
         "use a newer Evenkeel, or read the release notes of Kubernetes yourself":
