@@ -106,6 +106,7 @@ let package = Package(
         .target(name: "CBuildCommit", path: "Sources/CShims/CBuildCommit"),
         .target(name: "CEmbeddedFiles", path: "Sources/CShims/CEmbeddedFiles"),
         .target(name: "CLibCryptoInit", dependencies: ["CLibCrypto"], path: "Sources/CShims/CLibCryptoInit"),
+        .target(name: "CUnixSockets", path: "Sources/CShims/CUnixSockets"),
         .target(name: "COldGlibc", path: "Sources/CShims/COldGlibc"),
 
         module("Infrastructure/Support", ["ClusterModel", logging, yams]),
@@ -113,7 +114,7 @@ let package = Package(
         module("Infrastructure/Config", ["BuiltInPlaybooks", "ClusterModel", "Support", yams]),
         module("Infrastructure/LibCrypto", ["CLibCrypto", "CLibCryptoInit"]),
         module("Infrastructure/HTTP", ["CLibCryptoInit", "CLibCurl", logging, systemPackage]),
-        module("Infrastructure/SSH", ["CLibSSH2", "LibCrypto", deque, logging, nioCore, nioPosix]),
+        module("Infrastructure/SSH", ["CLibSSH2", "CUnixSockets", "LibCrypto", deque, logging, nioCore, nioPosix]),
 
         module("Backends/BackendAPI", ["ClusterModel", "Support"]),
         module(

@@ -16,16 +16,13 @@ package final class SSHConnection: Sendable {
     let nodeName = Mutex<String?>(nil)
     /// The connection to the jump host that carries this one.
     let jump = Mutex<SSHConnection?>(nil)
-    /// The control socket of an `ssh` process that outlives this connection.
-    let sharedMaster: String?
     private let isKept = Atomic<Bool>(false)
 
     /// Wraps an SSH session. Call this on the event loop of `driver`.
     ///
     /// - Parameter closed: completes when the connection is fully closed, for example when its `ssh` process has
     ///   exited. Nil means when `driver` ends.
-    init(_ driver: SSHSessionDriver, closed: EventLoopFuture<Void>? = nil, sharedMaster: String? = nil) {
-        self.sharedMaster = sharedMaster
+    init(_ driver: SSHSessionDriver, closed: EventLoopFuture<Void>? = nil) {
         self.endpoint = driver.endpoint
         self.loop = driver.loop
         self.driver = NIOLoopBound(driver, eventLoop: driver.loop)

@@ -14,6 +14,17 @@ package struct SSHEndpoint: Sendable, Hashable, CustomStringConvertible {
     package var bindAddress: String?
     /// The socket on which a ControlMaster of the user may have a connection to this server open.
     package var controlPath: String?
+    /// What the program `ssh` needs to find the user's options for this server.
+    package var configuration = Configuration()
+
+    package struct Configuration: Sendable, Hashable {
+        /// The value for `ssh -F`. Nil for the default files.
+        package var file: String? = "none"
+        /// The name under which the user logs in with `ssh`. Nil for the host.
+        package var name: String?
+
+        package init() {}
+    }
 
     package init(host: String, port: Int = 22, user: String) {
         self.host = host
@@ -26,6 +37,8 @@ package struct SSHEndpoint: Sendable, Hashable, CustomStringConvertible {
 
     /// The name of this server in `known_hosts`: `host` for port 22, otherwise `[host]:port`.
     package var knownHostsName: String { KnownHosts.name(host: listedHost, port: listedPort) }
+
+    package var hasControlMaster: Bool { controlPath.map(POSIXCalls.exists) ?? false }
 
     var listedHost: String { hostKeyAlias ?? host }
     var listedPort: Int { hostKeyAlias == nil ? port : 22 }

@@ -31,8 +31,6 @@ extension SSHNodeShell {
         package var mainLocation = PlaybookStep.ExecutionHost.node
         /// Nil unless the playbook comes from an order.
         var uploadRules: OrderUploadRules?
-        /// True if connections may be forwarded through the nodes, as for `kubernetes.via`.
-        package var forwardsPorts = false
         var warn: @Sendable (String) -> Void = { _ in }
         package var transfer: SSHUploadOptions
         /// Secret values that must be masked in all output and reports.
@@ -115,6 +113,7 @@ extension SSHNodeShell {
             endpoint.hostKeyAlias = route.hostKeyAlias
             endpoint.proxyCommand = route.proxyCommand
             endpoint.bindAddress = route.bindAddress
+            endpoint.configuration = route.configuration
             endpoint.controlPath = route.controlPaths[node.endpoint]
             return endpoint
         }

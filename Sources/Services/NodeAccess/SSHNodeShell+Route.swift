@@ -35,6 +35,7 @@ extension SSHNodeShell.Options {
         package var bindAddress: String?
         /// The `ControlPath`, by the user, host and port for which it was resolved.
         var controlPaths: [SSHEndpoint: String] = [:]
+        var configuration = SSHEndpoint.Configuration()
 
         package init(
             auth: AuthOptions,

@@ -21,7 +21,8 @@ package actor SSHNodeShell: NodeShell {
     /// The pools of connections to jump hosts: one pool for each chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
     let files = LocalFileDigestCache()
-    private var nodesNeedingMaster: Set<NodeSSHTarget> = []
+    /// The nodes that have a ControlMaster of the user, and that Evenkeel has also logged in to by itself.
+    private var nodesWithOwnLogin: Set<NodeSSHTarget> = []
     private var isClosed = false
 
     /// Creates the shell. Connections to nodes are opened later, when they are needed.
@@ -127,26 +128,34 @@ package actor SSHNodeShell: NodeShell {
 
     private func dial(_ node: NodeSSHTarget) async throws -> SSHConnection {
         if isClosed { throw SSHError.connectionClosed(node.endpoint) }
-        var route = options.route(to: node)
-        guard let open = await SSHConnection.throughControlMaster(of: options.endpoint(of: node), on: group) else {
-            return try await logIn(to: node, route)
-        }
-        guard options.forwardsPorts, !nodesNeedingMaster.contains(node) else { return open }
-        // A refused forwarding would make the user's ControlMaster exit later, so a login by key is better.
-        route.auth.sharing = nil
-        do {
-            let own = try await logIn(to: node, route)
-            await open.close()
-            return own
-        } catch {
-            DebugLog.dropped(error)
-            nodesNeedingMaster.insert(node)
-            return open
-        }
+        if !nodesWithOwnLogin.contains(node), let open = await controlMaster(of: node) { return open }
+        return try await logIn(to: node)
     }
 
-    private func logIn(to node: NodeSSHTarget, _ route: Options.NodeSSHRoute) async throws -> SSHConnection {
-        try await pool(route.jumps).withJump { [options, group] jump in
+    /// Nil if the user has no master open, or if the server allows no more sessions in it. `ssh` logs in again then too.
+    private func controlMaster(of node: NodeSSHTarget) async -> SSHConnection? {
+        guard let open = await SSHConnection.throughControlMaster(of: options.endpoint(of: node), on: group) else {
+            return nil
+        }
+        let answer = await tryOrLog {
+            try await open.execute("true", purpose: "check master", timeout: Self.shortCommandTimeout)
+        }
+        if answer != nil { return open }
+        await open.close()
+        return nil
+    }
+
+    /// Logs in without the user's ControlMaster, if one is open. Later connections do the same, so that the test of the
+    /// login after a step is a real one.
+    func logInWithoutControlMaster(to node: NodeSSHTarget) async throws {
+        guard !nodesWithOwnLogin.contains(node), options.endpoint(of: node).hasControlMaster else { return }
+        try await loginSemaphore.withSlot { try await logIn(to: node) }.close()
+        nodesWithOwnLogin.insert(node)
+    }
+
+    private func logIn(to node: NodeSSHTarget) async throws -> SSHConnection {
+        let route = options.route(to: node)
+        return try await pool(route.jumps).withJump { [options, group] jump in
             try await SSHConnection.connect(
                 to: options.endpoint(of: node),
                 node: node.node,

@@ -58,6 +58,33 @@ def control_master(site: Site) -> None:
     assert site.processes[-1].poll() is None, site.log("master")
 
 
+def busy_master(site: Site) -> None:
+    """The user's shell takes the only session of the master."""
+    site.serve("nodes", NODE_PORT, "MaxSessions 1")
+    site.configure(f"ControlPath {site.folder}/master-%C")
+    site.shell("echo 127.0.0.2 >hosts")
+    site.start("master", *"ssh -F config -M 127.0.0.2".split(), f"touch {site.folder}/shell; sleep 600")
+    wait_until((site.folder / "shell").exists, "the user's shell")
+    site.run(ON_ALL)
+    site.shell("ssh -F config -O check 127.0.0.2")
+
+
+def master_and_reboot(site: Site) -> None:
+    site.serve("nodes", NODE_PORT, SECOND_FACTOR, with_pam=True)
+    plan_reboot(site, "HostName 127.0.0.2", f"Port {NODE_PORT}", f"ControlPath {site.folder}/master-%h")
+    site.start("master", *"env SSH_ASKPASS=./askpass SSH_ASKPASS_REQUIRE=force ssh -F config -M -N worker-9".split())
+    wait_until(lambda: any(site.folder.glob("master-*")), "the ControlMaster")
+    assert "login-after-reboot" in site.run("plan maintenance --playbook reboot.yaml --node worker-9 --ssh", exits=3)
+
+
+def own_algorithms(site: Site) -> None:
+    """Only the user's configuration allows the server's cipher."""
+    site.serve("nodes", NODE_PORT, "Ciphers aes256-cbc", "MACs umac-128-etm@openssh.com")
+    site.configure("Host old", "HostName 127.0.0.2", "Ciphers +aes256-cbc", "Host *")
+    site.shell("echo old >hosts")
+    site.run(ON_ALL)
+
+
 def refusal(site: Site) -> None:
     (site.folder / "banner").write_text("Call the security desk\n")
     site.serve("nodes", NODE_PORT, "MaxStartups 200")
@@ -108,7 +135,10 @@ def small_home(site: Site) -> None:
     site.shell("cmp big sent")
 
 
-CASES = [hardened_jump_host, refusal, node_passwords, fido_key, second_factor, control_master, small_home]
+CASES = [
+    hardened_jump_host, refusal, node_passwords, fido_key, second_factor, control_master, busy_master, master_and_reboot,
+    own_algorithms, small_home,
+]
 
 
 def main() -> None:

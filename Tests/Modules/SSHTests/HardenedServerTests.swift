@@ -35,7 +35,10 @@ import Testing
             let echo = try await connection.execute("cat; echo problem >&2; exit 3", standardInput: "héllo\n")
             #expect(echo.exit == .status(3))
             #expect(echo.standardOutput.text == "héllo\n" && echo.standardError.text == "problem\n")
-            #expect(try await connection.execute("kill -TERM $$").exit == .signal("TERM"))
+            // `ssh` does not name the signal that has ended a command.
+            #expect(
+                try await connection.execute("kill -TERM $$").exit == (isByProgram ? .status(255) : .signal("TERM"))
+            )
             let limit = Duration.milliseconds(100)
             await #expect(throws: SSHError.commandTimedOut(server.endpoint, after: limit)) {
                 try await connection.execute("sleep 60", timeout: limit)

@@ -37,7 +37,6 @@ final class APIServerRouteOverSSH: APIServerRoute {
         // Try the SSH connection only a few times. If this node is busy, another control-plane node might answer
         // sooner.
         options.retry.maxAttempts = 3
-        options.forwardsPorts = true
         shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 

@@ -48,7 +48,7 @@ final class RemoteCommandOperation: SSHChannelOperation {
         switch stage {
         case .waiting, .opening:
             stage = .opening
-            switch session.openChannel() {
+            switch session.openChannel(for: line) {
             case .wouldBlock: return .wouldBlock
             case .failed(let failure):
                 stage = .waiting

@@ -40,6 +40,7 @@ package struct ResolvedSSHHost: Sendable {
     /// The local address to connect from.
     package var bindAddress: String?
     package var controlPath: String?
+    package var configuration = SSHEndpoint.Configuration()
     /// True if the user wants no question for a password (`BatchMode`).
     package var isBatchMode = false
     /// Warnings, with file and line, about options that affect how `ssh` connects but that Evenkeel ignores.
@@ -77,7 +78,9 @@ extension SSHConfig {
             (lookup.name, lookup.fixedHost, lookup.isFinalPass) = (found, found, true)
             try lookup.read(sources)
         }
-        return try lookup.resolvedHost(host: found)
+        var resolved = try lookup.resolvedHost(host: found)
+        (resolved.configuration.file, resolved.configuration.name) = (file, name)
+        return resolved
     }
 }
 

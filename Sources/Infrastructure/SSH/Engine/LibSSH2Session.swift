@@ -125,7 +125,7 @@ final class LibSSH2Session: SSHChannelProvider {
 
     var isAuthenticated: Bool { libssh2_userauth_authenticated(raw) != 0 }
 
-    func openChannel() -> NonBlockingResult<any SSHSessionChannel> { openChannel("session") }
+    func openChannel(for command: String) -> NonBlockingResult<any SSHSessionChannel> { openChannel("session") }
 
     /// Opens an SSH channel.
     ///

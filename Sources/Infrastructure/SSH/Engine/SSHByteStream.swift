@@ -114,7 +114,7 @@ final class SSHByteStream: SSHChannelOperation {
     private func openChannel(_ session: any SSHChannelProvider) -> ChannelOpenResult {
         let step =
             switch destination {
-            case .command: session.openChannel()
+            case .command(let line): session.openChannel(for: line)
             case .address(let host, let port): session.openConnection(host: host, port: port)
             }
         switch step {

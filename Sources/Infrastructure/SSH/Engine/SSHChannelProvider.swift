@@ -10,8 +10,8 @@ protocol SSHChannelProvider: AnyObject {
     /// True if the session has read the server's version banner.
     var hasReadBanner: Bool { get }
 
-    /// Opens a channel for a command.
-    func openChannel() -> NonBlockingResult<any SSHSessionChannel>
+    /// Opens a channel for a command. The command might begin at once, or only with `execute`.
+    func openChannel(for command: String) -> NonBlockingResult<any SSHSessionChannel>
     /// Asks the server to open a TCP connection to this address. Returns an SSH channel that carries the connection's
     /// data.
     func openConnection(host: String, port: Int) -> NonBlockingResult<any SSHSessionChannel>

@@ -14,13 +14,6 @@ struct SSHConnectionParameters: Sendable {
     func open<User: SSHTransportDelegate>(
         _ makeClient: @escaping @Sendable (any EventLoop) throws -> User
     ) async throws -> NIOLoopBound<User> {
-        // A ControlMaster exits when a client in proxy mode leaves after a refused channel (seen in OpenSSH 9.2 and
-        // 10.5). Each reboot of a node refuses one, so a shared master is asked in the way of `ssh -J`.
-        if let jump = jumpConnection, let master = jump.sharedMaster, let program = OpenSSHProgram.installed {
-            var dialer = SSHDialer(endpoint: endpoint, timeouts: timeouts, makeClient: makeClient)
-            dialer.forwarding = (jump.endpoint, program.command(forwardingTo: endpoint, through: master))
-            return try await dialer.connect(on: loop)
-        }
         if let jumpConnection { return try await jumpConnection.dial(endpoint, timeouts: timeouts, makeClient) }
         return try await SSHDialer(endpoint: endpoint, timeouts: timeouts, makeClient: makeClient).connect(on: loop)
     }

@@ -16,16 +16,12 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     /// Creates the client: the object that exchanges bytes over the new connection. Called on the connection's event
     /// loop.
     let makeClient: @Sendable (any EventLoop) throws -> User
-    /// Set if a command reaches the server through the ControlMaster of a jump host.
-    var forwarding: (jump: SSHEndpoint, command: String)?
 
     /// Connects to the server, and returns the object that exchanges bytes over the new connection.
     func connect(on loop: any EventLoop) async throws -> NIOLoopBound<User> {
         do {
             let clients = ClientBox.makeEmptyBox(valueType: [ObjectIdentifier: User].self, eventLoop: loop)
-            let opening = (forwarding?.command ?? endpoint.proxyCommand).map {
-                open(by: $0, on: loop, clients: clients)
-            }
+            let opening = endpoint.proxyCommand.map { open(by: $0, on: loop, clients: clients) }
             let client = (opening ?? open(on: loop, clients: clients)).flatMapThrowing { channel in
                 guard let client = clients.value?[ObjectIdentifier(channel)] else {
                     throw SSHError.connectionClosed(endpoint)
@@ -74,16 +70,8 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     private func prepare(_ channel: any Channel, _ clients: ClientBox, _ proxy: ProxyCommandProcess? = nil) throws {
         let client = try makeClient(channel.eventLoop)
         if let proxy {
-            client.noBannerError = { [endpoint, forwarding] in
-                guard let forwarding else {
-                    return .localSetupFailed(endpoint, reason: "ProxyCommand ended\(proxy.lastErrorLine)")
-                }
-                guard let line = proxy.errorLines.last else { return .noBanner(endpoint) }
-                return .forwardingRefused(
-                    forwarding.jump,
-                    to: "\(endpoint.host):\(endpoint.port)",
-                    reason: String(line)
-                )
+            client.noBannerError = { [endpoint] in
+                .localSetupFailed(endpoint, reason: "ProxyCommand ended\(proxy.lastErrorLine)")
             }
         }
         clients.value = (clients.value ?? [:]).merging([ObjectIdentifier(channel): client]) { $1 }
@@ -93,7 +81,7 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     private func open(by command: String, on loop: any EventLoop, clients: ClientBox) -> EventLoopFuture<any Channel> {
         let proxy: ProxyCommandProcess
         do {
-            proxy = try ProxyCommandProcess(command, by: forwarding == nil ? LocalShellCommand.userShell : "/bin/sh")
+            proxy = try ProxyCommandProcess(command)
         } catch {
             let reason = "ProxyCommand does not start: \(error.reason)"
             return loop.makeFailedFuture(SSHError.localSetupFailed(endpoint, reason: reason))

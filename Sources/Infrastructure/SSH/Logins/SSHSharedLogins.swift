@@ -26,17 +26,15 @@ package actor SSHSharedLogins {
             try await SSHConnection.dial(route, login: keys, hostKeys: hostKeys, hasNoFallback: false)
         }
 
-        func connectByProgram(_ ask: SSHAskpass.Handler? = nil) async throws -> Master {
+        func connectByProgram(_ ask: SSHAskpass.Handler? = nil) async throws -> OpenSSHLogin {
             try await SSHConnection.connect(by: program, route, login: keys, hostKeys: hostKeys, ask: ask)
         }
     }
 
-    typealias Master = (connection: SSHConnection, files: OpenSSHTempFiles)
-
     private struct Server {
         /// The method that has worked in this process.
         var method: SSHLoginMethod?
-        var master: Master?
+        var login: OpenSSHLogin?
         var refusal: (error: SSHError, until: ContinuousClock.Instant)?
         /// The logins that wait for the one in progress. Nil if none is in progress.
         var waiting: [CheckedContinuation<SSHError?, Never>]?
@@ -69,7 +67,7 @@ package actor SSHSharedLogins {
                 return try await connect(request)
             }
         }
-        if let master = server.master, master.connection.isOpen { return try await join(master, request) }
+        if let login = server.login, login.connection.isOpen { return try await join(login, request) }
         if let refusal = server.refusal, ContinuousClock.now < refusal.until { throw refusal.error }
         servers[path, default: Server()].waiting = []
         var failure: SSHError?
@@ -106,25 +104,26 @@ package actor SSHSharedLogins {
             }
         }
         let user = request.use.isJumpHost ? nil : request.route.endpoint.user
-        let (master, wasAsked) = try await questioner.during(nodeUser: user) { try await request.connectByProgram($0) }
-        return try await use(master, wasAsked ? .questions : .program, request)
+        let (login, wasAsked) = try await questioner.during(nodeUser: user) { try await request.connectByProgram($0) }
+        return try await use(login, wasAsked ? .questions : .program, request)
     }
 
     /// A jump host, and a server that has asked a question, keep their `ssh` process until this process ends.
-    private func use(_ master: Master, _ method: SSHLoginMethod, _ request: Request) async throws -> SSHConnection {
+    private func use(_ login: OpenSSHLogin, _ method: SSHLoginMethod, _ request: Request) async throws -> SSHConnection
+    {
         servers[request.path]?.method = method
         files.record(method, of: request.path)
-        guard request.use.isJumpHost || method == .questions else { return master.connection }
+        guard request.use.isJumpHost || method == .questions else { return login.connection }
         request.route.jumpConnection?.keepOpen()
-        master.files.folder.removeAtExit()
-        servers[request.path]?.master = master
-        return try await join(master, request)
+        login.folder.removeAtExit()
+        servers[request.path]?.login = login
+        return try await join(login, request)
     }
 
-    private func join(_ master: Master, _ request: Request) async throws -> SSHConnection {
+    private func join(_ login: OpenSSHLogin, _ request: Request) async throws -> SSHConnection {
         let route = request.route
         do {
-            return try await SSHConnection.joining(master.files.controlSocket, to: route.endpoint, on: route.loop)
+            return try await SSHConnection.joining(login.master, to: route.endpoint, on: route.loop)
         } catch {
             throw SSHError.connectionLost(route.endpoint, reason: "the program ssh has ended: \(error)")
         }

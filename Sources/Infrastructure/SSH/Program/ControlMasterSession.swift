@@ -1,150 +1,98 @@
 import CLibSSH2
 import NIOCore
 
-/// Opens SSH channels (RFC 4254) through a ControlMaster: an `ssh` process that shares its connection. Uses the "proxy
-/// mode" of OpenSSH's PROTOCOL.mux.
+/// Opens SSH channels through a ControlMaster: an `ssh` process that shares its connection.
+///
+/// Each channel is a client of its own, as a call of `ssh` is ("passenger mode" in OpenSSH's PROTOCOL.mux). The other
+/// mode, "proxy", makes the master exit after a refused channel (seen in OpenSSH 9.2 and 10.5).
 final class ControlMasterSession: SSHChannelProvider {
+    /// The bytes of a connection to the master that carries no channel. It closes when the master ends.
     let buffers = SSHSessionBuffers()
     let hasBanner = true
     let hasReadBanner = true
-    private var channels: [UInt32: ControlMasterChannel.State] = [:]
-    private var lastID: UInt32 = 0
-    private var opening: ControlMasterChannel.State?
-    private var rest = ByteBuffer()
-    /// The replies that the ControlMaster must send before the first message from the server.
-    private var expectedReplies = [MuxProtocol.hello, MuxProtocol.proxyReply]
-    /// The protocol error that broke the session. Nil while it works.
-    private var failure: LibSSH2Error?
+    /// Called when a channel might be able to go on.
+    var onEvent: () -> Void = {}
+    private let master: ControlMaster
+    private let loop: any EventLoop
+    private var opening: ControlMasterChannel?
+    private var reachedAddresses: Set<String> = []
+    private var aliveChecks = (sent: 0, answered: 0)
+    private var replies = ByteBuffer()
 
-    private enum MuxProtocol {
-        static let hello: UInt32 = 0x0000_0001
-        static let version: UInt32 = 4
-        static let proxy: UInt32 = 0x1000_000f
-        static let proxyReply: UInt32 = 0x8000_000f
-        static let maxMessageBytes = 1_048_576
+    init(_ master: ControlMaster, on loop: any EventLoop) {
+        (self.master, self.loop) = (master, loop)
+        buffers.write { $0.writeHello() }
     }
 
-    /// Sends the request for "proxy mode" (PROTOCOL.mux) to the ControlMaster, without waiting for its hello message.
-    /// This is safe, because the ControlMaster answers requests in order.
-    init() {
-        buffers.write { bytes in
-            for message in [[MuxProtocol.hello, MuxProtocol.version], [MuxProtocol.proxy, 0]] {
-                bytes.writeInteger(UInt32(8))
-                for number in message { bytes.writeInteger(number) }
-            }
+    func openChannel(for command: String) -> NonBlockingResult<any SSHSessionChannel> {
+        open(.newSession) { request in
+            // The four zeros ask for no terminal, no X11, no agent and no subsystem. `max` means no escape character.
+            for flag: UInt32 in [0, 0, 0, 0, .max] { request.writeInteger(flag) }
+            request.writeSSHString("")
+            request.writeSSHString(command)
         }
     }
-
-    // MARK: Opening
-
-    func openChannel() -> NonBlockingResult<any SSHSessionChannel> { open("session") { _ in } }
 
     func openConnection(host: String, port: Int) -> NonBlockingResult<any SSHSessionChannel> {
-        open("direct-tcpip") { message in
-            message.writeSSHString(host)
-            message.writeInteger(UInt32(port))
-            message.writeSSHString("127.0.0.1")
-            message.writeInteger(UInt32(0))
+        let result = open(.newForwarding) { request in
+            request.writeSSHString(host)
+            request.writeInteger(UInt32(port))
         }
+        let address = "\(host):\(port)"
+        if case .done = result { reachedAddresses.insert(address) }
+        guard case .failed(let failure) = result, !failure.endsSession else { return result }
+        // The master does not tell its clients why the server has refused. It only logs that.
+        let guess = reachedAddresses.contains(address) ? "" : ", or \(SSHError.prohibitedReason)"
+        return .failed(LibSSH2Error(code: failure.code, message: master.lastLogLine() ?? "connect failed\(guess)"))
     }
 
-    /// Opens a channel without blocking. The first call sends the request, and later calls check for the reply.
-    private func open(_ kind: String, _ details: (inout ByteBuffer) -> Void) -> NonBlockingResult<any SSHSessionChannel>
-    {
-        receive()
-        if let failure { return .failed(failure) }
-        guard let opening else {
-            lastID += 1
-            let channel = ControlMasterChannel.State(id: lastID)
-            channels[lastID] = channel
-            self.opening = channel
-            send(.open) { message in
-                message.writeSSHString(kind)
-                message.writeInteger(channel.id)
-                message.writeInteger(UInt32(ControlMasterChannel.windowSize))
-                message.writeInteger(UInt32(ControlMasterChannel.maxPacketBytes))
-                details(&message)
-            }
+    /// The first call sends the request, and later calls check for the reply.
+    private func open(
+        _ kind: ControlMaster.Message,
+        _ details: (inout ByteBuffer) -> Void
+    ) -> NonBlockingResult<any SSHSessionChannel> {
+        let channel: ControlMasterChannel
+        do {
+            channel =
+                if let opening { opening } else {
+                    try ControlMasterChannel(kind, details, at: master.socket, of: self, on: loop)
+                }
+        } catch {
+            return .failed(Self.lost(error.reason))
+        }
+        opening = nil
+        switch channel.reply {
+        case .none:
+            opening = channel
             return .wouldBlock
-        }
-        if let failureReason = opening.openFailureReason {
-            self.opening = nil
-            forget(opening)
-            return .failed(LibSSH2Error(code: LIBSSH2_ERROR_CHANNEL_FAILURE, message: failureReason))
-        }
-        guard opening.isOpen else { return .wouldBlock }
-        self.opening = nil
-        return .done(ControlMasterChannel(session: self, state: opening))
-    }
-
-    func forget(_ channel: ControlMasterChannel.State) { channels[channel.id] = nil }
-
-    /// Does nothing. No disconnect message is needed, because the ControlMaster notices when its socket is closed.
-    func disconnect() {}
-
-    // MARK: Messages
-
-    /// The message numbers of RFC 4254, section 9.
-    enum Message: UInt8 {
-        case open = 90
-        case openConfirmation
-        case openFailure
-        case windowAdjust
-        case data
-        case extendedData
-        case endOfFile
-        case close
-        case request
-        case success
-        case failure
-    }
-
-    /// Sends a message to the ControlMaster, without encryption and padding.
-    func send(_ message: Message, _ body: (inout ByteBuffer) -> Void) {
-        buffers.write { bytes in
-            let start = bytes.writerIndex
-            bytes.writeInteger(UInt32(0))
-            bytes.writeInteger(UInt8(0))
-            bytes.writeInteger(message.rawValue)
-            body(&bytes)
-            bytes.setInteger(UInt32(bytes.writerIndex - start - 4), at: start)
+        case .opened: return .done(channel)
+        case .refused(let reason): return .failed(LibSSH2Error(code: LIBSSH2_ERROR_CHANNEL_FAILURE, message: reason))
+        case .closed: return .failed(Self.lost("it has closed its socket"))
         }
     }
 
-    /// Processes all complete messages that have arrived.
+    private static func lost(_ reason: String) -> LibSSH2Error {
+        LibSSH2Error(code: LIBSSH2_ERROR_SOCKET_DISCONNECT, message: "the ControlMaster does not answer: \(reason)")
+    }
+
+    /// Asks whether the master still runs. Returns the number for ``hasAnswered(aliveCheck:)``.
+    func sendAliveCheck() -> Int {
+        buffers.write { $0.writeRequest(.aliveCheck) { _ in } }
+        aliveChecks.sent += 1
+        return aliveChecks.sent
+    }
+
+    func hasAnswered(aliveCheck number: Int) -> Bool {
+        receive()
+        return aliveChecks.answered >= number
+    }
+
     func receive() {
-        guard failure == nil, buffers.inbound.readableBytes > 0 else { return }
-        let bytes = buffers.takeInbound()
-        if rest.readableBytes == 0 { rest = bytes } else { rest.writeImmutableBuffer(bytes) }
-        while let length = rest.getInteger(at: rest.readerIndex, as: UInt32.self), failure == nil {
-            guard length <= MuxProtocol.maxMessageBytes else { return fail("a message of \(length) bytes") }
-            guard rest.readableBytes >= Int(length) + 4 else { return }
-            rest.moveReaderIndex(forwardBy: 4)
-            guard let message = rest.readSlice(length: Int(length)) else { return }
-            if expectedReplies.isEmpty { handle(message) } else { handleMuxReply(message) }
-        }
+        replies.writeImmutableBuffer(buffers.takeInbound())
+        while let reply = replies.readReply() { if reply.kind == .alive { aliveChecks.answered += 1 } }
+        replies.discardReadBytes()
     }
 
-    private func handleMuxReply(_ answer: ByteBuffer) {
-        let expected = expectedReplies.removeFirst()
-        let kind = answer.getInteger(at: answer.readerIndex, as: UInt32.self)
-        if kind != expected { fail("no proxy mode") }
-    }
-
-    private func handle(_ message: ByteBuffer) {
-        var message = message
-        guard message.readInteger(as: UInt8.self) != nil, let number = message.readInteger(as: UInt8.self),
-            let id = message.readInteger(as: UInt32.self)
-        else { return fail("a damaged message") }
-        // Ignore messages for a channel that is no longer in `channels`. Both ends have already closed that channel.
-        guard let kind = Message(rawValue: number), let channel = channels[id] else { return }
-        if !channel.handle(kind, &message, on: self) { fail("a damaged message") }
-    }
-
-    private func fail(_ reason: String) {
-        failure = LibSSH2Error(code: LIBSSH2_ERROR_PROTO, message: "the program ssh sent \(reason)")
-    }
-
-    /// Throws the protocol error that broke the session, if there was one.
-    func throwIfFailed() throws(LibSSH2Error) { if let failure { throw failure } }
+    /// Does nothing, because the master notices when its socket is closed.
+    func disconnect() {}
 }

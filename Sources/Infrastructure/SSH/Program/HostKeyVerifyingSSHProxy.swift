@@ -21,7 +21,7 @@ final class HostKeyVerifyingSSHProxy: SSHTransportDelegate {
     private var isHostKeyVerified = false
     /// Bytes from the server that are not yet passed to `ssh`.
     private var bufferedBytes = ByteBuffer()
-    private var process: ProxyCommandProcess?
+    private(set) var process: ProxyCommandProcess?
     private var program: (any Channel)?
     private var isTransportClosed = false
     private var login: EventLoopPromise<Void>?

@@ -33,78 +33,59 @@ package struct OpenSSHProgram: Sendable, Hashable {
 
     private var quotedPath: String { LocalShellCommand.quoted(path) }
 
-    /// The shell command that connects its standard streams to a server behind a ControlMaster. If that master is gone,
-    /// the `ProxyCommand` keeps `ssh` from connecting by itself.
-    func command(forwardingTo endpoint: SSHEndpoint, through master: String) -> String {
-        let socket = LocalShellCommand.quoted(master.replacing("%", with: "%%"))
-        let address = LocalShellCommand.quoted("[\(endpoint.host)]:\(endpoint.port)")
-        return "\(quotedPath) -F /dev/null -o ProxyCommand=false -S \(socket) -W \(address) master"
-    }
-
     /// The shell command that starts `ssh` as a ControlMaster. Its standard input and output must be connected to the
     /// server.
-    func command(_ files: OpenSSHTempFiles, asks: Bool) -> String {
+    ///
+    /// `ssh` reads the user's own configuration, so algorithms, Kerberos and smart cards work as they do there. The
+    /// options below override it where Evenkeel's settings decide, or where it would start something else.
+    ///
+    /// - Parameter identities: the private key files that ``EmbeddedSSHAgent`` cannot sign with.
+    func command(
+        _ endpoint: SSHEndpoint,
+        _ files: OpenSSHTempFiles,
+        identities: [String],
+        keepalive: Duration,
+        asks: Bool
+    ) -> String {
+        let options = [
+            // `ProxyCommand -` makes `ssh` use its standard input and output.
+            "ProxyCommand=-", "ProxyUseFdpass=no",
+            // With this option, `ssh` also applies the `Host` blocks that match the address, as Evenkeel does.
+            "CanonicalizeHostname=yes", "HostName=\(Self.value(endpoint.host.replacing("%", with: "%%")))",
+            "HostKeyAlias=\(Self.value(endpoint.listedHost))", "UserKnownHostsFile=\(files.knownHosts)",
+            "GlobalKnownHostsFile=/dev/null", "StrictHostKeyChecking=yes", "UpdateHostKeys=no", "CheckHostIP=no",
+            "BatchMode=\(asks ? "no" : "yes")", "IdentityAgent=\(files.agentSocket)", "IdentitiesOnly=no",
+            "AddKeysToAgent=no", "ControlMaster=yes", "ControlPath=\(files.controlSocket)", "ControlPersist=no",
+            "ClearAllForwardings=yes", "PermitLocalCommand=no", "Tunnel=no", "LogLevel=INFO",
+            "ServerAliveInterval=\(max(keepalive.components.seconds, 1))",
+        ]
+        // Without any `IdentityFile`, `ssh` would also try its default keys.
+        let keys = (identities.isEmpty ? ["none"] : identities).map { "IdentityFile=\(Self.value($0))" }
+        var words =
+            [path] + (endpoint.configuration.file.map { ["-F", $0.lowercased() == "none" ? "/dev/null" : $0] } ?? [])
+        words += (options + keys).flatMap { ["-o", $0] }
+        words += ["-l", endpoint.user, "-p", "\(endpoint.port)", "-N", "-T", "--"]
+        words.append(endpoint.configuration.name ?? endpoint.host)
         let start = asks ? "env \(SSHAskpass.variables(socket: files.agentSocket)) " : ""
-        return "\(start)\(quotedPath) -F \(files.configuration) -N -T server"
+        return start + words.map(LocalShellCommand.quoted).joined(separator: " ")
     }
+
+    private static func value(_ text: String) -> String { "\"\(text.replacing("\"", with: "\\\""))\"" }
 }
 
 /// The temporary files and sockets of one connection through the `ssh` program.
 struct OpenSSHTempFiles: Sendable {
     let folder: PrivateTempFolder
 
-    var configuration: String { folder.path("config") }
     var knownHosts: String { folder.path("known_hosts") }
     /// The socket on which ``EmbeddedSSHAgent`` listens.
     var agentSocket: String { folder.path("agent") }
     /// The socket on which `ssh` listens once it is logged in.
     var controlSocket: String { folder.path("master") }
 
-    /// Writes the configuration of one connection. With `-F`, `ssh` reads neither the user's nor the system
-    /// configuration.
-    ///
-    /// - Parameter identities: the private key files that ``EmbeddedSSHAgent`` cannot sign with.
-    /// - Throws: ``SSHError/localSetupFailed(_:reason:)`` if a user or host name could inject configuration.
-    func write(_ endpoint: SSHEndpoint, identities: [String], keepalive: Duration, asks: Bool = false) throws {
-        for name in [endpoint.user, endpoint.listedHost] where name.contains(where: Self.endsQuotedValue) {
-            throw SSHError.localSetupFailed(
-                endpoint,
-                reason: "the program ssh does not take the name \(name.debugDescription)"
-            )
-        }
-        let options = [
-            // `ProxyCommand -` makes `ssh` use its standard input and output, which are already connected to the
-            // server.
-            "ProxyCommand -",
-            "User \(Self.quoted(endpoint.user))",
-            "HostKeyAlias \(Self.quoted(endpoint.listedHost))",
-            "UserKnownHostsFile \(knownHosts)",
-            "GlobalKnownHostsFile /dev/null",
-            "StrictHostKeyChecking yes",
-            "UpdateHostKeys no",
-            "BatchMode \(asks ? "no" : "yes")",
-            "PreferredAuthentications publickey\(asks ? ",keyboard-interactive,password" : "")",
-            "IdentityAgent \(agentSocket)",
-            "ControlMaster yes",
-            "ControlPath \(controlSocket)",
-            "ServerAliveInterval \(max(keepalive.components.seconds, 1))",
-            "LogLevel INFO",
-        ]
-        let keys =
-            identities.isEmpty
-            ? ["none"] : identities.filter { !$0.contains(where: Self.endsQuotedValue) }.map(Self.quoted)
-        let lines = options + keys.map { "IdentityFile \($0)" }
-        try Data((lines.joined(separator: "\n") + "\n").utf8).write(to: URL(filePath: configuration))
-    }
-
     /// Writes a `known_hosts` file with the trusted keys of this server.
     func write(_ known: KnownHosts, about endpoint: SSHEndpoint) throws {
         let lines = known.lines(host: endpoint.listedHost, port: endpoint.listedPort)
         try Data(lines.map { $0 + "\n" }.joined().utf8).write(to: URL(filePath: knownHosts))
     }
-
-    /// True for a character that would end a quoted value in the configuration.
-    private static func endsQuotedValue(_ character: Character) -> Bool { character == "\"" || character.isNewline }
-
-    private static func quoted(_ text: String) -> String { "\"\(text)\"" }
 }

@@ -1,6 +1,14 @@
 package import NIOCore
 import NIOPosix
 
+/// An `ssh` process of Evenkeel that has logged in.
+struct OpenSSHLogin: Sendable {
+    /// Closing this connection ends the process.
+    let connection: SSHConnection
+    let master: ControlMaster
+    let folder: PrivateTempFolder
+}
+
 extension SSHConnection {
     /// Connects through the `ssh` program. Uses the same keys and trusts the same servers as a libssh2 connection.
     static func connect(
@@ -9,13 +17,13 @@ extension SSHConnection {
         login: LoadedSSHCredentials,
         hostKeys: HostKeyPolicy,
         ask: SSHAskpass.Handler? = nil
-    ) async throws -> (connection: SSHConnection, files: OpenSSHTempFiles) {
+    ) async throws -> OpenSSHLogin {
         let files = OpenSSHTempFiles(folder: try PrivateTempFolder())
         let keys = await SSHLoginKeys(login, on: route.loop, limit: route.timeouts.authenticate)
         defer { keys.close() }
         do {
             let relay = try await logIn(by: program, route, files, keys, hostKeys, ask)
-            do { return (try await open(files.controlSocket, of: relay), files) } catch {
+            do { return try await open(files, of: relay) } catch {
                 route.loop.execute { relay.value.disconnect() }
                 throw error
             }
@@ -38,8 +46,9 @@ extension SSHConnection {
         if ask != nil || keys.hasSecurityKey { timeouts.authenticate = max(timeouts.authenticate, SSHAskpass.timeout) }
         let agent = try await loop.submit { NIOLoopBound(EmbeddedSSHAgent(keys), eventLoop: loop) }.get()
         let (tried, identities) = try await loop.submit { (agent.value.triedCredentials, agent.value.keyFiles) }.get()
-        try files.write(
+        let command = program.command(
             endpoint,
+            files,
             identities: identities + keys.securityKeyFiles,
             keepalive: timeouts.keepalive,
             asks: ask != nil
@@ -61,12 +70,7 @@ extension SSHConnection {
         let promise = loop.makePromise(of: Void.self)
         loop.execute { [timeouts] in
             if let ask { agent.value.ask = { [weak relay = relay.value] in relay?.answer($0, by: ask) } }
-            relay.value.logIn(
-                program.command(files, asks: ask != nil),
-                controlSocket: files.controlSocket,
-                timeouts,
-                promise
-            )
+            relay.value.logIn(command, controlSocket: files.controlSocket, timeouts, promise)
         }
         do {
             try await withTaskCancellationHandler {
@@ -86,21 +90,22 @@ extension SSHConnection {
         return relay
     }
 
-    /// Connects to the control socket of the `ssh` process. All SSH channels go through this socket. Closing this
-    /// connection ends the `ssh` process.
+    /// Connects to the control socket of the `ssh` process.
     private static func open(
-        _ master: String,
+        _ files: OpenSSHTempFiles,
         of relay: NIOLoopBound<HostKeyVerifyingSSHProxy>
-    ) async throws -> SSHConnection {
+    ) async throws -> OpenSSHLogin {
         let loop = relay.eventLoop
-        let endpoint = try await loop.submit { relay.value.endpoint }.get()
+        let (endpoint, process) = try await loop.submit { (relay.value.endpoint, relay.value.process) }.get()
+        let master = ControlMaster(socket: files.controlSocket) { process?.errorLines.last.map(String.init) }
         let engine = try await session(at: master, to: endpoint, on: loop)
         return try await loop.submit {
             let ended = engine.value.closed.futureResult.flatMap {
                 relay.value.disconnect()
                 return relay.value.ended.futureResult
             }
-            return SSHConnection(engine.value, closed: ended)
+            let connection = SSHConnection(engine.value, closed: ended)
+            return OpenSSHLogin(connection: connection, master: master, folder: files.folder)
         }.get()
     }
 
@@ -109,27 +114,29 @@ extension SSHConnection {
         of endpoint: SSHEndpoint,
         on group: any EventLoopGroup
     ) async -> SSHConnection? {
-        guard let path = endpoint.controlPath, POSIXCalls.exists(path) else { return nil }
-        return await tryOrLog { try await joining(path, to: endpoint, on: group.any()) }
+        guard let path = endpoint.controlPath, endpoint.hasControlMaster else { return nil }
+        return await tryOrLog { try await joining(ControlMaster(socket: path), to: endpoint, on: group.any()) }
     }
 
     /// Connects to a control socket. Its `ssh` process stays when this connection is closed.
     static func joining(
-        _ master: String,
+        _ master: ControlMaster,
         to endpoint: SSHEndpoint,
         on loop: any EventLoop
     ) async throws -> SSHConnection {
         let engine = try await session(at: master, to: endpoint, on: loop)
-        return try await loop.submit { SSHConnection(engine.value, sharedMaster: master) }.get()
+        return try await loop.submit { SSHConnection(engine.value) }.get()
     }
 
     private static func session(
-        at master: String,
+        at master: ControlMaster,
         to endpoint: SSHEndpoint,
         on loop: any EventLoop
     ) async throws -> NIOLoopBound<SSHSessionDriver> {
         try await loop.flatSubmit {
-            let engine = SSHSessionDriver(endpoint: endpoint, session: ControlMasterSession(), loop: loop)
+            let session = ControlMasterSession(master, on: loop)
+            let engine = SSHSessionDriver(endpoint: endpoint, session: session, loop: loop)
+            session.onEvent = { [weak engine] in engine?.drive() }
             let bound = NIOLoopBound(engine, eventLoop: loop)
             return ClientBootstrap(group: loop)
                 .channelInitializer { channel in
@@ -137,7 +144,7 @@ extension SSHConnection {
                         try channel.pipeline.syncOperations.addHandler(TCPTransport(bound.value))
                     }
                 }
-                .connect(unixDomainSocketPath: master)
+                .connect(unixDomainSocketPath: master.socket)
                 .map { _ in bound }
                 .flatMapErrorThrowing { error in
                     bound.value.transportClosed(reason: nil)

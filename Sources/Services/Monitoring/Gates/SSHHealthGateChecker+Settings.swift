@@ -23,7 +23,7 @@ extension SSHHealthGateChecker {
             for node in cluster.nodes where nodes[node.name] == nil { nodes[node.name] = access.target(of: node) }
         }
         return SSHHealthGateChecker(
-            try await access.makeShell(forwardsPorts: true),
+            try await access.makeShell(),
             nodes: nodes,
             authorities: settings.caFile
         )

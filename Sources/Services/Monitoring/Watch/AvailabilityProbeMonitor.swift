@@ -75,7 +75,7 @@ package struct AvailabilityProbeMonitor: Sendable {
         var access = access
         let targets = try access.targets(of: names, in: cluster, for: "probes")
         return AvailabilityProbeSSHTunnels(
-            try await access.makeShell(forwardsPorts: true),
+            try await access.makeShell(),
             nodes: targets,
             authorities: settings.caFile
         )

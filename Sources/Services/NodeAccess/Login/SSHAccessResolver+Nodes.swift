@@ -31,10 +31,8 @@ extension SSHAccessResolver {
 
     /// Creates the SSH client that runs commands on nodes. The client can reach only the nodes that this resolver has
     /// resolved before this call.
-    package func makeShell(forwardsPorts: Bool = false) async throws -> SSHNodeShell {
-        var options = try await options()
-        options.forwardsPorts = forwardsPorts
-        return SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
+    package func makeShell() async throws -> SSHNodeShell {
+        SSHNodeShell(try await options(), time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
     /// Creates a runner that works on these nodes and machines in parallel.

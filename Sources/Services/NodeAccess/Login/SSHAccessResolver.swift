@@ -203,6 +203,7 @@ package struct SSHAccessResolver: Sendable {
         if logins != nil { sshOptions.controlPaths[Self.target(resolved).endpoint] = resolved.controlPath }
         sshOptions.hostKeyAlias = resolved.hostKeyAlias
         sshOptions.bindAddress = resolved.bindAddress
+        sshOptions.configuration = resolved.configuration
         if route.jumpHosts.isEmpty { sshOptions.proxyCommand = route.proxyCommand }
         for notice in resolved.unsupportedOptionWarnings + route.jumpHosts.flatMap(\.unsupportedOptionWarnings)
         where WarningDeduplicator.isNew(notice) {
@@ -210,7 +211,7 @@ package struct SSHAccessResolver: Sendable {
         }
         for (index, jump) in route.jumpHosts.enumerated() {
             var endpoint = SSHEndpoint(host: jump.host, port: jump.port, user: jump.user)
-            endpoint.hostKeyAlias = jump.hostKeyAlias
+            (endpoint.hostKeyAlias, endpoint.configuration) = (jump.hostKeyAlias, jump.configuration)
             if index == 0 { (endpoint.proxyCommand, endpoint.bindAddress) = (route.proxyCommand, jump.bindAddress) }
             if logins != nil { endpoint.controlPath = jump.controlPath }
             if jump.controlPath.map(FileManager.default.fileExists) == true { keys.hasOtherWay = true }

@@ -61,6 +61,7 @@ extension SSHNodeShell {
             guard !result.needsNoMaintenance else { return result }
             try await runChecks(of: job, &result)
             try await checkNextBoot(of: job, &result)
+            try await checkLoginAfterReboot(of: job, &result)
             if job.readsBootTime { result.observation.boot = await lastBoot(of: job) }
         } catch {
             try Task.checkCancellation()
@@ -85,6 +86,19 @@ extension SSHNodeShell {
         try await run(script.step, on: job.target, script.variables, &own)
         for finding in own.findings {
             result.add(isAsked ? finding : .init(.warning, code: finding.code, finding.text, fix: finding.fix))
+        }
+    }
+
+    private func checkLoginAfterReboot(
+        of job: NodePreflightChecks,
+        _ result: inout PlaybookPreflightResult
+    ) async throws {
+        guard job.steps.contains(where: \.reboot) else { return }
+        do { try await logInWithoutControlMaster(to: job.target) } catch let error as SSHError {
+            let text = "the login works only through your ControlMaster, which the reboot ends: \(error)"
+            let fix =
+                "give Evenkeel a key or a Kerberos ticket, or run it on a terminal, where it asks for the password"
+            result.add(.init(.problem, code: "login-after-reboot", redacted(text), fix: fix))
         }
     }
 
