@@ -1,5 +1,6 @@
 import Foundation
 import NIOHTTP1
+import Support
 import Testing
 
 @testable import Kubernetes
@@ -37,6 +38,23 @@ struct KubeconfigTests {
         let config = try load(Self.config())
         #expect(config.context == "c1" && config.server == "https://h:6443" && config.token == "t")
         #expect(config.certificateAuthority == nil && !config.skipsVerification)
+    }
+
+    @Test func `impersonation and a password become the headers that kubectl sends`() throws {
+        let user = "username: me, password: pw, as: ops, as-groups: [a, b], as-user-extra: {x/y: [z]}"
+        let config = try load(Self.config(user: user))
+        #expect(config.basicAuthorization == "Basic bWU6cHc=")
+        #expect(
+            config.impersonationHeaders.map { "\($0.name): \($0.value)" } == [
+                "Impersonate-User: ops", "Impersonate-Group: a", "Impersonate-Group: b", "Impersonate-Extra-x%2Fy: z",
+            ]
+        )
+    }
+
+    @Test func `the id-token of an oidc provider is used without starting kubectl`() async throws {
+        let config = try load(Self.config(user: "auth-provider: {name: oidc, config: {id-token: first}}"))
+        let cache = PluginCredentialCache(try #require(config.plugin), time: MonotonicWallClock())
+        #expect(try await cache.credential(mayWait: true).token == "first")
     }
 
     @Test func `merge keys are applied, and an empty last document is skipped`() throws {
@@ -141,7 +159,7 @@ struct KubeconfigTests {
             config(user: "exec: {command: aws, apiVersion: v1, interactiveMode: Always}"),
             "the plugin aws, which asks for a login each time (interactiveMode: Always)," + unsupported
         ),
-        (config(user: "token: t, as: admin"), "impersonation (as)" + unsupported),
+        (config(user: "auth-provider: {name: gcp}"), "the auth-provider gcp" + unsupported),
         (config(user: "client-certificate-data: QQ=="), "user “u1” has no client-key" + compare),
         (config(user: "client-certificate-data: '*'"), "client-certificate-data is no base64" + compare),
         (config(cluster: "server: h6443"), "server “h6443” is no http or https URL" + compare),

@@ -117,7 +117,12 @@ final class APIServerClient: Sendable {
         var headers = [("User-Agent", userAgent), ("Accept", request.accept)]
         if let token = try credential == nil ? token() : credential?.token {
             headers.append(("Authorization", "Bearer \(token)"))
+        } else if let basic = config.basicAuthorization {
+            headers.append(("Authorization", basic))
         }
+        headers +=
+            request.impersonatedUser.map { [("Impersonate-User", $0)] }
+            ?? config.impersonationHeaders.map { ($0.name, $0.value) }
         if request.json != nil { headers.append(("Content-Type", request.contentType)) }
         if let upgrade = request.upgrade { headers += [("Connection", "Upgrade"), ("Upgrade", upgrade)] }
         let message = HTTPRequest(

@@ -73,6 +73,7 @@ final class APITransport: Sendable {
         var accept = "application/json"
         /// The protocol that the connection is to change to.
         var upgrade: String?
+        var impersonatedUser: String?
         var timeout: Duration = .seconds(20)
         /// True if the response may be compressed with gzip. The server compresses only large responses.
         var acceptsGzip = false

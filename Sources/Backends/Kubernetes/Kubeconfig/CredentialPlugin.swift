@@ -18,6 +18,10 @@ package struct CredentialPlugin: Sendable, Hashable {
     package var clusterInfo: String?
     /// Used in messages.
     package var kubeconfigPath: String
+    /// The name in messages. Nil for the command.
+    var displayName: String?
+    /// A token to use until the server rejects it. The plugin does not run before that.
+    var firstToken: String?
     package var timeout: Duration = .seconds(60)
 
     /// Runs the plugin without a terminal, because no user might be present. A plugin that asks for a login is killed.
@@ -161,6 +165,8 @@ extension CredentialPlugin {
     }
 
     func failure(_ what: String, _ fix: String) -> RequestFailure {
-        RequestFailure(error: .refused("\(kubeconfigPath): the credential plugin \(command) \(what): \(fix)"))
+        RequestFailure(
+            error: .refused("\(kubeconfigPath): the credential plugin \(displayName ?? command) \(what): \(fix)")
+        )
     }
 }

@@ -18,6 +18,9 @@ package struct Kubeconfig: Sendable, Hashable {
     package var tokenFile: String?
     /// The `exec` plugin that supplies tokens or client certificates.
     package var plugin: CredentialPlugin?
+    /// The user name and password for a proxy in front of the API, as the value of `Authorization`.
+    var basicAuthorization: String?
+    var impersonationHeaders: [Header] = []
     /// True if the kubeconfig has credentials that are not sent, because the server's URL is not https.
     private(set) var withholdsCredentials = false
     /// The kubeconfig extension `client.authentication.k8s.io/exec` of the cluster, as JSON. It configures the
@@ -25,6 +28,11 @@ package struct Kubeconfig: Sendable, Hashable {
     var pluginConfig: String?
     /// The URL of an HTTP or SOCKS5 proxy to the server.
     package var proxy: String?
+
+    struct Header: Sendable, Hashable {
+        var name: String
+        var value: String
+    }
 
     /// A certificate or key in PEM format. Also records where it was read from, for error messages.
     package struct PEMData: Sendable, Hashable {
@@ -110,8 +118,9 @@ extension Kubeconfig {
     /// network.
     mutating func withholdCredentialsWithoutTLS() {
         guard !server.lowercased().hasPrefix("https:") else { return }
-        withholdsCredentials = token != nil || tokenFile != nil || plugin != nil || certificate != nil
-        (token, tokenFile, plugin, certificate, key) = (nil, nil, nil, nil, nil)
+        withholdsCredentials =
+            token != nil || tokenFile != nil || plugin != nil || certificate != nil || basicAuthorization != nil
+        (token, tokenFile, plugin, certificate, key, basicAuthorization) = (nil, nil, nil, nil, nil, nil)
     }
 
     /// Removes the user name and password from a URL, for display.

@@ -1,3 +1,5 @@
+import Foundation
+
 /// The YAML structure of a kubeconfig file.
 struct KubeconfigFile: Decodable {
     var currentContext: String?
@@ -77,19 +79,38 @@ struct KubeconfigFile: Decodable {
         var token: String?
         var tokenFile: String?
         var username: String?
+        var password: String?
         var impersonated: String?
+        var impersonatedUID: String?
+        var impersonatedGroups: [String]?
+        var impersonatedExtras: [String: [String]]?
         var exec: ExecConfig?
         var provider: AuthProviderConfig?
 
-        struct AuthProviderConfig: Decodable {}
+        struct AuthProviderConfig: Decodable {
+            var name: String?
+            var config: [String: String]?
+        }
 
         var unsupportedAuthMethod: String? {
             if let exec, exec.interactiveMode == "Always" {
                 return "the plugin \(exec.command), which asks for a login each time (interactiveMode: Always),"
             }
-            if provider != nil { return "an auth-provider" }
-            if username != nil { return "a user name with a password" }
-            return impersonated == nil ? nil : "impersonation (as)"
+            // Since Kubernetes 1.26, kubectl has no other provider.
+            return provider.flatMap { $0.name == "oidc" ? nil : "the auth-provider \($0.name ?? "without a name")" }
+        }
+
+        /// The headers of Kubernetes' user impersonation.
+        var impersonationHeaders: [Kubeconfig.Header] {
+            guard let impersonated, !impersonated.isEmpty else { return [] }
+            let extras = (impersonatedExtras ?? [:]).sorted { $0.key < $1.key }.flatMap { key, values in
+                values.map {
+                    ("Extra-" + (key.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? key), $0)
+                }
+            }
+            let groups = (impersonatedGroups ?? []).map { ("Group", $0) }
+            return ([("User", impersonated), ("Uid", impersonatedUID ?? "")] + groups + extras)
+                .filter { !$0.1.isEmpty }.map { Kubeconfig.Header(name: "Impersonate-\($0)", value: $1) }
         }
 
         enum CodingKeys: String, CodingKey {
@@ -98,8 +119,11 @@ struct KubeconfigFile: Decodable {
             case keyFile = "client-key"
             case keyData = "client-key-data"
             case impersonated = "as"
+            case impersonatedUID = "as-uid"
+            case impersonatedGroups = "as-groups"
+            case impersonatedExtras = "as-user-extra"
             case provider = "auth-provider"
-            case token, tokenFile, username, exec
+            case token, tokenFile, username, password, exec
         }
     }
 }

@@ -51,7 +51,7 @@ struct KubeconfigResolver {
         if let unsupported = user.unsupportedAuthMethod {
             throw KubeconfigError.unsupported(configPath, what: unsupported)
         }
-        if isRemote, user.exec != nil {
+        if isRemote, user.exec != nil || user.provider != nil {
             throw KubeconfigError.notSelfContained(configPath, what: "a program that gives tokens")
         }
         config.certificate = try pemData(user.certificateData, user.certificateFile, "client-certificate", configPath)
@@ -74,6 +74,13 @@ struct KubeconfigResolver {
             if exec.provideClusterInfo == true { plugin.clusterInfo = config.clusterInfo }
             config.plugin = plugin
         }
+        if let provider = user.provider, config.token == nil, config.tokenFile == nil {
+            config.plugin = .oidc(token: provider.config?["id-token"], context: config.context, in: files.map(\.path))
+        }
+        if let name = user.username, !name.isEmpty {
+            config.basicAuthorization = "Basic " + Data("\(name):\(user.password ?? "")".utf8).base64EncodedString()
+        }
+        config.impersonationHeaders = user.impersonationHeaders
     }
 
     private func plugin(_ exec: KubeconfigFile.ExecConfig, _ configPath: String) -> CredentialPlugin {

@@ -23,6 +23,7 @@ actor PluginCredentialCache {
     init(_ plugin: CredentialPlugin, time: any WallClock) {
         self.plugin = plugin
         self.time = time
+        cached = plugin.firstToken.map { PluginCredential(["token": $0]) }
     }
 
     /// Returns a credential. While the cached one is valid, no caller waits for the plugin or sees its failure.
