@@ -19,6 +19,11 @@ extension KubernetesClient: PodAdmissionAPI {
     private static let templateKinds = [
         "Deployment": "deployments", "StatefulSet": "statefulsets", "DaemonSet": "daemonsets",
     ]
+    /// The service accounts in `kube-system` that create the pods of these workloads.
+    private static let controllers = [
+        "Deployment": "replicaset-controller", "StatefulSet": "statefulset-controller",
+        "DaemonSet": "daemon-set-controller",
+    ]
     private static let concurrentDryRuns = 8
 
     package var podAdmission: (any PodAdmissionAPI)? { self }
@@ -115,19 +120,46 @@ extension KubernetesClient: PodAdmissionAPI {
 
     /// Empty if the API server's answer says nothing about the real next pod.
     private func answer(to pod: NextPod) async throws -> PodAdmission {
+        let (own, isByPolicy) = try await dryRun(pod, as: nil)
+        // A policy can judge the user, and the real pod comes from its controller.
+        guard isByPolicy, let account = Self.controllers[pod.workload.kind], await mayImpersonate(account) else {
+            return own
+        }
+        let user = "system:serviceaccount:kube-system:\(account)"
+        return await tryOrLog { try await dryRun(pod, as: user).answer } ?? own
+    }
+
+    /// Asks first, because a refused impersonation looks like an attack in the audit log.
+    private func mayImpersonate(_ account: String) async -> Bool {
+        let attributes =
+            #"{"verb": "impersonate", "resource": "serviceaccounts", "namespace": "kube-system", "name": "\#(account)"}"#
+        let request = APITransport.Request(
+            method: .POST,
+            path: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+            purpose: "create selfsubjectaccessreviews",
+            json: #"{"spec": {"resourceAttributes": \#(attributes)}}"#
+        )
+        let review = await tryOrLog {
+            try JSONSerialization.jsonObject(with: Data(try await transport.exchange(request).bytes)) as? [String: Any]
+        }
+        return (review?["status"] as? [String: Any])?["allowed"] as? Bool == true
+    }
+
+    private func dryRun(_ pod: NextPod, as user: String?) async throws -> (answer: PodAdmission, isByPolicy: Bool) {
         let namespace = pod.workload.namespace
         let request = APITransport.Request(
             method: .POST,
             path: "/api/v1/namespaces/\(namespace)/pods?dryRun=All",
             purpose: "create pods in namespace \(namespace)",
-            json: pod.json
+            json: pod.json,
+            impersonatedUser: user
         )
         return try await retryPolicy.run {
             let answer = try await self.transport.exchange(request)
             var result = PodAdmission()
             if answer.isSuccess {
                 result.admitted = [pod.workload]
-                return result
+                return (result, false)
             }
             let status = APIStatus(answer)
             let isForbidden = status.code == 403 && status.message.contains("cannot create resource")
@@ -145,7 +177,7 @@ extension KubernetesClient: PodAdmissionAPI {
                     status.message.trimmingPrefix(#/pods "[^"]*" is forbidden: /#)
                 )
             }
-            return result
+            return (result, status.isDenial)
         }
     }
 }
