@@ -170,15 +170,16 @@ as_written() {
     -e "$(for image in $images; do echo "s,image: ${image%:*}:.*,image: $image,"; done)" "$work/objects"
 }
 
-# try_write CODE WHAT admin|kubelet create|replace [OPTION...]: sends $work/objects as a dry run. Admission comes before
+# try_write CODE WHAT FILES admin|kubelet create|replace [OPTION...]: sends objects as a dry run. Admission comes before
 # the storage, so an object that exists already was admitted.
 try_write() (
-  code=$1 what=$2
-  shift 2
-  [ -s "$work/objects" ] || exit 0
-  kubectl_as "$@" --dry-run=server --validate=false --request-timeout 40s --filename - <"$work/objects" >/dev/null \
+  code=$1 what=$2 files=$3
+  shift 3
+  [ -s "${files%%,*}" ] || exit 0
+  kubectl_as "$@" --dry-run=server --validate=false --request-timeout 40s --namespace= --filename "$files" >/dev/null \
     2>"$work/error" && exit 0
-  error=$(grep -v -e '^Warning:' -e '(AlreadyExists)' "$work/error" | sed 's/^.*error when [a-z]* "STDIN": //' | uniq | as_one_line)
+  error=$(grep -v -e '^Warning:' -e '(AlreadyExists)' -e '(NotFound)' "$work/error" |
+    sed 's/^.*error when [a-z]* "[^"]*": //' | uniq | as_one_line)
   [ -z "$error" ] || report_problem "refused-write/$code" "the cluster would refuse $what: $error" \
     "repair or remove the webhook or policy, or let it admit this; make an immutable object again without that field"
 )
@@ -189,27 +190,57 @@ is_addon_upgraded() {
     kubectl_as admin get "configmap/$1" >/dev/null 2>&1
 }
 
+# kubeadm_objects FOLDER PHASE...: saves each object that these phases write. The dry run of `kubeadm upgrade` does not
+# print them, but that of `kubeadm init` does, by the same code. An upgrade makes no token and no cluster-info.
+kubeadm_objects() (
+  mkdir -p "$work/phases" "$1"
+  cd "$1" && shift
+  ln -sf /etc/kubernetes/admin.conf "$work/phases"
+  {
+    grep ^apiVersion: "$work/target.yaml"
+    printf '%s\n' 'kind: InitConfiguration' "patches: {directory: \"$PATCHES\"}" \
+      'localAPIEndpoint: {advertiseAddress: 192.0.2.1}' "nodeRegistration: {name: \"$NODE\", criSocket: \"unix:///unused\"}" ---
+    cat "$work/target.yaml"
+  } >"$work/init.yaml"
+  for phase; do
+    # shellcheck disable=SC2086  # A phase can have two words.
+    KUBEADM_INIT_DRYRUN_DIR=$work/phases "$kubeadm" init phase $phase --config "$work/init.yaml" --dry-run 2>"$work/error" || :
+  done | awk '/^\[dryrun\] Would perform/ { is_write = / (CREATE|UPDATE) / && !/"secrets"/ }
+    /^\[/ { if (file) close(file); file = is_write && /Attached object/ ? ++count ".yaml" : ""; next }
+    file && !/^\t?  resourceVersion:/ { sub(/^\t/, ""); print >file }'
+  for file in ./*.yaml; do if grep -qsx '  name: cluster-info' "$file"; then rm "$file"; fi; done
+)
+
+# try_kubeadm_writes CODE WHAT PHASE...: kubeadm updates each object, and creates it if it does not exist.
+try_kubeadm_writes() (
+  code=$1 what=$2 folder=$work/writes/$1
+  shift 2
+  kubeadm_objects "$folder" "$@"
+  if [ -z "$(ls "$folder")" ]; then
+    report_warning "refused-write/$code" "not tried: $what, because kubeadm does not print it: $(last_error <"$work/error")" \
+      "make sure that no webhook or policy refuses writes in the namespace kube-system"
+    exit 0
+  fi
+  try_write "$code" "$what" "$folder" admin replace
+  missing=$(sed -n 's/.*(NotFound): error when replacing "\([^"]*\)".*/\1/p' "$work/error" | paste -s -d , -)
+  try_write "$code" "$what" "$missing" admin create
+)
+
 # The dry run of kubeadm sends nothing to the API server, so no webhook, policy or immutable object can object to it.
 check_writes() {
   as_written pods --selector tier=control-plane --field-selector "spec.nodeName=$NODE"
-  try_write static-pods "the mirror pods of the new control plane, for which kubeadm waits" kubelet create
+  try_write static-pods "the mirror pods of the new control plane, for which kubeadm waits" "$work/objects" kubelet create
   [ "$ROLE" = firstControlPlane ] || return 0
   as_written clusterroles,clusterrolebindings,roles,rolebindings system:kube-scheduler system::leader-locking-kube-scheduler
   for verb in create replace; do
-    try_write built-in-roles "the built-in roles, without which the new API server does not start" admin $verb \
-      --as system:apiserver --as-group system:masters
+    try_write built-in-roles "the built-in roles, without which the new API server does not start" "$work/objects" \
+      admin $verb --as system:apiserver --as-group system:masters
   done
-  as_written configmap/kubeadm-config configmap/kubelet-config "node/$NODE" role/kubeadm:kubelet-config \
-    rolebinding/kubeadm:kubelet-config clusterrole/kubeadm:get-nodes clusterrolebinding/kubeadm:kubelet-bootstrap
-  try_write kubeadm "what kubeadm writes" admin replace
-  if is_addon_upgraded kube-proxy proxy; then
-    as_written daemonsets,configmaps,serviceaccounts kube-proxy
-    try_write kube-proxy "the new kube-proxy" admin replace
-  fi
-  if is_addon_upgraded coredns dns; then
-    as_written deployment/coredns configmap/coredns serviceaccount/coredns service/kube-dns
-    try_write coredns "the new CoreDNS" admin replace
-  fi
+  as_written "node/$NODE"
+  try_write kubeadm "a change of the Node" "$work/objects" admin replace
+  try_kubeadm_writes kubeadm "what kubeadm writes" 'upload-config all' bootstrap-token
+  if is_addon_upgraded kube-proxy proxy; then try_kubeadm_writes kube-proxy "the new kube-proxy" 'addon kube-proxy'; fi
+  if is_addon_upgraded coredns dns; then try_kubeadm_writes coredns "the new CoreDNS" 'addon coredns'; fi
 }
 
 # Checks that kubeadm-config and kubelet-config can be read. On a worker, kubeadm uses the kubelet's credentials.

@@ -273,6 +273,8 @@ REFUSED_WRITES = Round(upgrade_to(NEXT), [
            policy("pods", f"object.{OLD_IMAGES}"), "refused-write/static-pods: .*Policy 'pods'"),
     Defect("a policy that admits only DaemonSets with the old images", "cp-1",
            policy("daemonsets", f"object.spec.template.{OLD_IMAGES}"), "refused-write/kube-proxy: .*Policy 'daemonsets'"),
+    Defect("a policy that protects a role of kubeadm", "cp-1",
+           policy("roles", "object.metadata.name != 'kubeadm:nodes-kubeadm-config'"), "refused-write/kubeadm: .*Policy 'roles'"),
     Defect("an immutable kubelet-config", "cp-1", immutable("kubelet-config"), "refused-write/kubeadm: .*immutable"),
     Defect("a taint on all workers", "cp-1",
            Change(f"{KUBECTL} taint node worker-1 worker-2 own:NoSchedule", f"{KUBECTL} taint node worker-1 worker-2 own-"),

@@ -35,6 +35,9 @@ enum FakeKubeadmNode {
             if test "$1" = certs; then cat /var/lib/certificates; exit 0; fi
             case $* in *--dry-run)
                 test "$1" = init || mktemp -d /etc/kubernetes/tmp/kubeadm-upgrade-dryrunXXXXXX
+                if test "$1" = init && test "$3" != preflight; then
+                    printf '%s\\n' '[dryrun] Would perform action CREATE on resource' '[dryrun] Attached object:' 'kind: Role'
+                fi
                 test ! -e /fail/dry-run || { cat /fail/dry-run >&2; exit 1; }
                 exit 0 ;;
             esac
