@@ -80,6 +80,11 @@ judge_component() {
   if grep -Eq "$component_started" output; then return 0; fi
   error=$({ grep -m 1 -E '^(Error:|flag provided|invalid value)' output || cat output; } |
     sed 's/^Error: //; s/^{.*"err\(or\)\{0,1\}":"\(\([^"\\]\|\\.\)*\)".*/\2/' | last_error)
+  # Some builds wait for etcd before they log those words.
+  if [ "$error" = 'context deadline exceeded' ] && grep -q 'network is unreachable' output; then
+    report_untried_component "$1" "it has waited for the network before the end of its start"
+    return 0
+  fi
   if start_isolated_component >output 2>&1 && grep -Eq "$component_started" output; then
     report_second_start "$1" "$error"
     return 0

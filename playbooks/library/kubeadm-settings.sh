@@ -122,12 +122,16 @@ settings_compare() {
   report_lost_settings "$1" "${4:-$2}"
 }
 
-# Prints the settings that the new kubelet would use, with its defaults, as it logs them. Prints nothing if it does not.
+# Prints the settings that the new kubelet would use, with its defaults, as it logs them. From 1.37 on it does not, so
+# the installed kubelet is asked next.
 settings_of_new_kubelet() (
-  program=$(unpack_program kubelet "$TARGET_VERSION" 2>/dev/null) || exit 0
   : >"$work/arguments"
-  try_kubelet "$program" --config "$work/patched/config.yaml" --v 5 --logging-format json >/dev/null
-  sed -n 's/.*"msg":"KubeletConfiguration","v":5,"configuration":\({.*}\)}$/\1/p' "$work/error"
+  for program in "$(unpack_program kubelet "$TARGET_VERSION" 2>/dev/null)" "$(unit_program kubelet)"; do
+    [ -n "$program" ] || continue
+    try_kubelet "$program" --config "$work/patched/config.yaml" --v 5 --logging-format json >/dev/null
+    if sed -n 's/.*"msg":"KubeletConfiguration","v":5,"configuration":\({.*}\)}$/\1/p' "$work/error" | grep .; then exit 0; fi
+  done
+  echo '"not-logged"'
 )
 
 settings_check_static_pods() {

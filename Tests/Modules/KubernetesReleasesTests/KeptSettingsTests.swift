@@ -102,6 +102,12 @@ struct KeptSettingsTests {
         #expect(found.map(\.code) == ["kubelet/failCgroupV1", "kubelet/unknown"])
     }
 
+    @Test func `the removal of a key is not certain to be a loss if no kubelet has logged its defaults`() throws {
+        let present = #"{"port": 1, "readOnlyPort": 0}"#
+        let found = try findings(of: "kubelet", present, defaults: #"{"port": 1}"#, effective: #""not-logged""#)
+        #expect(found.map(\.isCertain) == [false] && found[0].text.contains("not tried"))
+    }
+
     @Test(arguments: [#"{"present": {"a": 1}}"#, #"{"present": {"a"#])
     func `an incomplete report is not taken for one without losses`(json: String) {
         #expect(KeptSettingsCheck(json: json)?.findings() == nil)

@@ -9,6 +9,8 @@ package struct KeptSettingsCheck {
         package var code: String
         package var text: String
         package var fix: String
+        /// False if the setting might equal a default that is not known.
+        package var isCertain = true
     }
 
     private typealias Name = ComponentSettings.Name
@@ -35,6 +37,8 @@ package struct KeptSettingsCheck {
     private let stated: ComponentSettings
     /// What the new kubelet makes of `patched`, with its own defaults. The keys begin with capitals.
     private let effective: ComponentSettings
+    /// True if no kubelet has told its defaults. From 1.37 on, a kubelet does not log them.
+    private let areDefaultsUnknown: Bool
 
     /// Reads what `report_lost_settings` prints. Nil if that is incomplete; the parser's error could quote a secret.
     package init?(json: String) {
@@ -46,6 +50,7 @@ package struct KeptSettingsCheck {
         (isV1beta3, isOtherMinor) = (report["api"].text.hasSuffix("v1beta3"), report["otherMinor"] != .absent)
         (present, defaults, configured) = (settings("present"), settings("default"), settings("configured"))
         (patched, stated, effective) = (settings("patched"), settings("stated"), settings("effective"))
+        areDefaultsUnknown = report["effective"].text == "not-logged"
     }
 
     package func findings() -> [Finding] {
@@ -91,7 +96,10 @@ package struct KeptSettingsCheck {
             )
         }
         if patched[name].isEmpty {
-            return result("would remove \(present.described(name)) from \(place)", fix: wayToKeep(name))
+            let doubt = areDefaultsUnknown ? "; not tried: whether that is the kubelet's default" : ""
+            var removal = result("would remove \(present.described(name)) from \(place)\(doubt)", fix: wayToKeep(name))
+            removal.isCertain = !areDefaultsUnknown
+            return removal
         }
         let replacement =
             switch name {

@@ -113,7 +113,7 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
             ]
         }
         return check.findings().map {
-            Finding($0.isObstacle ? .problem : .warning, code: $0.code, $0.text, fix: $0.fix)
+            Finding(!$0.isCertain ? .unknown : $0.isObstacle ? .problem : .warning, code: $0.code, $0.text, fix: $0.fix)
         }
     }
 
