@@ -163,9 +163,14 @@ check_etcd_unit() {
   fi
   [ "$running" != "$2" ] || return 0
   check_replaceable "$(unit_program "$1")" "upgrade etcd with its package, and take it out of the folders"
-  obstacle=$(etcd_version_obstacle "$(etcd_version_before "$running")" "$2")
+  before=$(etcd_version_before "$running")
+  obstacle=$(etcd_version_obstacle "$before" "$2")
   if [ -n "$obstacle" ]; then
     report_problem etcd/version "$(echo "$obstacle" | head -n 1)" "$(echo "$obstacle" | tail -n 1)"
+  # etcd's guide for this upgrade asks for it, but names no failure.
+  elif [ "${2%.*}" = 3.7 ] && is_older "$before" 3.6.11; then
+    report_warning etcd/version "etcd would go from $before to $2, and its makers ask for 3.6.11 before that" \
+      "put etcd 3.6.11 or a later 3.6 into the folder of an earlier version"
   fi
   check_etcd_settings "$1" "$2"
 }

@@ -134,6 +134,16 @@ struct EtcdBinariesTests {
         }
     }
 
+    @Test func `etcd 3.7 after a release before 3.6.11 gets a warning`() async throws {
+        try await withMember { machine, _ in
+            try await offer("3.7.1", on: machine)
+            try await offer("3.6.8", for: "v1.35.4", on: machine)
+            #expect(try await machine.preflight().findings.map(\.kind) == [.warning])
+            try await offer("3.6.11", for: "v1.35.4", on: machine)
+            #expect(try await codes(on: machine) == [])
+        }
+    }
+
     @Test func `an archive, a lost flag and a member without a unit are reported`() async throws {
         try await withMember(as: .controlPlane) { machine, minor in
             try await machine.command("touch \(Self.files)/v1.36.2/etcd-v3.5.26-linux-amd64.tar.gz")
