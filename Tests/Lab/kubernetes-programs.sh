@@ -4,6 +4,7 @@
 #
 #   kubernetes-programs.sh VERSION     for example 1.34.3
 #   EVENKEEL_LAB_CACHE=FOLDER          in place of ${XDG_CACHE_HOME:-~/.cache}/evenkeel
+#   EVENKEEL_LAB_PROGRAMS=FOLDER       takes the programs from FOLDER/VERSION, if that exists
 set -euo pipefail
 
 log() { printf 'kubernetes-programs: %s\n' "$*" >&2; }
@@ -11,6 +12,9 @@ fail() { log "$*"; exit 1; }
 
 [[ $# = 1 && $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]] || fail "usage: kubernetes-programs.sh VERSION, for example 1.34.3"
 version=$1
+if [ -n "${EVENKEEL_LAB_PROGRAMS:-}" ] && [ -d "$EVENKEEL_LAB_PROGRAMS/$version" ]; then
+    exec readlink -f "$EVENKEEL_LAB_PROGRAMS/$version"
+fi
 cache=${EVENKEEL_LAB_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/evenkeel}/conda
 prefix=$cache/$version
 

@@ -80,6 +80,9 @@ install_system() {
   mkdir -p "$disk"/{boot,etc/{ssh,apt,containerd/certs.d/registry.k8s.io,cni/net.d,systemd/system},root/.ssh} \
     "$disk/var/lib/evenkeel/packages"
   for version in "${@:3}"; do ln "$lab/site/apt"/kube*_"$version"-*.deb "$disk/var/lib/evenkeel/packages"; done
+  if [ -n "${EVENKEEL_LAB_PROGRAMS:-}" ] && [ -d "$EVENKEEL_LAB_PROGRAMS/system" ]; then
+    install -D --target-directory "$disk/usr/bin" "$EVENKEEL_LAB_PROGRAMS"/system/*
+  fi
   echo "$number" >"$cluster/nodes/$node/number"
   echo "$node" >"$disk/etc/hostname"
   tr -d - </proc/sys/kernel/random/uuid >"$disk/etc/machine-id"
@@ -136,6 +139,10 @@ SCRIPT
     on_node "$1" "echo KUBELET_EXTRA_ARGS=--node-ip=10.78.0.$number,fd00:78::$number >/etc/default/kubelet"
 }
 
+# From 1.35 on, kubeadm and the kubelet accept cgroup v1 only if they are told to.
+refuses_cgroup_v1() { dpkg --compare-versions "$1" ge 1.35; }
+
+# kubelet_config VERSION
 kubelet_config() {
   cat <<YAML
 apiVersion: kubelet.config.k8s.io/v1beta1
@@ -145,6 +152,7 @@ imageGCHighThresholdPercent: 100
 fileCheckFrequency: 2s
 syncFrequency: 5s
 YAML
+  ! refuses_cgroup_v1 "$1" || echo 'failCgroupV1: false'
   ! has --dns-cache || echo "clusterDNS: [$dns_cache]"
 }
 
@@ -175,7 +183,7 @@ controllerManager: {extraArgs: $election}
 scheduler: {extraArgs: $election}
 $([ "$layout" = packages ] || external_etcd_config)
 ---
-$(kubelet_config)
+$(kubelet_config "$2")
 ---
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
@@ -209,6 +217,7 @@ up() {
   fi
   local control_planes=$1 workers=$2 version=$3 jobs=() join key packages=()
   [ "$layout" != packages ] || packages=("${@:3}")
+  ! refuses_cgroup_v1 "$version" || ignored+=' --ignore-preflight-errors=SystemVerification'
   "$here/build.sh" "${@:3}"
   down
   umask 022
@@ -239,7 +248,7 @@ up() {
   await_jobs "${jobs[@]}"
   jobs=()
   for index in $(seq "$workers"); do
-    on_node "worker-$index" "$join" >"$cluster/nodes/worker-$index/kubeadm.log" 2>&1 &
+    on_node "worker-$index" "$join $ignored" >"$cluster/nodes/worker-$index/kubeadm.log" 2>&1 &
     jobs+=($!)
   done
   for index in $(seq 2 "$control_planes"); do
