@@ -36,6 +36,21 @@ struct NodeDrainTests {
         #expect(machine.observe() == [.record(.drained(node: "a"))])
     }
 
+    @Test func `a pod that serves its node leaves after the pods with volumes, and after the volumes are detached`() {
+        let engine = Pod.named("engine", on: "a", of: .shop("InstanceManager", "engine"))
+        var machine = StateMachineHarness(pods: [engine] + .web(on: "a", "b"))
+        machine.pods[1].claims = ["data"]
+        machine.nodes[0].attachedVolumes = 1
+        machine = machine.begun()
+        #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
+        machine.record(.evicted("p"))
+        machine.pods[1] = .named("r", on: "c")
+        machine.observe()
+        #expect(machine.record(.gone("p")).isEmpty)
+        machine.nodes[0].attachedVolumes = 0
+        #expect(machine.observe() == [.eviction(of: "engine")])
+    }
+
     @Test func `pods that wait for their own node do not block its maintenance`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         machine.observe()

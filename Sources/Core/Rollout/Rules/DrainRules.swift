@@ -140,10 +140,8 @@ struct WaitForSuccessors: NodeRule {
 
 struct WaitForVolumes: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        guard let liveNode = run.cluster?.node(node.name), liveNode.ready, liveNode.attachedVolumes > 0,
-            node.pods.allSatisfy(\.claims.isEmpty)
-        else { return nil }
-        let (count, limit) = (liveNode.attachedVolumes, DurationFormatter.text(run.spec.timeouts.drain))
+        guard let count = run.cluster.flatMap(node.volumesToDetach) else { return nil }
+        let limit = DurationFormatter.text(run.spec.timeouts.drain)
         var wait = node.wait(for: "\(count, "volume") to be detached")
         wait.deadline = node.failure(
             at: run.drainDeadline(node.progress),
@@ -192,6 +190,13 @@ extension NodeInWave {
     var firstLeavingPod: (pod: PodID, since: Instant)? {
         progress.leaving.compactMap { uid, pod in progress.leavingSince[uid].map { (pod: pod, since: $0) } }
             .min { ($0.since, $0.pod) < ($1.since, $1.pod) }
+    }
+
+    /// Nil if none is attached, or if a pod on the node might need one.
+    func volumesToDetach(_ cluster: WatchedClusterCache) -> Int? {
+        guard let live = cluster.node(name), live.ready, live.attachedVolumes > 0, pods.allSatisfy(\.claims.isEmpty)
+        else { return nil }
+        return live.attachedVolumes
     }
 
     var remainingPodsText: LocalizableMessage? {

@@ -6,13 +6,18 @@ struct EvictPods: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
         guard !node.isEmpty, let cluster = run.cluster else { return nil }
         let progress = node.progress
-        let running = node.podsToLeave.filter { !$0.terminating }
+        let volumes = volumesInUse(on: node, cluster)
+        // A pod that belongs to the node, such as Longhorn's instance manager, might serve the volumes there.
+        let running = node.podsToLeave.filter {
+            !$0.terminating && (volumes == nil || $0.drainBehavior != .leavesWithNode)
+        }
         let free = run.podsFreeOfSharedServices(running, progress, cluster, &node.wave.serverPods)
         let movable = free.filter { run.siblingWithoutImage(of: $0, cluster) == nil }
         let (effects, limit) = evictions(of: movable, on: node, in: run, cluster)
         let service = free.isEmpty ? run.sharedServiceWaitText(on: node.name, progress, &node.wave.serverPods) : nil
         let request = oldestRequest(on: node)
-        let reason = request?.reason ?? service ?? limit ?? node.podsToLeave.first.map { "\($0.id) is ending" }
+        let reason =
+            request?.reason ?? service ?? limit ?? volumes ?? node.podsToLeave.first.map { "\($0.id) is ending" }
         let cause = service ?? operatorText(among: running, cluster) ?? node.remainingPodsText
         var wait = run.drainWait(of: node, for: reason ?? "its last pods", onTimeout: cause)
         wait.since = request?.since ?? wait.since
@@ -26,6 +31,15 @@ struct EvictPods: NodeRule {
             wait.recheckAt += [endOfWaitForOtherPods(on: node, in: run)] + (node.wave.firstPodWait?.recheckAt ?? [])
         }
         return .wait(wait, doing: effects)
+    }
+
+    /// Says what has to happen before the node's volumes are free. Nil if they are free, or if a pod that stays has one.
+    private func volumesInUse(on node: NodeInWave, _ cluster: WatchedClusterCache) -> LocalizableMessage? {
+        guard node.podsToLeave.contains(where: { $0.drainBehavior == .leavesWithNode }) else { return nil }
+        if let user = node.podsToLeave.first(where: { !$0.claims.isEmpty && $0.drainBehavior != .leavesWithNode }) {
+            return user.terminating ? "\(user.id) is ending" : "\(user.id) has to leave"
+        }
+        return node.volumesToDetach(cluster).map { "\($0, "volume") to be detached" }
     }
 
     /// Describes the oldest eviction that the API server has accepted, or else the oldest that it has refused.
