@@ -134,6 +134,10 @@ extension Finding {
         case newRevision = "new-revision"
         /// A pod was resized in place, and its successor gets less memory.
         case smallerPod = "smaller-pod"
+        /// The pod's template names another version of an image than the pod has.
+        case otherImage = "other-image"
+        /// The drain waits for the end of a batch pod that has no controller.
+        case awaitedPod = "awaited-pod"
         /// The scheduler might put a pod on a node that cannot run its images or attach its volume.
         case wrongNode = "wrong-node"
         /// Other nodes might be unable to pull the image of a pod that has to move.
@@ -340,6 +344,12 @@ package struct FindingHeadline: Hashable, Sendable {
         .podGroup: .init("pod group", "may stop as a whole"),
         .newRevision: .init("StatefulSet", "will update pods that move"),
         .smallerPod: .init("pod", "will come back with less memory"),
+        .otherImage: .init("pod", "will come back with another image"),
+        .awaitedPod: .init(
+            "pod",
+            "has no controller: the drain waits for its end",
+            "have no controller: the drain waits for their end"
+        ),
         .imageUnavailable: .init(
             "pod",
             "may not get its image on another node",

@@ -9,6 +9,20 @@ struct ReplacementPodAndNodeTests {
         try example.check()
     }
 
+    /// This is no `PlanCase`, because a snapshot omits these images, and so its plan lacks the warning.
+    @Test(arguments: [
+        ("db:7.2.9", "db:7.2.1", true), ("mirror:5000/db:7@sha256:ab", "db:7", false), ("db@sha256:ab", "db:7", false),
+        ("proxy:1", "auto", false),
+    ])
+    func `only another tag in the template is a warning`(now: String, next: String, warns: Bool) throws {
+        let cluster = try PodTemplateCases.cache(template: "1")
+            .with("cache-0", "spec.containers", [["name": "main", "image": .string(now)]])
+            .with("cache", "spec.template.spec.containers", [["name": "main", "image": .string(next)]]).cluster()
+        let plan = TestCluster.plan(.init(purpose: .maintenance), .init(), on: cluster, at: Instant(milliseconds: 0))
+        let found = plan.findings.filter { $0.rule == .otherImage && $0.severity == .warning }
+        #expect(found.map { $0.message.contains("\(now), and its next pod gets \(next)") } == (warns ? [true] : []))
+    }
+
     @Test(arguments: ReplacementNodeCases.cases)
     func `a replacement node gets only some properties of the old node`(_ example: PlanCase) throws {
         try example.check()

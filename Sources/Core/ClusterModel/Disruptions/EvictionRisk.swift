@@ -14,6 +14,8 @@ package enum EvictionRisk: Hashable, Sendable {
     case revision(WorkloadID)
     /// A container was resized in place, and the template still has less memory. Both amounts are in bytes.
     case lessMemory(container: String, now: Int64, next: Int64)
+    /// The template names another version of an image than the pod has.
+    case otherImage(now: String, next: String)
     /// Evicting the pod now would do harm, so the user must first accept the risk. `fix` is the advice for the user.
     case forbidden(why: LocalizableMessage, fix: LocalizableMessage)
     /// The pod cannot be moved now, even if the user accepts the risk.
@@ -26,7 +28,7 @@ package enum EvictionRisk: Hashable, Sendable {
     package var preventsProof: Bool {
         switch self {
         case .unknownField, .gate, .devices, .forbidden, .immovable: true
-        case .scheduler, .group, .revision, .lessMemory: false
+        case .scheduler, .group, .revision, .lessMemory, .otherImage: false
         }
     }
 }

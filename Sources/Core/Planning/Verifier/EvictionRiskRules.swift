@@ -21,7 +21,7 @@ extension PlanVerifier.WaveReplay {
         case .devices: waivers.covers([.uncountedDevices], subjects)
         case .forbidden: acceptsForbiddenEviction(index)
         case .immovable: false
-        case .scheduler, .group, .revision, .lessMemory: true
+        case .scheduler, .group, .revision, .lessMemory, .otherImage: true
         }
     }
 }

@@ -129,6 +129,7 @@ extension PlanViolation.PodMoveViolation: CustomStringConvertible {
         case .mayNotRestart(.scheduler(let name)): "is placed by the scheduler \(name)"
         case .mayNotRestart(.group(let group)): "belongs to the group \(group)"
         case .mayNotRestart(.lessMemory): "comes back with less memory"
+        case .mayNotRestart(.otherImage(_, let next)): "comes back with the image \(next)"
         case .mayNotRestart(.revision(let workload)): "comes back in another revision of \(workload)"
         case .mayNotRestart(.forbidden(let why, _)): "is not to be moved now: \(why)"
         case .mayNotRestart(.immovable(let why, _)): "cannot be moved now: \(why)"

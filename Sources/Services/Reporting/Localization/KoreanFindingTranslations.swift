@@ -645,6 +645,10 @@ enum KoreanFindingTranslations {
             "$1에서는 Pending 파드가 있을 때만 노드를 추가합니다. 같은 크기의 빈 파드를 만들고, 노드가 Ready가 되면 다시 계획하세요",
         "… adds a node only for a Pending pod: create an idle pod of that size, and plan again when the node is Ready, or …":
             "$1에서는 Pending 파드가 있을 때만 노드를 추가합니다. 같은 크기의 빈 파드를 만들고, 노드가 Ready가 되면 다시 계획하세요. 또는 $2",
+        "will come back with another image": "다른 이미지로 다시 시작됩니다",
+        "… runs the image …, and its next pod gets …": "$1: 지금은 $2 이미지를 실행하지만, 다음 파드는 $3 이미지를 받습니다",
+        "write the present image into the pod's template first, or make sure that the other one may start now":
+            "먼저 현재 이미지를 파드 템플릿에 적으세요. 또는 다른 이미지가 지금 시작되어도 되는지 확인하세요",
         "will come back with less memory": "더 적은 메모리로 다시 시작됩니다",
         "… was resized in place: its container … has …, and gets … in the next pod":
             "$1: 실행 중에 크기가 조정되었습니다. 컨테이너 $2의 크기는 지금 $3이고, 다음 파드에서는 $4입니다",

@@ -88,11 +88,15 @@ struct WorkloadControllerIndex: Sendable {
         let own = pod.labels[StatefulSetRevisions.label] ?? ""
         let next = controller.revisions.revision(for: pod)
         if next.isEmpty || own.isEmpty || next == own {
-            let changed = containersAtCreation.flatMap { mayBeResized($0) ? $0.resourceSpec : nil }
             // Find the pod's template: the StatefulSet's current one, or an older one in a ControllerRevision.
             let isNewest = controller.revisions.isNewest(own) || own.isEmpty || next.isEmpty
             let template = isNewest ? controller.template : revision(own, of: pod)
-            pod.replacementSpec = template?.replacementOfSameRevision(pod, resourcesAtCreation: changed) ?? .same
+            pod.replacementSpec =
+                template?.replacementOfSameRevision(
+                    pod,
+                    containers: containersAtCreation?.resourceSpec,
+                    mayBeResized: containersAtCreation.map(mayBeResized) ?? false
+                ) ?? .same
         } else if let containersAtCreation {
             let template = controller.revisions.isNewest(next) ? controller.template : revision(next, of: pod)
             let earlier = revision(own, of: pod)

@@ -133,6 +133,11 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
                 "\(first) was resized in place: its container \(container) has \(amounts[0]), and gets \(amounts[1]) in the next pod",
                 "write the present size into the pod's template first, or make sure that the smaller one is enough"
             )
+        case .otherImage(let now, let next):
+            return (
+                "\(first) runs the image \(now), and its next pod gets \(next)",
+                "write the present image into the pod's template first, or make sure that the other one may start now"
+            )
         case .forbidden(let why, let fix), .immovable(let why, let fix): return (why, fix)
         }
     }
@@ -148,6 +153,7 @@ extension EvictionRisk {
         case .group: .podGroup
         case .revision: .newRevision
         case .lessMemory: .smallerPod
+        case .otherImage: .otherImage
         case .forbidden, .immovable: .evictionForbidden
         }
     }
@@ -165,7 +171,7 @@ extension EvictionRisk {
         case .forbidden: pod.waiverSubjects + [node]
         case .immovable: []
         case .group(let group): ["\(group)"] + pod.waiverSubjects
-        case .revision, .lessMemory: pod.waiverSubjects
+        case .revision, .lessMemory, .otherImage: pod.waiverSubjects
         }
     }
 }
