@@ -121,6 +121,13 @@ package enum JobDrainPolicy: Hashable, Sendable {
         return !waitsForJobs
     }
 
+    /// True for a batch pod without a controller, if drains wait for Jobs for a limited time. Without a waiver, such a
+    /// pod is not evicted even after that time.
+    package func awaitsEnd(ofBarePod pod: Pod) -> Bool {
+        guard case .wait = self else { return false }
+        return pod.owner == nil && pod.isBatch
+    }
+
     /// True if drains wait for Jobs to finish. Job pods then do not count against a PDB.
     package var waitsForJobs: Bool { self != .evict }
 }

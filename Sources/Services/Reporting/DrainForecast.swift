@@ -123,6 +123,9 @@ private struct PodOutcomePredictor {
         if cluster.onlyNode != nil, pod.owner != nil, let waiver = waiver(for: pod, under: cluster.budgets(of: pod)) {
             return entry(pod, .deleted, "\(waiver.rule.rawValue) is waived: it \(returnText(pod))")
         }
+        if plan.findings.contains(where: { $0.rule == .awaitedPod && $0.pod == pod.id }) {
+            return entry(pod, .stays, "the drain waits until it has ended")
+        }
         if targetNode == node {
             return pod.owner == nil
                 ? entry(pod, .lost, "nobody makes it again (waived)")

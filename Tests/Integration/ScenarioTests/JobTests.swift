@@ -187,13 +187,28 @@ private enum BatchWorkCases {
         }
         let (bareBuild, bareServer) = (build(of: nil, "Never"), build(of: nil, "Always"))
         PlanCase("a build without a controller is to be waited for, not to be put under a Deployment")
-            .given(bareBuild).only("w-1").obstacles([.barePod]).advising(
-                "…`evenkeel cordon`, and plan again once it has ended…"
-            )
+            .given(bareBuild).only("w-1").obstacles([.barePod]).advising("…--jobs wait:30m")
             .given(bareBuild).only("w-1").jobs(.never).obstacles([.jobRunning])
             .given(bareServer).only("w-1").obstacles([.barePod])
             .given(bareServer).only("w-1").jobs(.never).obstacles([.barePod])
-            .given(bareBuild, bareServer).only("w-1").waitingForJobs().takes([])
+            .given(bareServer).only("w-1").waitingForJobs().takes([])
+            .given(bareBuild).only("w-1").waitingForJobs().takes(["w-1"]).warns(.awaitedPod)
+            .modifyingPlan { $0.policy.jobs = .evict }.isRefused(true, where: { $0.moveFault == .bare(node: "w-1") })
+
+        let server: FakeAPIJSONValue = [
+            "name": "main", "ports": [["containerPort": 2379]], "readinessProbe": ["tcpSocket": ["port": 2379]],
+        ]
+        let member = { (kind: String, containers: FakeAPIJSONValue) in
+            TestCluster(workers: 3).pod("kv/member", on: "w-1", of: kind, spec: ends).with(
+                "member",
+                "spec.containers",
+                containers
+            )
+        }
+        PlanCase("a pod that never restarts is a server if each container has a port and a readiness probe")
+            .given(member("Store", [server])).only("w-1").jobs(.never).obstacles([])
+            .given(member("Store", [server, ["name": "step"]]), member("RayCluster", [server])).only("w-1").jobs(.never)
+            .obstacles([.jobRunning])
 
         let helper = { (policy: FakeAPIJSONValue) in
             let home = SpecBuilder.nodeAffinity(["matchFields": [SpecBuilder.requirement("metadata.name", in: ["w-1"])]]

@@ -130,4 +130,20 @@ struct RunPolicyTests {
         #expect(machine.observe(after: .seconds(299)).isEmpty)
         #expect(machine.observe(after: .seconds(1)) == [.eviction(of: "job")])
     }
+
+    @Test(arguments: [false, true])
+    func `a batch pod without a controller is evicted after the wait only with a waiver`(isWaived: Bool) {
+        let notebook = Pod.named("notebook", on: "a") {
+            ($0.owner, $0.workload, $0.runsToCompletion) = (nil, nil, true)
+        }
+        let waiver = Waiver(rule: .barePod, subject: "a", reason: "", expires: MaintenanceWindowSchedule.never)
+        var machine = StateMachineHarness(pods: [notebook]) {
+            ($0.jobs, $0.waivers) = (.wait(upTo: .seconds(60)), isWaived ? [waiver] : [])
+        }.begun()
+        #expect(machine.record(.cordoned(node: "a")).isEmpty)
+        #expect(machine.observe(after: .seconds(61)) == (isWaived ? [.eviction(of: "notebook")] : []))
+        if isWaived { return }
+        machine.pods[0].phase = .succeeded
+        #expect(machine.observe() == [.record(.drained(node: "a"))])
+    }
 }

@@ -33,6 +33,8 @@ package struct WorkloadControllerCapabilities: OptionSet, Sendable {
     static let runsToCompletion = Self(rawValue: 1024)
     /// A KubeVirt virtual machine, which migrates to another pod on eviction.
     static let isVirtualMachine = Self(rawValue: 2048)
+    /// The pods look like servers and are recreated, but an eviction loses their work. So `--jobs` applies to them.
+    static let holdsWork = Self(rawValue: 4096)
 
     private static let members: Self = [.recreates, .replicates]
 
@@ -63,6 +65,7 @@ package struct WorkloadControllerCapabilities: OptionSet, Sendable {
         "CatalogSource": .recreates,
         // The listener pod of GitHub Actions runners only waits for CI jobs, so its eviction interrupts no work.
         "AutoscalingListener": .recreates,
+        "RayCluster": .holdsWork,
         "VirtualMachineInstance": [.recreates, .isVirtualMachine],
         // The controllers of Longhorn. A ShareManager serves a volume to several nodes, and its pod can be recreated on
         // any node.
@@ -79,6 +82,8 @@ package struct WorkloadControllerCapabilities: OptionSet, Sendable {
 extension OwnerReference {
     /// True if the controller recreates a deleted pod.
     package var recreatesPods: Bool { traits.contains(.recreates) }
+
+    package var holdsWork: Bool { traits.contains(.holdsWork) }
 
     /// True if the replacement pod has the old pod's name, and so is created only after the old pod is gone.
     package var reusesNames: Bool { traits.contains(.reusesNames) }

@@ -55,6 +55,7 @@ struct ActiveWaivers: Sendable {
 
     /// What happens to the pod after its eviction, given the findings that the user has accepted.
     func evictionResult(of pod: Pod, onNode node: String, returns: Bool) -> PodEvictionOutcome {
+        if policy.jobs.awaitsEnd(ofBarePod: pod) { return .notRecreated }
         if waiversByRuleAndSubject.isEmpty { return .moves }
         if pod.owner == nil { return waives(.barePod, ["\(pod.id)", node]) ? .notRecreated : .moves }
         guard returns, waivesPlacement else { return .moves }

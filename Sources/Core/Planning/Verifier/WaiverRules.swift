@@ -42,8 +42,10 @@ struct UnexpiredPolicyWaivers: Sendable {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// Whether the user has accepted the eviction of this pod, which has no controller and so is not recreated.
+    /// Whether the user has accepted the eviction of this pod, which has no controller and so is not recreated. A pod
+    /// whose end the drain waits for needs no such acceptance.
     func acceptsLossOfBarePod(_ pod: Int) -> Bool {
+        if case .wait = verifier.policy.jobs, self.pod(pod).isBatch { return true }
         let nodeNames = nodeOfPod[pod].map { [node($0).name] } ?? []
         return waivers.covers([.barePod], ["\(self.pod(pod).id)"] + nodeNames)
     }

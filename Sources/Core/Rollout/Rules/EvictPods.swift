@@ -155,6 +155,7 @@ struct EvictPods: NodeRule {
 
     private func jobText(among pods: [Pod], _ progress: NodeProgress, in run: RunStateMachine) -> LocalizableMessage? {
         guard let pod = pods.first(where: { run.isAwaitedJob($0, progress) }) else { return nil }
+        if pod.owner == nil { return "\(pod.id) has no controller, and has to end by itself" }
         guard let end = run.jobDeadline(for: progress) else {
             return "\(pod.id) belongs to a Job, which is never evicted"
         }

@@ -7,7 +7,15 @@ extension RunStateMachine {
     /// wait for such a pod to finish.
     func isAwaitedJob(_ pod: Pod, _ progress: NodeProgress) -> Bool {
         guard pod.isBatch else { return false }
-        return spec.jobs == .never || jobDeadline(for: progress).map { now < $0 } ?? false
+        return mustEndByItself(pod) || jobDeadline(for: progress).map { now < $0 } ?? false
+    }
+
+    /// True for a batch pod that the drain does not evict, however long it runs.
+    func mustEndByItself(_ pod: Pod) -> Bool {
+        guard spec.jobs.awaitsEnd(ofBarePod: pod) else { return spec.jobs == .never }
+        return !spec.waivers.contains {
+            $0.rule == .barePod && now < $0.expires && ["\(pod.id)", pod.node].contains($0.subject)
+        }
     }
 
     /// Describes the batch pods that the node's drain waits for. Nil if there are none.

@@ -918,8 +918,14 @@ enum KoreanFindingTranslations {
         "put it under a Deployment or a Job, or delete it": "Deployment나 Job으로 관리하거나, 삭제하세요",
         "copy the data to a new claim, and let the next pod use that": "데이터를 새 클레임으로 복사하고, 다음 파드가 그 클레임을 쓰게 하세요",
         "copy the data to a new claim, and keep the volume until then: …": "데이터를 새 클레임으로 복사하고, 그때까지 볼륨을 보존하세요: $1",
-        "keep new pods from its node with `evenkeel cordon`, and plan again once it has ended; or delete it":
-            "`evenkeel cordon`으로 그 노드에 새 파드가 오지 않게 하고, 파드가 끝난 뒤에 다시 계획하세요. 또는 파드를 삭제하세요",
+        "let the drain cordon its node and wait until it has ended: --jobs wait:30m":
+            "드레인이 노드를 cordon한 뒤 파드가 끝날 때까지 기다리게 하세요: --jobs wait:30m",
+        "has no controller: the drain waits for its end": "컨트롤러가 없어 드레인이 종료를 기다립니다",
+        "have no controller: the drain waits for their end": "컨트롤러가 없어 드레인이 종료를 기다립니다",
+        "… has no controller, so the drain waits until it has ended, and never evicts it":
+            "$1: 컨트롤러가 없으므로 드레인은 파드가 끝날 때까지 기다리며, 축출하지 않습니다",
+        "choose a time for --jobs in which it ends: if it runs longer, its node is not maintained":
+            "파드가 끝날 수 있는 시간을 --jobs에 지정하세요. 더 오래 실행되면 그 노드는 유지보수하지 않습니다",
         "delete it": "삭제하세요",
         "use --jobs wait:DURATION": "--jobs wait:DURATION을 쓰세요",
         "ask its owner to take the annotation away, or waive it": "담당자에게 애너테이션을 지워 달라고 하거나, --waive로 예외를 승인하세요",

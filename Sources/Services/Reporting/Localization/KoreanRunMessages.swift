@@ -78,6 +78,7 @@ enum KoreanRunMessages {
         "… stays until a pod has started on a maintained node": "$1: 유지보수한 노드에서 파드가 시작될 때까지 남아 있습니다",
         "…: podsAtOnce lets no further pod leave now": "$1: podsAtOnce 제한 때문에 지금은 파드를 더 내보낼 수 없습니다",
         "… has to leave": "$1 파드가 나가야 합니다",
+        "… has no controller, and has to end by itself": "$1 파드는 컨트롤러가 없으므로 스스로 끝나야 합니다",
         "… belongs to a Job, which is never evicted": "$1 파드는 Job에 속하므로 축출하지 않습니다",
         "… belongs to a Job, which may run for another …": "$1 파드는 Job에 속하며 $2 더 실행될 수 있습니다",
         "…: too few pods of … are healthy": "$1: $2의 정상 파드가 부족합니다",

@@ -101,6 +101,10 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         until lastWave: Int?,
         _ validationCache: WaveValidationCache?
     ) -> RunExecutor {
+        // No simulated pod ends by itself. So a pod that the drain waits for leaves when its time is over.
+        let awaited = plan.findings.filter { $0.rule == .awaitedPod }.compactMap(\.pod).map {
+            Waiver(rule: .barePod, subject: "\($0)", reason: "it has ended", expires: MaintenanceWindowSchedule.never)
+        }
         var outline = RunStateMachineConfiguration(
             waves: plan.waves,
             steps: Dictionary(uniqueKeysWithValues: plan.nodes.map { ($0, ["service"]) }),
@@ -108,7 +112,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             defaultBudget: plan.policy.defaultBudget,
             soak: plan.policy.canary?.soak ?? .zero,
             jobs: plan.policy.jobs,
-            waivers: plan.policy.waivers,
+            waivers: plan.policy.waivers + awaited,
             returnsNodes: plan.request.returnsNodes,
             steers: plan.policy.steering,
             rebalances: plan.policy.rebalance,

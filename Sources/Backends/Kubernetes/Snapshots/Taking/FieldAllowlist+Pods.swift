@@ -41,7 +41,7 @@ extension FieldAllowlist {
     private static let container = FieldAllowlist.strict(
         [
             "name": .name, "restartPolicy": .verbatim, "resources": resources, "command": .etcdServersFlag,
-            "args": .etcdServersFlag,
+            "args": .etcdServersFlag, "readinessProbe": .presence,
             "image": .ifImageIsKept(.image), "imagePullPolicy": .ifImageIsKept(.verbatim),
             "restartPolicyRules": .list(.object(["action": .verbatim])), "securityContext": securityContext,
             "ports": .list(

@@ -76,7 +76,7 @@ extension Finding {
         case .singleReplica: return severity == .warning ? 1 : 6
         case .wideBudget: return 1
         case .singleWebhookPod, .sealedVault, .controlPlaneQuorum, .preemption: return 2
-        case .jobRunning, .barePod: return 4
+        case .jobRunning, .barePod, .awaitedPod: return 4
         default: return severity == .warning ? 5 : 6
         }
     }

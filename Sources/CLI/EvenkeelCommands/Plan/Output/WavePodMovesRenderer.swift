@@ -15,7 +15,9 @@ struct WavePodMovesRenderer {
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ wave: Wave, of plan: Plan, _ terms: PlatformSpecificTerminology) {
         (self.wave, self.terms) = (wave, terms)
-        podsWithoutController = Set(plan.findings.filter { $0.rule == .barePod }.compactMap(\.pod))
+        podsWithoutController = Set(
+            plan.findings.filter { [.barePod, .awaitedPod].contains($0.rule) }.compactMap(\.pod)
+        )
     }
 
     var lines: [String] {

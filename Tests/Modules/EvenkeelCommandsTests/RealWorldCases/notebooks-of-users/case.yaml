@@ -3,4 +3,7 @@ situation: "Notebooks without an owner end when their users leave, but new users
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     planned: ["w-4"]
-    says: ["evenkeel cordon"]
+    says: ["--jobs wait:30m"]
+  - run: evenkeel plan maintenance --snapshot cluster.json.gz --jobs wait:2h --output json
+    planned: ["w-1", "w-2", "w-3", "w-4"]
+    says: ["never evicts it"]

@@ -6,7 +6,7 @@ struct BarePodCheck: PreflightCheck {
     let nodes: [Int]
 
     static let waitForEndFix: LocalizableMessage =
-        "keep new pods from its node with `evenkeel cordon`, and plan again once it has ended; or delete it"
+        "let the drain cordon its node and wait until it has ended: --jobs wait:30m"
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
@@ -16,12 +16,19 @@ struct BarePodCheck: PreflightCheck {
                 // With `--jobs never`, skip a batch pod, because `RunningJobCheck` already blocks its node.
                 if isBatch, context.waivers.policy.jobs == .never { continue }
                 let pod = cluster.pods[bare].id
+                let subjects = ["\(pod)", nodeName(node)]
+                if context.waivers.policy.jobs.awaitsEnd(ofBarePod: cluster.pods[bare]),
+                    !context.waivers.waives(.barePod, subjects)
+                {
+                    result.add(waitWarning(for: pod, on: node))
+                    continue
+                }
                 result.add(
                     DrainObstacle(
                         node: node,
                         rule: .barePod,
                         pod: pod,
-                        subjects: ["\(pod)", nodeName(node)],
+                        subjects: subjects,
                         message: "\(pod) \(wording.barePodText)",
                         fix: isBatch ? Self.waitForEndFix : wording.barePodFix
                     )
@@ -29,5 +36,16 @@ struct BarePodCheck: PreflightCheck {
             }
         }
         return result
+    }
+
+    private func waitWarning(for pod: PodID, on node: Int) -> Finding {
+        Finding(
+            rule: .awaitedPod,
+            severity: .warning,
+            node: nodeName(node),
+            pod: pod,
+            message: "\(pod) has no controller, so the drain waits until it has ended, and never evicts it",
+            fix: "choose a time for --jobs in which it ends: if it runs longer, its node is not maintained"
+        )
     }
 }

@@ -5,9 +5,6 @@ struct UnknownControllerCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
-    /// These controllers recreate pods, but `--jobs` must still protect their work. So they are not known for the model.
-    private static let recreatingKinds: Set<String> = ["RayCluster"]
-
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         // Group the batch pods only on demand. Few plans need the groups, and grouping reads every pod of the cluster.
@@ -47,9 +44,7 @@ struct UnknownControllerCheck: PreflightCheck {
     private func podsByControllerKind(on node: Int) -> [String: [Int]] {
         var unknown: [String: [Int]] = [:]
         for pod in context.indexed.evictablePods[node] where context.indexed.flags[pod].contains(.unknownController) {
-            guard let owner = context.indexed.pod(pod).owner, !Self.recreatingKinds.contains(owner.kind) else {
-                continue
-            }
+            guard let owner = context.indexed.pod(pod).owner, !owner.holdsWork else { continue }
             // With `--jobs never`, a batch pod is not evicted at all.
             if context.waivers.policy.jobs == .never, context.indexed.pod(pod).isBatch { continue }
             var hasManagingOperator = false
