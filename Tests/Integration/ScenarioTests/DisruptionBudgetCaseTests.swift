@@ -64,7 +64,7 @@ private enum DisruptionBudgetCases {
                 .claim("shop/data-\(number)", to: "pv-\(number)")
         }
         PlanCase("a stateful set on local disks needs no waiver for each pod")
-            .given(local).maxOut(3).waves(ofSizes: [1, 1, 1]).reports(.volume, times: 3).withSeverity(.warning)
+            .given(local).maxOut(3).waves(ofSizes: [1, 1, 1]).reports(.volume, times: 3).withSeverity(.note)
         let led = trio("shop/pg").pod("shop/leader", on: "w-1", of: "StatefulSet/pg", app: "leader")
         PlanCase("a budget of the primary alone expects one pod, and raising the replicas is no way out")
             .given(led.budget("shop/leader", ["minAvailable": 1])).obstacle().of(.impossibleBudget)

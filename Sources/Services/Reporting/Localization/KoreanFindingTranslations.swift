@@ -833,11 +833,12 @@ enum KoreanFindingTranslations {
         "let … allow as many as there are on …, or scale them down for the maintenance":
             "$1 한도를 $2 노드에 있는 수만큼 늘리거나, 점검하는 동안 수를 줄이세요",
         "nothing, if that is acceptable; otherwise …": "문제가 없다면 조치하지 않아도 됩니다. 그렇지 않으면 $1",
+        "choose a quiet time for the outage; or …": "사용이 적은 시간대를 고르세요. 또는 $1",
         """
-        nothing, if that is acceptable; otherwise …. Its members start one after another: if each waits for the others, set \
+        choose a quiet time for the outage; or …. Its members start one after another: if each waits for the others, set \
         podManagementPolicy: Parallel
         """:
-            "문제가 없다면 조치하지 않아도 됩니다. 그렇지 않으면 $1. 멤버는 하나씩 차례로 시작합니다. 서로를 기다리는 멤버라면 podManagementPolicy: Parallel로 설정하세요",
+            "사용이 적은 시간대를 고르세요. 또는 $1. 멤버는 하나씩 차례로 시작합니다. 서로를 기다리는 멤버라면 podManagementPolicy: Parallel로 설정하세요",
         "nothing to do while the waiver holds": "예외 승인이 유효한 동안은 할 일이 없습니다",
     ]
 
@@ -958,8 +959,8 @@ enum KoreanFindingTranslations {
         runStrategy가 Always나 RerunOnFailure라면 중단을 감수하세요. 다른 값이면 꺼진 채로 남습니다. 또는 디스크를 ReadWriteMany로 바꾸고 evictionStrategy를 \
         LiveMigrateIfPossible로 설정하세요
         """,
-        "nothing, if that is acceptable; otherwise let it run on a second node as well":
-            "문제가 없다면 조치하지 않아도 됩니다. 그렇지 않으면 두 번째 노드에서도 실행하세요",
+        "choose a quiet time for the outage; or let it run on a second node as well":
+            "사용이 적은 시간대를 고르세요. 또는 두 번째 노드에서도 실행하세요",
         "choose a quiet time for it": "사용이 적은 시간대를 고르세요",
         "except its own namespace from the webhook, or choose a quiet time for it":
             "웹훅의 대상에서 자체 네임스페이스를 제외하거나, 사용이 적은 시간대를 고르세요",

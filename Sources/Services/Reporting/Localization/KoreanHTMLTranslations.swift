@@ -107,8 +107,9 @@ package enum KoreanHTMLTranslations {
         "No workload, as far as the plan can tell.": "계획으로 알 수 있는 한, 영향을 받는 사람이 없습니다.",
         "fix": "해결 방법", "down …": "$1 중단", "wave …": "웨이브 $1", "likewise": "같은 경우:",
         "and … more (--verbose)": "그 밖에 $1개 (--verbose)",
-        "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks":
-            "문제가 없다면 조치하지 않아도 됩니다. 그렇지 않으면 --verbose로 각각 무엇이 부족한지 확인하세요",
+        "Notes (--verbose has their details):": "참고 (자세한 내용은 --verbose):",
+        "choose a quiet time for the outages; or see with --verbose what each of them lacks":
+            "사용이 적은 시간대를 고르세요. 또는 --verbose로 각각 무엇이 부족한지 확인하세요",
         // Texts that say whether a plan is safe to run.
         "The waves have been changed since they were proven: check them with `evenkeel verify`.":
             "검증한 뒤에 웨이브가 바뀌었습니다. `evenkeel verify`로 확인하세요.",

@@ -39,7 +39,7 @@ struct PlanTextRenderer {
         let indent = answer.verdict.0.count + 2
         let head = answer.lines(style) + playbookLines(indent: indent) + estimateLines(indent: indent)
         var parts = [head, obstacles.lines(style), notes.requiredFiles?.lines(style) ?? []]
-        parts += effects.paragraphs(style)
+        parts += effects.screenParagraphs(style)
         parts.append(PlannedChangesRenderer(plan, notes).lines(style))
         parts += [startFirstLines, acceptedFindingLines, copiedMetadata, WaveTableRenderer(plan, terms, style).lines]
         if plan.hasWork, let warning = plan.playbook?.operatorStepWarning {

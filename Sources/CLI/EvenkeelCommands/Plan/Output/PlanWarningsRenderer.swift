@@ -28,7 +28,7 @@ struct PlanWarningsRenderer {
     private static let maxOutageLines = 20
     /// The advice that is shown for a group of findings if each affected pod needs a different solution.
     private static let individualFixesHint: LocalizableMessage =
-        "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks"
+        "choose a quiet time for the outages; or see with --verbose what each of them lacks"
 
     /// Selects the warnings and notes to show, and groups them. Purely informational notes need `isVerbose`.
     init(
@@ -91,6 +91,15 @@ struct PlanWarningsRenderer {
         }
     }
 
+    /// The paragraphs for a terminal. What needs no action comes last, under one heading.
+    func screenParagraphs(_ style: TextLayoutOptions) -> [[String]] {
+        if style.isVerbose { return paragraphs(style) }
+        let all = zip(groups, paragraphs(style))
+        let notes = all.filter(\.0.needsNoAction).flatMap(\.1)
+        return all.filter { !$0.0.needsNoAction }.map(\.1)
+            + (notes.isEmpty ? [] : [[style.localize("Notes (--verbose has their details):")] + notes])
+    }
+
     private func lines(_ group: FindingsWithSameCause, _ style: TextLayoutOptions) -> [String] {
         if group.isAboutMachines { return group.machineLines(style) }
         if style.isVerbose { return detailed(group, style) }
@@ -98,7 +107,8 @@ struct PlanWarningsRenderer {
             let outages = ShortOutageRenderer(group, terms)
             return outages.isShort ? detailed(group, style) : outages.lines(style)
         }
-        return group.findings.count > detailLimit(of: group) ? folded(group, style) : detailed(group, style)
+        return group.needsNoAction || group.findings.count > detailLimit(of: group)
+            ? folded(group, style) : detailed(group, style)
     }
 
     private func detailLimit(of group: FindingsWithSameCause) -> Int {
@@ -175,8 +185,10 @@ struct PlanWarningsRenderer {
         }
         let fixes = Set(group.findings.map(\.genericFix))
         let fix =
-            group.first.isWaitingForNode && group.needsDetails
-            ? Self.individualFixesHint : fixes.count == 1 ? group.fix : nil
+            group.needsNoAction
+            ? nil
+            : group.first.isWaitingForNode && group.needsDetails
+                ? Self.individualFixesHint : fixes.count == 1 ? group.fix : nil
         let head = TextWrapper.lines(headline(of: group, style), width: style.textWidth, rest: "    ")
         let first =
             isWaived
@@ -188,5 +200,11 @@ struct PlanWarningsRenderer {
             )
             : []
         return head + first + names + (fix.map { FixAdviceRenderer($0, style).lines(style, indent: "    ") } ?? [])
+    }
+}
+
+extension FindingsWithSameCause {
+    fileprivate var needsNoAction: Bool {
+        findings.allSatisfy { $0.severity == .note && ($0.isWaitingForNode || $0.rule == .singleReplica) }
     }
 }

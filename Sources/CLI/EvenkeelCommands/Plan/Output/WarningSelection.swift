@@ -20,7 +20,7 @@ struct WarningSelection {
             return switch finding.severity {
             case .obstacle: false
             case .warning: true
-            case .note: isVerbose || Self.alwaysShownNotes.contains(finding.rule)
+            case .note: isVerbose || Self.alwaysShownNotes.contains(finding.rule) || finding.isWaitingForNode
             }
         }
         let wide = Set(shown.filter(\.isSharedServiceOutage).map(\.outageScope))
@@ -59,14 +59,14 @@ extension Finding {
         let rules: Set<Rule> = [
             .noCapacity, .pinnedPod, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
         ]
-        return severity == .warning && rules.contains(rule)
+        return severity != .obstacle && rules.contains(rule)
     }
 
     /// Findings with the greatest impact on users have the lowest rank.
     fileprivate var impactRank: Int {
         if let index = Rule.sharedServiceOutages.firstIndex(of: rule) { return index - 20 }
         if outage != nil || isAboutHostPathData { return 0 }
-        if isWaitingForNode { return 3 }
+        if isWaitingForNode { return severity == .warning ? 3 : 6 }
         switch rule {
         case .imageUnavailable: return -4
         case .entryPoint: return -3

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Warns about pods that fit on no other node, and stay Pending until their own node is back.
+/// Reports pods that fit on no other node, and stay Pending until their own node is back. That is a warning if their
+/// workload is down meanwhile, and otherwise a note.
 struct PodsLeftPendingCheck: PreflightCheck {
     let context: PreflightContext
     let search: WaveSearchOutcome
@@ -147,18 +148,23 @@ struct PodsLeftPendingCheck: PreflightCheck {
         let home = nodeName(node)
         return Finding(
             rule: reason.rule,
-            severity: .warning,
+            severity: workload == nil ? .note : .warning,
             node: home,
             pod: pod.id,
             workload: workload,
             outage: workload.map { _ in context.outageDuration(on: node, isEvicted: !pod.toleratesCordon) },
             message:
                 "\(pod.id) on \(home) \(reason.why); \(consequence(for: pod, on: node, workload.map { "\($0)" }))",
-            fix: "nothing, if that is acceptable; otherwise \(reason.fix)"
-                + (workload.map(startsPodsInOrder) ?? false
-                    ? ". Its members start one after another: if each waits for the others, set podManagementPolicy: Parallel"
-                    : "")
+            fix: workload.map { outageFix(for: $0, reason) }
+                ?? "nothing, if that is acceptable; otherwise \(reason.fix)"
         )
+    }
+
+    private func outageFix(for workload: WorkloadID, _ reason: UnschedulableReason) -> LocalizableMessage {
+        "choose a quiet time for the outage; or \(reason.fix)"
+            + (startsPodsInOrder(workload)
+                ? ". Its members start one after another: if each waits for the others, set podManagementPolicy: Parallel"
+                : "")
     }
 
     /// True for an `OrderedReady` StatefulSet with several replicas. It deadlocks if the first pod needs the second one

@@ -64,7 +64,7 @@ struct SharedServiceOutageCheck: PreflightCheck {
             return Outage(
                 pod: pod,
                 moment: "while \(nodeName(node)) is out, \(context.outageDuration(on: node, isEvicted: false))",
-                fix: "nothing, if that is acceptable; otherwise let it run on a second node as well"
+                fix: "choose a quiet time for the outage; or let it run on a second node as well"
             )
         }
         let allWait = draft.waves.contains { wave in

@@ -25,7 +25,7 @@ struct SingleNodeIngressCheck: PreflightCheck {
                     workload: service.workload,
                     outage: context.outageDuration(on: node, isEvicted: false),
                     message: "\(service.name) runs on \(home) alone, and is down as long as that machine is",
-                    fix: "nothing, if that is acceptable; otherwise let it run on a second node as well"
+                    fix: "choose a quiet time for the outage; or let it run on a second node as well"
                 )
             )
         }
