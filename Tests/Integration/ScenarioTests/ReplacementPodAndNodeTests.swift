@@ -9,20 +9,6 @@ struct ReplacementPodAndNodeTests {
         try example.check()
     }
 
-    /// This is no `PlanCase`, because a snapshot omits these images, and so its plan lacks the warning.
-    @Test(arguments: [
-        ("db:7.2.9", "db:7.2.1", true), ("mirror:5000/db:7@sha256:ab", "db:7", false), ("db@sha256:ab", "db:7", false),
-        ("proxy:1", "auto", false),
-    ])
-    func `only another tag in the template is a warning`(now: String, next: String, warns: Bool) throws {
-        let cluster = try PodTemplateCases.cache(template: "1")
-            .with("cache-0", "spec.containers", [["name": "main", "image": .string(now)]])
-            .with("cache", "spec.template.spec.containers", [["name": "main", "image": .string(next)]]).cluster()
-        let plan = TestCluster.plan(.init(purpose: .maintenance), .init(), on: cluster, at: Instant(milliseconds: 0))
-        let found = plan.findings.filter { $0.rule == .otherImage && $0.severity == .warning }
-        #expect(found.map { $0.message.contains("\(now), and its next pod gets \(next)") } == (warns ? [true] : []))
-    }
-
     @Test(arguments: ReplacementNodeCases.cases)
     func `a replacement node gets only some properties of the old node`(_ example: PlanCase) throws {
         try example.check()
@@ -63,6 +49,20 @@ private enum PodTemplateCases {
                 .given(resized(key, "1Gi", "2Gi"), resized(key, "1Gi", "1Gi")).never(.smallerPod)
                 .given(resized(key, "2Gi", "1Gi").with("cache-0", "metadata.generation", 1)).never(.smallerPod)
         }
+        let images = { (now: FakeAPIJSONValue, next: FakeAPIJSONValue) in
+            cache(template: "1").with("cache-0", "spec.containers", [["name": "main", "image": now]])
+                .with("cache", "spec.template.spec.containers", [["name": "main", "image": next]])
+        }
+        PlanCase("a pod whose template has another tag gets a warning, and one whose registry was rewritten gets none")
+            .given(images("db:7.2.9", "db:7.2.1")).warns(.otherImage).saying(
+                "…db:7.2.9, and its next pod gets db:7.2.1"
+            )
+            .given(
+                images("mirror:5000/db:7@sha256:ab", "db:7"),
+                images("db@sha256:ab", "db:7"),
+                images("proxy:1", "auto")
+            )
+            .never(.otherImage)
         let scaled = cache("StatefulSet", template: "1")
             .object("VerticalPodAutoscaler", "shop/cache", api: "autoscaling.k8s.io/v1")
             .with("cache", "spec.targetRef", ["kind": "StatefulSet", "name": "cache"])

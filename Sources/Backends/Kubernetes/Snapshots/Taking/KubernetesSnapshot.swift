@@ -44,6 +44,10 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
             for image in cluster.pods[range.lowerBound].images { names.insert(image.name) }
         }
         keptImages = used.filter { cluster.sharedServices.registry(ofImage: $0) != nil }.union(doubtful.map(\.name))
+        for pod in cluster.pods {
+            guard case .other(let replacement) = pod.replacementSpec else { continue }
+            for case .otherImage(let now, let next) in replacement.evictionRisks { keptImages?.formUnion([now, next]) }
+        }
         nodeImages = cluster.nodes.reduce(into: [:]) { images, node in
             if doubtful.isEmpty || node.images == nil { return }
             images[node.name] = Set(doubtful.filter { node.has($0) == true }.map(\.name)).sorted()
