@@ -8,7 +8,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-// macOS cannot set this flag when it makes a socket.
+// Child processes must not inherit these sockets. macOS has no SOCK_CLOEXEC, so the functions also set FD_CLOEXEC.
 #ifdef SOCK_CLOEXEC
 #define EVENKEEL_STREAM (SOCK_STREAM | SOCK_CLOEXEC)
 #else

@@ -20,7 +20,7 @@ package struct SSHEndpoint: Sendable, Hashable, CustomStringConvertible {
     package struct Configuration: Sendable, Hashable {
         /// The value for `ssh -F`. Nil for the default files.
         package var file: String? = "none"
-        /// The name under which the user logs in with `ssh`. Nil for the host.
+        /// The host name that the user gives to `ssh`, which selects the `Host` blocks. Nil means the address.
         package var name: String?
 
         package init() {}

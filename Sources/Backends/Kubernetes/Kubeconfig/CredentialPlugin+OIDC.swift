@@ -1,7 +1,7 @@
 extension CredentialPlugin {
     /// Stands for the `auth-provider` named `oidc`. When the API server rejects the token, kubectl renews it.
     ///
-    /// Evenkeel does not renew it by itself: a refresh token often works only once, and kubectl needs the next one.
+    /// A refresh token often works only once. kubectl saves the new one in the kubeconfig, so Evenkeel lets it renew.
     static func oidc(token: String?, context: String, in paths: [String]) -> CredentialPlugin {
         let field = #"{{index (index .users 0).user "auth-provider" "config" "id-token"}}"#
         let script = #"""

@@ -11,7 +11,7 @@ extension RunStateMachine {
     }
 
     /// True for a batch pod that the drain does not evict, however long it runs.
-    func mustEndByItself(_ pod: Pod) -> Bool {
+    private func mustEndByItself(_ pod: Pod) -> Bool {
         guard spec.jobs.awaitsEnd(ofBarePod: pod) else { return spec.jobs == .never }
         return !spec.waivers.contains {
             $0.rule == .barePod && now < $0.expires && ["\(pod.id)", pod.node].contains($0.subject)
