@@ -130,14 +130,8 @@ extension ReleaseCompatibilityCheck {
                 return keys.contains(Self.master) && !keys.contains(Self.controlPlane) && !keys.contains(nil)
             }
         case .usesPullSecretOfAnother:
-            let templates = cluster.templateRanges.map { cluster.pods[$0.lowerBound] }
-            let images = Set(templates.filter { !$0.pullSecrets.isEmpty }.flatMap(\.images).map(\.fullName))
-            if images.isEmpty { return [] }
-            // A pod that always pulls has had to prove its right before, too.
-            return podNames { pod in
-                pod.pullSecrets.isEmpty
-                    && pod.images.contains { $0.pullPolicy != .always && images.contains($0.fullName) }
-            }
+            let images = cluster.imagesWithPullSecret
+            return images.isEmpty ? [] : podNames { !$0.imagesUsedWithoutPullSecret(among: images).isEmpty }
         case .hasSeccompAnnotations, .isStaticWithSeccompAnnotations, .isStaticWithReferences:
             return (cluster.upgradeCheckData.objectsByRemovedFeature[usage.rawValue] ?? []).sorted()
         }

@@ -15,7 +15,16 @@ struct ReleaseChangeTableTests {
 
     @Test(arguments: TestThoroughness.cases(5, among: Array(stride(from: 0, to: facts.count, by: 40))))
     func `an upgrade reports what a release removes`(first: Int) throws {
-        for fact in Self.facts.dropFirst(first).prefix(40) {
+        try expectFindings(for: Self.facts.dropFirst(first).prefix(40))
+    }
+
+    /// Each of these changes reads other fields of pods, which a snapshot must keep too.
+    @Test func `an upgrade reports the pods that a release affects`() throws {
+        try expectFindings(for: Self.facts.filter { $0.when?.pods != nil })
+    }
+
+    private func expectFindings(for facts: some Sequence<KubernetesBreakingChange>) throws {
+        for fact in facts {
             guard let situation = fact.situation else { continue }
             let plan =
                 try situation

@@ -40,18 +40,27 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
             if !node.missingImages.isEmpty { missing[node.name] = node.missingImages.sorted() }
         }
         let doubtful = ImagePullRiskFinder(cluster).doubtfulImages
-        let used = cluster.templateRanges.reduce(into: Set<String>()) { names, range in
-            for image in cluster.pods[range.lowerBound].images { names.insert(image.name) }
-        }
-        keptImages = used.filter { cluster.sharedServices.registry(ofImage: $0) != nil }.union(doubtful.map(\.name))
-        for pod in cluster.pods {
-            guard case .other(let replacement) = pod.replacementSpec else { continue }
-            for case .otherImage(let now, let next) in replacement.evictionRisks { keptImages?.formUnion([now, next]) }
-        }
+        keptImages = Self.imagesThatPlansRead(in: cluster).union(doubtful.map(\.name))
         nodeImages = cluster.nodes.reduce(into: [:]) { images, node in
             if doubtful.isEmpty || node.images == nil { return }
             images[node.name] = Set(doubtful.filter { node.has($0) == true }.map(\.name)).sorted()
         }
+    }
+
+    /// The name of an image can tell what a site runs. So a snapshot keeps only those that can cause a finding.
+    private static func imagesThatPlansRead(in cluster: Cluster) -> Set<String> {
+        let templates = cluster.templateRanges.map { cluster.pods[$0.lowerBound] }
+        let withSecret = cluster.imagesWithPullSecret
+        let alsoWithout = Set(templates.flatMap { $0.imagesUsedWithoutPullSecret(among: withSecret) })
+        let used = templates.flatMap(\.images).filter {
+            alsoWithout.contains($0.fullName) || cluster.sharedServices.registry(ofImage: $0.name) != nil
+        }
+        var names = Set(used.map(\.name))
+        for pod in cluster.pods {
+            guard case .other(let replacement) = pod.replacementSpec else { continue }
+            for case .otherImage(let now, let next) in replacement.evictionRisks { names.formUnion([now, next]) }
+        }
+        return names
     }
 
     /// The facts without the hosts that are no nodes. An anonymized copy has lost these already.
