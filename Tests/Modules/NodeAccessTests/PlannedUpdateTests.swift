@@ -59,7 +59,7 @@ extension UpdatePlaybookTests {
 
             // The edited file must still count as edited.
             machine.limit = nil
-            machine.playbook.stages[0].steps.removeLast()
+            machine.playbook.stages[machine.playbook.stages.count - 1].steps.removeLast()
             try await machine.command(site.make("one", "4", in: "/source", path: "/etc/one.conf") + site.publish)
             #expect(try await (machine.prepare() + machine.perform()).notDone == [])
             #expect(try await machine.command("tool; cat /etc/one.conf") == "tool 3\nmine\n")
