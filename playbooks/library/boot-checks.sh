@@ -2,17 +2,19 @@
 # Checks the next start of what a node and its run need. The plan calls check_next_boot for each playbook that reboots.
 
 check_next_boot() {
+  in_parallel check_next_kernel check_next_services check_kubelet_at_boot check_new_boot_settings report_new_units \
+    report_manual_settings
+}
+
+# Only new files count here. If a value differs from an older file, a program sets it at each boot.
+check_new_boot_settings() { check_boot_settings /run/systemd/units/invocation:systemd-sysctl.service; }
+
+check_next_kernel() {
   next=$(next_kernel)
   if find_grub; then check_newest_kernel "$next"; fi
   check_way_back
   check_return "$next"
   check_inhibitors
-  check_next_services
-  check_kubelet_at_boot
-  # Only new files count here. If a value differs from an older file, a program sets it at each boot.
-  check_boot_settings /run/systemd/units/invocation:systemd-sysctl.service
-  report_new_units
-  report_manual_settings
 }
 
 check_next_services() {

@@ -40,6 +40,23 @@ make_work_folder() {
   at_exit "rm -rf '$work'"
 }
 
+# in_parallel COMMAND...: prints their output in the given order, and ends with the first command that has failed.
+in_parallel() (
+  make_work_folder
+  started='' number=0
+  for command; do
+    number=$((number + 1))
+    eval "$command" >"$work/$number" 2>&1 &
+    started="$started $number:$!"
+  done
+  for job in $started; do
+    code=0
+    wait "${job#*:}" || code=$?
+    cat "$work/${job%:*}"
+    [ "$code" = 0 ] || { wait; exit "$code"; }
+  done
+)
+
 # Prints the resolved PACKAGE_DIR. Falls back to the default of earlier versions if only that folder exists.
 package_folder() {
   if [ "$PACKAGE_DIR" = /var/lib/evenkeel/packages ] && [ ! -e "$PACKAGE_DIR" ] && [ -d /var/tmp/evenkeel ] &&
