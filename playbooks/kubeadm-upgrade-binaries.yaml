@@ -24,7 +24,7 @@ include: [
   library/files.sh, library/services.sh, library/packages.sh, library/apt.sh, library/rpm.sh, library/etcd.sh,
   library/kubeadm.sh, library/images.sh, library/kubeadm-checks.sh, library/kubelet-checks.sh,
   library/control-plane-checks.sh, library/kubeadm-settings.sh, library/kubeadm-binaries.sh,
-  library/etcd-binaries.sh, library/kubelet-trial.sh, library/control-plane-trial.sh]
+  library/etcd-binaries.sh, library/kubelet-trial.sh, library/control-plane-trial.sh, library/check-group.sh]
 
 inputs:
   PACKAGES:
@@ -58,18 +58,19 @@ stages:
 
   - roles: [firstControlPlane, controlPlane, worker]
     preflight:
-      - {name: the new programs are there and run, run: check_new_binaries}
-      - name: the programs can be replaced and the kubelet would start
-        run: find_binaries; check_installed_binaries; try_new_kubelet
-      - {name: kubeadm accepts the upgrade, run: find_binaries; check_kubeadm}
-      - {name: the images can be had, run: find_binaries; check_images}
-      - {name: no setting is lost, run: find_binaries; view_packages; check_kept_settings}
+      - name: the machine can be upgraded
+        run: |
+          find_binaries
+          begin_check_group
+          run_check 'the new programs are there and run' check_new_binaries
+          run_check 'the programs can be replaced and the kubelet would start' 'check_installed_binaries; try_new_kubelet'
+          run_check 'kubeadm accepts the upgrade' check_kubeadm
+          run_check 'the images can be had' check_images
+          run_check 'no setting is lost' 'view_packages; check_kept_settings'
+          [ "$ROLE" = worker ] || run_check 'the static pods and certificates can be replaced' try_control_plane
+        timeout: 30m
     prepare:
       - {name: bring the images, run: find_binaries; bring_images, timeout: 30m, retries: 2}
-
-  - roles: [firstControlPlane, controlPlane]
-    preflight:
-      - {name: the static pods and certificates can be replaced, run: find_binaries; try_control_plane, timeout: 15m}
 
   # The snapshot is a step, not a preparation, so that a new snapshot is taken before each minor version.
   - roles: [firstControlPlane]

@@ -23,7 +23,8 @@ requires:
 include: [
   library/files.sh, library/services.sh, library/packages.sh, library/apt.sh, library/rpm.sh, library/etcd.sh,
   library/kubeadm.sh, library/images.sh, library/kubeadm-checks.sh, library/kubelet-checks.sh,
-  library/control-plane-checks.sh, library/kubeadm-settings.sh, library/kubelet-trial.sh, library/control-plane-trial.sh]
+  library/control-plane-checks.sh, library/kubeadm-settings.sh, library/kubelet-trial.sh, library/control-plane-trial.sh,
+  library/check-group.sh]
 
 inputs:
   PACKAGES:
@@ -55,11 +56,16 @@ inputs:
 stages:
   - roles: [firstControlPlane, controlPlane, worker]
     preflight:
-      - {name: the packages can be installed, run: check_packages}
-      - {name: the new kubelet would start, run: check_kubelet; try_new_kubelet}
-      - {name: kubeadm accepts the upgrade, run: check_kubeadm}
-      - {name: the images can be had, run: check_images}
-      - {name: no setting is lost, run: view_packages; check_kept_settings}
+      - name: the machine can be upgraded
+        run: |
+          begin_check_group
+          run_check 'the packages can be installed' check_packages
+          run_check 'the new kubelet would start' 'check_kubelet; try_new_kubelet'
+          run_check 'kubeadm accepts the upgrade' check_kubeadm
+          run_check 'the images can be had' check_images
+          run_check 'no setting is lost' 'view_packages; check_kept_settings'
+          [ "$ROLE" = worker ] || run_check 'the static pods and certificates can be replaced' try_control_plane
+        timeout: 30m
     prepare:
       - name: bring the bundle
         check: test -z "$BUNDLE"
@@ -75,10 +81,6 @@ stages:
         run: bring_images
         timeout: 30m
         retries: 2
-
-  - roles: [firstControlPlane, controlPlane]
-    preflight:
-      - {name: the static pods and certificates can be replaced, run: try_control_plane, timeout: 15m}
 
   # The snapshot is a step, not a preparation, so that a new snapshot is taken before each minor version.
   - roles: [firstControlPlane]

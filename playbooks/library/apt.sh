@@ -17,7 +17,9 @@ deb_describe() (
   [ "$offset" -le $((size + 1)) ] && dpkg-deb --show --showformat='${Package} ${Version} ${Architecture}\n' "$1"
 )
 
-deb_is_whole() { dpkg-deb --contents "$1"; }
+deb_listing() { remember "${1##*/}-listing" dpkg-deb --contents "$1"; }
+
+deb_is_whole() { deb_listing "$1"; }
 
 deb_extract() { dpkg-deb --extract "$1" "$2"; }
 
@@ -138,7 +140,7 @@ deb_contents() (
   while IFS= read -r file; do
     name=$(dpkg-deb --field "$file" Package)
     dpkg-deb --field "$file" Replaces | tr ',' '\n' | awk -v name="$name" 'NF { print name, "replaces", $1 }'
-    dpkg-deb --contents "$file" | awk -v name="$name" '!/^d/ {
+    deb_listing "$file" | awk -v name="$name" '!/^d/ {
       size = $3; sub(/^[^.]*[0-9]:[0-9][0-9] /, ""); sub(/^[^\/]* \.\//, "./"); sub(/^\.?\/?/, "/")
       sub(/ (->|link to) .*/, ""); print name, size, $0 }'
   done
@@ -301,7 +303,8 @@ apt_rehearse() (
   [ -n "${is_simulated:-}" ] || apt_simulate "$@" >"$scratch/changes" || exit
   # With a private copy of the lists and the cache, apt does not need the system's locks.
   [ ! -s "$scratch/apt.conf" ] || set -- "$@" --option Debug::NoLocking=true
-  if ! apt_request apt_with_lock "$@" --download-only >"$scratch/output" 2>&1; then
+  # For the files of a folder, apt would only compute sums that it has nothing to compare with.
+  if [ ! -e "$scratch/offered" ] && ! apt_request apt_with_lock "$@" --download-only >"$scratch/output" 2>&1; then
     apt_reason <"$scratch/output" >&2
     exit 100
   fi

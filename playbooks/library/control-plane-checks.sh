@@ -3,6 +3,7 @@
 
 # The kubelet reads every file of the folder whose name does not begin with a dot, also a backup.
 check_manifests() {
+  pods=$(kubectl_as admin get pods --field-selector "spec.nodeName=$NODE" --output name 2>/dev/null) || :
   for name in kube-apiserver kube-controller-manager kube-scheduler etcd; do
     own=/etc/kubernetes/manifests/$name.yaml
     if [ ! -s "$own" ]; then
@@ -10,7 +11,7 @@ check_manifests() {
       report_problem "$name/manifest" "$own is missing, and kubeadm needs it" "move the static pod's file back"
       continue
     fi
-    if ! kubectl_as admin get pod "$name-$NODE" >/dev/null 2>&1; then
+    if ! echo "$pods" | grep -qxF "pod/$name-$NODE"; then
       report_problem "$name/manifest" "the API has no pod for $own, and kubeadm waits for that pod" \
         "see \`journalctl --unit kubelet\`, and repair the file"
     fi
@@ -126,7 +127,7 @@ check_control_plane_files() {
   if is_trial_or_rollback || [ ! -d "$data" ]; then mib=0; else mib=$(du -s -m "$data/" | cut -f 1); fi
   check_free_space /etc/kubernetes/tmp $((mib + 10))
   check_free_space /var/lib/evenkeel 1
-  if ! kubectl version --client >/dev/null 2>&1; then
+  if ! has_kubectl; then
     report_problem kubectl/missing "kubectl does not run, and the steps need it before its new package is installed" \
       "install the kubectl of the node's present version"
   fi

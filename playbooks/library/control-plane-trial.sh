@@ -10,8 +10,9 @@ try_control_plane() {
   find_runtime
   # Other checks report why kubeadm cannot write the manifests.
   if write_next_manifests >/dev/null 2>&1; then
+    findings=$(check_new_settings)
     for name in $(components_to_try); do
-      check_new_settings | grep -q "problem.$name/" || try_component "$name"
+      printf '%s\n' "$findings" | grep -q "problem.$name/" || try_component "$name"
     done
   fi
   check_new_settings

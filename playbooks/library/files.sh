@@ -3,6 +3,17 @@
 #
 # A function whose body is in round brackets runs in a subshell, so it changes no variable of its caller.
 
+# The folder that a group of checks shares: see check-group.sh. It is empty in all other scripts.
+shared_work=
+
+# remember NAME COMMAND...: runs the command. In a group of checks, later calls only print its first successful output.
+remember() {
+  if [ -z "$shared_work" ]; then shift && "$@"; return; fi
+  [ -e "$shared_work/$1.answer" ] || (file=$shared_work/$1 && shift && "$@" >"$file.part" && mv "$file.part" "$file.answer") ||
+    return
+  cat "$shared_work/$1.answer"
+}
+
 # at_exit COMMAND: runs the command when this shell exits, also after a failure or a timeout. Commands run in reverse
 # order.
 at_exit() {
@@ -18,6 +29,7 @@ at_exit() {
 # Creates a private temporary folder that allows programs to run, and prints its path. Tries several locations, because
 # hardened machines mount /tmp or /var with noexec, and a disk can be full.
 new_temporary_folder() (
+  [ -z "$shared_work" ] || exec mktemp -d "${shared_work%/*}/evenkeel.XXXXXX"
   for mib in 1000 200 1; do
     for place in /var/tmp /tmp /var/lib /root /usr/local /run; do
       [ "$(free_mib "$place")" -ge "$mib" ] 2>/dev/null || continue
@@ -78,8 +90,8 @@ unsafe_path() (
   } | while read -r path; do
     all=" -R" bad=
     [ ! -e "$path" ] || bad=$(find "$path" ! -type l \( ! -user 0 -o -perm -0020 -o -perm -0002 \) | head -n 1)
-    while [ -z "$bad" ] && [ "$path" != "$(dirname "$path")" ]; do
-      path=$(dirname "$path") all=
+    while [ -z "$bad" ] && parent=$(dirname "$path") && [ "$path" != "$parent" ]; do
+      path=$parent all=
       [ -e "$path" ] || continue
       bad=$(find "$path/." -prune \( ! -user 0 -o ! -perm -1000 \( -perm -0020 -o -perm -0002 \) \))
     done

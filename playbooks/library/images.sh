@@ -17,7 +17,7 @@ has_program() { command -v "$1" >/dev/null; }
 # Prints the names of the node's images. Ends with 127 if no program is there to ask the runtime.
 node_images() {
   case $runtime in
-  containerd) timeout 30 ctr --namespace k8s.io images list --quiet ;;
+  containerd) remember node-images timeout 30 ctr --namespace k8s.io images list --quiet ;;
   crio) timeout 30 podman images --format '{{.Repository}}:{{.Tag}}' ;;
   docker) timeout 30 docker images --format '{{.Repository}}:{{.Tag}}' ;;
   esac

@@ -23,11 +23,11 @@ has_published_sum() {
   [ ! -e "$1.sha256" ] || [ "$(sha256sum <"$1" | cut -c 1-64)" = "$(head -c 64 "$1.sha256")" ]
 }
 
-# unpack_program NAME VERSION: prints the path of a copy below $work. The file itself may not be executable.
+# unpack_program NAME VERSION: prints the path of a temporary copy. The file itself may not be executable.
 unpack_program() (
   # Root must not start a program from a folder that others may change.
   [ -z "$unsafe" ] || exit 1
-  copy=$work/$1-${2#v}/$1
+  copy=${shared_work:-$work}/$1-${2#v}/$1
   if [ ! -e "$copy" ]; then
     file=$(binary_file "$1" "$2") || exit 1
     has_published_sum "$file" || { echo "it does not have the sum that $1.sha256 gives" >&2; exit 1; }

@@ -62,7 +62,7 @@ settings_read_cluster() {
       "repair the ConfigMap, or the node's kubeconfig files in /etc/kubernetes"
     return 1
   fi
-  pki=$(settings_json cluster.yaml | sed -n 's/^    "certificatesDir": "\(.*\)".*/\1/p')
+  pki=$(remember cluster-json settings_json cluster.yaml | sed -n 's/^    "certificatesDir": "\(.*\)".*/\1/p')
   api=$(sed -n 's/^    "apiVersion": "\(.*\)".*/\1/p' cluster.json)
   none='{"extraArgs": null, "extraVolumes": null, "extraEnvs": null}'
   etcd="{\"local\": $none}"
@@ -71,7 +71,7 @@ settings_read_cluster() {
     "{\"apiServer\": $none, \"controllerManager\": $none, \"scheduler\": $none, \"etcd\": $etcd}" >defaults.json
   # An upgrade takes the node's address from this annotation. A worker has none, and its config.yaml does not depend on
   # it.
-  endpoint=$(settings_json "$manifests/kube-apiserver.yaml" |
+  endpoint=$(remember present-kube-apiserver settings_json "$manifests/kube-apiserver.yaml" |
     sed -n 's/.*kube-apiserver.advertise-address.endpoint": "\(.*\)".*/\1/p')
   address=$(printf %s "${endpoint:-192.0.2.1:6443}" | sed 's/:[0-9]*$//' | tr -d '[]')
   port=${endpoint##*:}
@@ -103,23 +103,29 @@ settings_render_all() (
   if [ -n "$PATCHES" ]; then settings_render patched "$PATCHES" "$files" "$@"; else cp -R configured/. patched; fi
 )
 
-# settings_compare COMPONENT FILE NAME [LABEL]: compares the FILE in use with the file NAME in the three rendered
-# folders.
-settings_compare() {
-  if ! settings_json "$2" >present.json; then
-    settings_unknown "$1" "${4:-$2} is missing, or is not valid YAML" "repair the file"
-    return 0
+# settings_convert NAME...: writes NAME.json for each NAME.yaml of the three rendered folders. One call converts them
+# all, because kubectl needs much longer to start than to convert a file.
+settings_convert() (
+  files=$(for name; do printf '%s,' "default/$name.yaml" "configured/$name.yaml" "patched/$name.yaml"; done)
+  settings_json "${files%,}" >converted || exit 1
+  awk -v files="$files" 'BEGIN { gsub(/\.yaml/, ".json", files); split(files, file, ",") }
+    /^[{]/ { count++ } { print >(file[count]) }' converted
+)
+
+# settings_compare_file COMPONENT FILE NAME: compares the YAML file in use with NAME.json of the rendered folders.
+settings_compare_file() {
+  if remember "present-$1" settings_json "$2" >present.json; then
+    settings_compare "$@"
+  else
+    settings_unknown "$1" "$2 is missing, or is not valid YAML" "repair the file"
   fi
-  for side in default configured patched; do
-    if [ "$side" != default ] && cmp -s "$side/$3" "$previous/$3"; then
-      cp "$previous.json" "$side.json"
-    else
-      settings_json "$side/$3" >"$side.json" || { settings_refused "$1" kubeadm-config && return 0; }
-    fi
-    previous=$side
-  done
+}
+
+# settings_compare COMPONENT PLACE NAME: compares present.json, which comes from PLACE, with NAME.json of these folders.
+settings_compare() {
+  for side in default configured patched; do cp "$side/$3.json" "$side.json"; done
   if [ "$1" = kubelet ] && ! cmp -s present.json patched.json; then settings_of_new_kubelet >effective.json; fi
-  report_lost_settings "$1" "${4:-$2}"
+  report_lost_settings "$1" "$2"
 }
 
 # Prints the settings that the new kubelet would use, with its defaults, as it logs them. From 1.37 on it does not, so
@@ -140,14 +146,14 @@ settings_check_static_pods() {
       "restore the file, with its annotation kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint"
     return 0
   fi
+  set -- kube-apiserver kube-controller-manager kube-scheduler
+  if [ "$etcd" != '{}' ]; then set -- "$@" etcd; fi
   if ! settings_render_all defaults.json cluster.json control-plane all ||
-    ! settings_render_all defaults.json cluster.json etcd local; then
+    ! settings_render_all defaults.json cluster.json etcd local || ! settings_convert "$@"; then
     settings_refused kubeadm kubeadm-config
     return 0
   fi
-  set -- kube-apiserver kube-controller-manager kube-scheduler
-  if [ "$etcd" != '{}' ]; then set -- "$@" etcd; fi
-  for name in "$@"; do settings_compare "$name" "$manifests/$name.yaml" "$name.yaml"; done
+  for name in "$@"; do settings_compare_file "$name" "$manifests/$name.yaml" "$name"; done
 }
 
 settings_check_kubelet() {
@@ -171,37 +177,38 @@ settings_check_kubelet() {
   case $flags in *--container-runtime-endpoint*) from=$file ;; *) from=/var/lib/kubelet/instance-config.yaml ;; esac
   socket=$(tr -d "\"'" 2>/dev/null <"$from" | sed -n 's/^containerRuntimeEndpoint: *\([^ ]*\).*/\1/p')
   sed -i -E "s#^(containerRuntimeEndpoint:) (\"\"|.*unused.sock.*)\$#\1 \"$socket\"#" ./*/config.yaml
-  settings_compare kubelet "$file" config.yaml
+  if settings_convert config; then settings_compare_file kubelet "$file" config; else settings_refused kubelet kubeadm-config; fi
 }
 
 # settings_check_addon NAME KIND KEY: compares an add-on with kubeadm's version. KEY is its key in kubeadm-config.
 settings_check_addon() {
   if sed -n "/^    \"$3\": {\$/,/^    }/p" cluster.json | grep -q '"disabled": true'; then return 0; fi
-  if ! kubectl_as admin get "$2/$1" --ignore-not-found --output json >in-use.json 2>/dev/null ||
+  if ! kubectl_as admin get "$2/$1" --ignore-not-found --output json >present.json 2>/dev/null ||
     ! kubectl_as admin get "configmap/$1" --ignore-not-found --output yaml >addon.yaml 2>/dev/null; then
     settings_unknown "$1" "the $2 $1 cannot be read" "repair /etc/kubernetes/admin.conf"
     return 0
   fi
   # kubeadm does not upgrade an add-on that was removed.
-  [ -s in-use.json ] && [ -s addon.yaml ] || return 0
+  [ -s present.json ] && [ -s addon.yaml ] || return 0
   if ! settings_render_all cluster.json cluster.json addon "$1" --print-manifest; then
     settings_refused "$1" kubeadm-config
     return 0
   fi
   if [ "$1" = kube-proxy ]; then settings_check_proxy_server; fi
   # The API server's dry run adds the same defaults that the object in use has.
-  for side in configured patched; do
+  for side in configured ${PATCHES:+patched}; do
     if ! awk 'sub(/^---/, "") { if (found) exit; text = "" } /^kind: (Deployment|DaemonSet)/ { found = 1 }
       { text = text $0 "\n" } END { printf "%s", text }' "$side/output" |
-      kubectl_as admin replace --dry-run=server --validate=false --filename - --output json >"$side/$1" 2>/dev/null
+      kubectl_as admin replace --dry-run=server --validate=false --filename - --output json >"$side/$1.json" 2>/dev/null
     then
       settings_unknown "$1" "the API server refuses to replace the $2 $1 with that of kubeadm" \
         "if kubeadm did not install it, add {\"$3\": {\"disabled\": true}} to the ConfigMap kubeadm-config"
       return 0
     fi
   done
-  cp "configured/$1" default
-  settings_compare "$1" in-use.json "$1" "the $2 $1"
+  cp "configured/$1.json" default
+  [ -n "$PATCHES" ] || cp "configured/$1.json" patched
+  settings_compare "$1" "the $2 $1" "$1"
 }
 
 # kubeadm keeps the settings in the ConfigMap kube-proxy, but regenerates the kubeconfig in it.

@@ -6,13 +6,13 @@ kubectl_as() (
   identity=$1
   shift
   "${kubectl:-kubectl}" --kubeconfig "/etc/kubernetes/$identity.conf" --request-timeout 10s --namespace kube-system \
-    ${work:+--cache-dir "$work/cache"} "$@"
+    ${work:+--cache-dir "${shared_work:-$work}/cache"} "$@"
 )
 
 # Prints the ClusterConfiguration. Each kubelet may read it.
 cluster_settings() {
   if [ "$ROLE" = worker ]; then set -- kubelet; else set -- admin; fi
-  kubectl_as "$1" get configmap kubeadm-config --output 'jsonpath={.data.ClusterConfiguration}'
+  remember cluster-settings kubectl_as "$1" get configmap kubeadm-config --output 'jsonpath={.data.ClusterConfiguration}'
 }
 
 # A trial and its rollback change only kubeadm, the API server, the controller manager and the scheduler.
@@ -29,7 +29,7 @@ cri_socket() {
 unpack_program() (
   # Root must not start a program from a folder that others may change. Preflight reports such a folder, and continues.
   [ -z "$unsafe" ] || exit 1
-  folder=$work/$1-${2#v}
+  folder=${shared_work:-$work}/$1-${2#v}
   if [ ! -d "$folder" ]; then
     file=$(package_file "$1" "${2#v}") || exit 1
     mkdir -p "$folder.part"
@@ -40,10 +40,10 @@ unpack_program() (
   echo "$folder/usr/bin/$1"
 )
 
-# unpack_kubeadm VERSION: sets $kubeadm to the program of that version, below $work.
+# unpack_kubeadm VERSION: sets $kubeadm to the program of that version, in a temporary folder.
 unpack_kubeadm() {
   kubeadm=$(unpack_program kubeadm "$1") || return 1
-  if [ "$("$kubeadm" version --output short)" != "v${1#v}" ]; then
+  if [ "$(remember "version-${1#v}" "$kubeadm" version --output short)" != "v${1#v}" ]; then
     echo "the package kubeadm ${1#v} has a program of another version" >&2
     return 1
   fi
@@ -52,15 +52,17 @@ unpack_kubeadm() {
 # Sets $kubectl. Many workers have no kubectl before their first upgrade, so they use that of the new package.
 find_kubectl() {
   kubectl=kubectl
-  kubectl version --client >/dev/null 2>&1 || kubectl=$(unpack_program kubectl "$TARGET_VERSION")
+  has_kubectl || kubectl=$(unpack_program kubectl "$TARGET_VERSION")
 }
+
+has_kubectl() { remember kubectl kubectl version --client >/dev/null 2>&1; }
 
 # Writes the cluster's settings, with the target version, to $work/target.yaml. Sets $images to the images that this
 # node needs, as the new kubeadm lists them.
 list_images() {
   cluster_settings >"$work/cluster.yaml" || return 1
   sed "s/^kubernetesVersion:.*/kubernetesVersion: v${TARGET_VERSION#v}/" "$work/cluster.yaml" >"$work/target.yaml"
-  images=$("$kubeadm" config images list --config "$work/target.yaml") || return 1
+  images=$(remember images "$kubeadm" config images list --config "$work/target.yaml") || return 1
   if [ "$ROLE" = worker ]; then images=$(echo "$images" | sed -n '/kube-proxy\|coredns\|pause/p'); fi
 }
 
@@ -92,6 +94,7 @@ remove_bundle() {
 # bundle is not unpacked on the node yet, $bundle is its path.
 view_packages() {
   make_work_folder
+  [ -z "$shared_work" ] || return 0
   check_package_folder
   bundle=
   if [ -z "$BUNDLE" ] || [ -n "$unsafe" ] || [ ! -e "$packages/bundle.tar.gz" ] || is_bundle_unpacked; then return 0; fi
@@ -260,6 +263,8 @@ sort_kubeadm_flags() {
   known_flags='' unknown_flags=''
   flags=$(sed -n 's/^KUBELET_KUBEADM_ARGS="*\([^"]*\)"*$/\1/p' /var/lib/kubelet/kubeadm-flags.env 2>/dev/null || :)
   set -f
+  # shellcheck disable=SC2086  # Each flag is one argument.
+  if "$1" $flags --version >/dev/null 2>&1; then known_flags=$flags flags=; fi
   for flag in $flags; do
     case $("$1" "$flag" --version 2>&1 || :) in
     *"unknown flag: ${flag%%=*}"*) unknown_flags="$unknown_flags $flag" ;;

@@ -286,8 +286,9 @@ check_present_kubelet() {
   check_policy memory "$2"
   check_needed_files "$2"
   check_node_name "${3:-}"
-  present_error=
-  if "$1" --version >/dev/null 2>&1; then present_error=$(try_kubelet "$1"); fi
+  present_error=$(try_kubelet "$1")
+  # Another check reports a program that does not run at all.
+  [ -z "$present_error" ] || "$1" --version >/dev/null 2>&1 || present_error=
   if [ -n "$present_error" ]; then
     report_problem kubelet/start "the kubelet would not start again: $present_error" \
       "repair its settings file, or its flags in /etc/default/kubelet, /etc/sysconfig/kubelet or the unit"

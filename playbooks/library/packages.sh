@@ -29,6 +29,12 @@ package_manager() (
 
 package_format() { if [ "$(package_manager)" = apt ]; then echo deb; else echo rpm; fi; }
 
+# Prints the architectures of $format that fit this machine, its own first.
+package_architectures() { remember architectures "${format}_architectures"; }
+
+# describe_package FILE: prints `NAME VERSION ARCHITECTURE`, or fails if the header cannot be read.
+describe_package() { remember "${1##*/}" "${format}_describe" "$1" 2>/dev/null; }
+
 # Sets $manager, $format and the temporary folder $scratch, which the functions of each manager need.
 open_package_manager() {
   manager=$(package_manager) || exit 2
@@ -48,11 +54,11 @@ package_file_name() {
 # package_file NAME VERSION: prints the file in $packages for this machine, in its newest revision, or fails.
 package_file() (
   format=$(package_format)
-  architectures=$("${format}_architectures")
+  architectures=$(package_architectures)
   for file in "${packages:?}/$1"[_-]"${2#v}"[_-]*."$format"; do
     [ -e "$file" ] || continue
     # Also match by file name, so that a damaged file is reported as damaged, and not as missing.
-    inside=$("${format}_describe" "$file" 2>/dev/null | cut -d ' ' -f 3)
+    inside=$(describe_package "$file" | cut -d ' ' -f 3)
     for architecture in $architectures; do
       case "$inside $file" in "$architecture "* | *[._]"$architecture.$format") printf '%s\n' "$file" ;; esac
     done
@@ -95,12 +101,12 @@ hold_packages() {
 # Prints `NAME VERSION ARCHITECTURE FILE` for each package in $packages whose header is readable.
 folder_index() (
   for file in "${packages:?}"/*."$format"; do
-    if head=$("${format}_describe" "$file" 2>/dev/null); then printf '%s %s\n' "$head" "$file"; fi
+    if head=$(describe_package "$file"); then printf '%s %s\n' "$head" "$file"; fi
   done
 )
 
 # Reads lines of folder_index, and prints those that fit this machine.
-for_this_architecture() { awk -v fit=" $("${format}_architectures" | tr '\n' ' ')" 'index(fit, " " $3 " ")'; }
+for_this_architecture() { awk -v fit=" $(package_architectures | tr '\n' ' ')" 'index(fit, " " $3 " ")'; }
 
 # Makes $packages the only source.
 use_package_folder() {
@@ -177,14 +183,14 @@ check_package_manager() (
 # check_package_file FILE: reports and fails if the file is damaged, or is not what its name says.
 check_package_file() (
   format=$(package_format) name=${1##*/}
-  if ! head=$("${format}_describe" "$1" 2>/dev/null) || ! "${format}_is_whole" "$1" >/dev/null 2>&1; then
+  if ! head=$(describe_package "$1") || ! "${format}_is_whole" "$1" >/dev/null 2>&1; then
     report_problem package-damaged "$name is cut off or damaged, or is no .$format file that this machine can read" \
       "copy the file again, and compare its checksum"
     exit 1
   fi
   if [ -z "$(echo "$head" | for_this_architecture)" ]; then
     report_problem package-architecture \
-      "$name is for ${head##* }, and the machine is $("${format}_architectures" | head -n 1)" \
+      "$name is for ${head##* }, and the machine is $(package_architectures | head -n 1)" \
       "bring the package for the machine's architecture"
     exit 1
   fi

@@ -3,8 +3,11 @@
 
 # report_line FIELD...: prints one tab-separated line. Control characters in a field become spaces.
 report_line() (
-  line=evenkeel-check
-  for field in "$@"; do line=$line$(printf '\t')$(printf %s "$field" | LC_ALL=C tr '\000-\037' ' '); done
+  line=evenkeel-check tab=$(printf '\t')
+  for field in "$@"; do
+    case $field in *[![:print:]]*) field=$(printf %s "$field" | LC_ALL=C tr '\000-\037' ' ') ;; esac
+    line=$line$tab$field
+  done
   printf '\n%s\n' "$line"
 )
 

@@ -91,6 +91,9 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/certificates.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/certificates.sh" suffix(, 0)
     }},
+    {"library/check-group.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/check-group.sh" suffix(, 0)
+    }},
     {"library/connect.pl", (const unsigned char[]){
 #embed "../../../playbooks/library/connect.pl" suffix(, 0)
     }},

@@ -163,6 +163,20 @@ struct DisposableMachine: Sendable {
             .merging(limit?.variables ?? [:]) { $1 }
     }
 
+    /// Removes the preflight checks that call none of these functions, also from a group of checks.
+    mutating func keepChecks(calling functions: [String]) {
+        func isKept(_ script: Substring) -> Bool { functions.contains { script.contains($0) } }
+        for stage in playbook.stages.indices {
+            playbook.stages[stage].preflight = playbook.stages[stage].preflight.compactMap { check in
+                guard let script = check.run, isKept(script[...]) else { return nil }
+                var check = check
+                check.run = script.split(separator: "\n").filter { !$0.contains("run_check") || isKept($0) }
+                    .joined(separator: "\n")
+                return check
+            }
+        }
+    }
+
     /// Checks the machine as `plan --ssh` does.
     func preflight(_ more: [String: String] = [:]) async throws -> PlaybookPreflightResult {
         let job = NodePreflightChecks(

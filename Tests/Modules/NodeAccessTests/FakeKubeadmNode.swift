@@ -65,6 +65,8 @@ enum FakeKubeadmNode {
             printf '%s\\n' "apiVersion: kubeadm.k8s.io/v1beta4" dns: "  imageRepository: mirror/dns" \\
                 "imageRepository: mirror" "kind: ClusterConfiguration" "kubernetesVersion: v1.35.4" ;;
         *"get pods --selector component=kube-apiserver"*) cat /var/lib/other-api-servers ;;
+        *"get pods --field-selector spec.nodeName="*)
+            for name in kube-apiserver kube-controller-manager kube-scheduler etcd; do echo "pod/$name-$NODE"; done ;;
         *"get --raw /readyz"*) test ! -e /fail/kubectl-readyz || exit 1 ;;
         *"get --raw"*) test ! -e "/fail/${2##*/}" || { echo "error: Unauthorized" >&2; exit 1; } ;;
         esac

@@ -37,9 +37,7 @@ struct KubeadmBinariesTests {
         try await DisposableMachine.run("kubeadm-upgrade-binaries", as: role, to: "v1.36.2", inputs: inputs) {
             machine in
             machine.environment.fromVersion = "v1.35.4"
-            for stage in machine.playbook.stages.indices {
-                machine.playbook.stages[stage].preflight.removeAll { $0.run?.contains(/check_\w+_binaries/) != true }
-            }
+            machine.keepChecks(calling: ["check_new_binaries", "check_installed_binaries"])
             try await machine.installFake(Self.systemctl, for: "systemctl")
             try await machine.installFake("", for: "systemd-analyze")
             try await install("1.35.4", in: "/opt/bin", on: machine)

@@ -29,11 +29,7 @@ struct KubeadmPreflightTests {
         _ body: (inout DisposableMachine) async throws -> Void
     ) async throws {
         try await FakeKubeadmNode.run(as: role) { machine in
-            for stage in machine.playbook.stages.indices {
-                machine.playbook.stages[stage].preflight.removeAll {
-                    !checks.contains(String(($0.run ?? "").prefix { $0 != ";" }))
-                }
-            }
+            machine.keepChecks(calling: checks)
             machine.inputs["FREE_MIB"] = "1"
             try await machine.installFake("case $1 in cat) cat /var/lib/unit ;; esac", for: "systemctl")
             try await machine.installFake("", for: "systemd-analyze")
@@ -174,6 +170,43 @@ struct KubeadmPreflightTests {
             #expect(try await machine.preflight(["PATCHES": "/none"]).findings.map(\.code) == ["kubeadm/patches"])
             try await machine.command("printf '\\t[ERROR SystemVerification]: old kernel\\n' >>/fail/dry-run")
             #expect(try await machine.preflight().findings.map(\.code) == ["kubeadm/system-verification"])
+        }
+    }
+
+    @Test(arguments: [("1", 1), ("999999999", 2)])
+    func `checks unpack a package once, unless the disk has little room`(freeMiB: String, times: Int) async throws {
+        try await withNode(checks: ["check_packages", "check_kubeadm"]) { machine in
+            let logged = #"echo "$1 ${2##*/}" >>/var/log/unpacked; exec /usr/bin/dpkg-deb "$@""#
+            try await machine.installFake(logged, for: "dpkg-deb")
+            #expect(try await machine.preflight(["FREE_MIB": freeMiB]).findings == [])
+            #expect(try await machine.command("grep -c '^--extract kubeadm' /var/log/unpacked") == "\(times)\n")
+            #expect(try await machine.command("find /var/tmp /tmp -maxdepth 1 -name 'evenkeel.??????'") == "")
+        }
+    }
+
+    @Test func `a check that fails in a group has its name as its code, and the next check still runs`() async throws {
+        try await withNode(checks: ["check_packages"]) { machine in
+            machine.playbook.stages[0].preflight[0].run = """
+                begin_check_group
+                run_check 'it breaks' 'echo the cause; (exit 3); report_problem unreached text fix'
+                run_check 'it reports' 'report_problem reported text fix; false'
+                run_check 'it misses a file' 'report_file name missing; false'
+                """
+            let findings = try await machine.preflight().findings
+            #expect(findings.map(\.code) == ["it-breaks", "reported"])
+            #expect(findings.first?.text == "the check “it breaks” has failed: the cause (exit status 3)")
+        }
+    }
+
+    @Test func `a kubelet that lacks a flag of the trial is not tried, and blocks nothing`() async throws {
+        try await withNode(checks: ["check_kubelet"]) { machine in
+            machine.playbook.stages[0].preflight[0].run = """
+                unit_program() { echo /usr/bin/containerd; }
+                start_isolated_kubelet() { echo 'error: failed to parse kubelet flag: unknown flag: --lock-file'; }
+                check_kubelet; try_new_kubelet
+                """
+            let findings = try await machine.preflight().findings
+            #expect(findings.map(\.code) == ["kubelet/not-tried"] && findings.map(\.kind) == [.warning])
         }
     }
 

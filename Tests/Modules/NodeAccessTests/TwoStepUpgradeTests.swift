@@ -167,9 +167,7 @@ extension DisposableMachine {
 
     fileprivate func rollbackProblems(_ inputs: [String: String] = [:]) async throws -> [String] {
         var machine = self
-        for stage in playbook.stages.indices {
-            machine.playbook.stages[stage].preflight.removeAll { $0.run != "try_control_plane" }
-        }
+        machine.keepChecks(calling: ["try_control_plane"])
         return try await machine.preflight(inputs).findings.map(\.code).filter { $0.hasPrefix("way-back/") }
     }
 }
