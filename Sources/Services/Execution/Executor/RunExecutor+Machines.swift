@@ -59,15 +59,18 @@ extension RunExecutor {
         }
         let offer = try await compareOffer(of: name)
         let inspector = job.logsIn ? machines : nil
+        try await requireNewLogin(on: name)
+        // Most machines pass at once, so the first attempt tries the connections while it reads the state. A machine
+        // that has failed gets no further connections until its state is right.
+        let isFirstAttempt = stateMachine.attempts(of: .compareMachine(node: name)) == nil
+        async let earlyConnections: Void = isFirstAttempt ? compareConnections(ofMachine: name) : ()
         let state = try await tolerating(errorOn: name) { () -> MachineComparison? in
-            guard let inspector else { return nil }
-            try await requireNewLogin(on: name)
-            return try await inspector.compareMachine(of: job, node: stateMachine.cluster?.node(name))
+            try await inspector?.compareMachine(of: job, node: stateMachine.cluster?.node(name))
         }
         let changes = (state?.changes ?? []) + (offer?.changes ?? [])
         do {
             try requireNoLoss((state?.losses ?? []) + (offer?.losses ?? []), state?.startProblems ?? [], on: name)
-            try await compareConnections(ofMachine: name)
+            if isFirstAttempt { try await earlyConnections } else { try await compareConnections(ofMachine: name) }
         } catch var attempt as FailedAttempt {
             attempt.changes = changes
             throw attempt
