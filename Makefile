@@ -79,12 +79,15 @@ e2e:
 
 # The benchmark to run, with its arguments. The default is all benchmarks.
 SECTION ?=
-bench: ## Run the benchmarks: make bench SECTION=peers, "large 100 plain", journal, "planning SNAPSHOT --out 20,76" or "ssh --targets 50"
+bench: ## Run the benchmarks: make bench SECTION=peers, checks, "large 100 plain", journal, "planning SNAPSHOT --out 20,76" or "ssh --targets 50"
 ifeq ($(firstword $(SECTION)),peers)
 	@Tests/Lab/kubeadm/lab.sh check
 	@scripts/debian-packages.sh python3:python3 ansible-core
 	@[ -n "$$EVENKEEL_PROGRAM" ] || { scripts/debian-packages.sh $(PACKAGES) && $(BUILD_OPTIMISED) --product evenkeel; }
 	EVENKEEL_PROGRAM=$${EVENKEEL_PROGRAM:-.build/release/evenkeel} Tests/Lab/kubeadm/benchmark.py $(wordlist 2,99,$(SECTION))
+else ifeq ($(SECTION),checks)
+	@[ -n "$$EVENKEEL_PROGRAM" ] || $(MAKE) program
+	EVENKEEL_PROGRAM=$${EVENKEEL_PROGRAM:-dist/evenkeel} Tests/Lab/kubeadm/benchmark_checks.py
 else ifeq ($(firstword $(SECTION)),large)
 	@[ -n "$$EVENKEEL_PROGRAM" ] || $(MAKE) program
 	Tests/Lab/large/run.sh $(or $(wordlist 2,3,$(SECTION)),100 plain)

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from benchmark_cluster import BAD_PATCH, prepare
+from benchmark_cluster import BAD_PATCH, prepare, slow_down_reboots
 from benchmark_contenders import CONTENDERS, REBOOT, Contender, Task
 from benchmark_results import Results, Setting
 from benchmark_trial import run_trial
@@ -41,7 +41,10 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--bad-patches", type=int, default=1, help="how often each tool applies the bad patch")
     parser.add_argument("--workers", type=int, default=6, help="the number of workers, from 2 to 19")
     parser.add_argument("--limit", type=int, default=2, help="how many workers may be out at once")
+    parser.add_argument("--reboot-seconds", type=int, default=0, help="the mean time that a rebooting worker is off")
     options = parser.parse_args()
+    if not 0 <= options.reboot_seconds <= 120:
+        parser.error("--reboot-seconds must be from 0 to 120")
     if not 1 <= options.limit < options.workers <= 19:
         parser.error("--limit must be at least 1 and below --workers, and the lab has at most 19 workers")
     if min(options.rounds, options.bad_patches) < 0 or options.rounds + options.bad_patches == 0:
@@ -58,15 +61,17 @@ def schedule(contenders: Sequence[Contender], rounds: int, bad_patches: int) -> 
                 yield ScheduledTrial(f"{kind}-{index + 1}-{contender.name}", contender, step, index + 1)
 
 
-def start_cluster(cluster: Cluster, program: Path) -> Evenkeel:
+def start_cluster(cluster: Cluster, program: Path, reboot_seconds: int) -> Evenkeel:
     log(f"a cluster with {len(cluster.workers)} workers starts")
     cluster.start()
     prepare(cluster)
+    if reboot_seconds:
+        slow_down_reboots(cluster, reboot_seconds)
     (cluster.logs / "evenkeel.yaml").unlink(missing_ok=True)
     return Evenkeel(program, cluster, (RIGHTS, PROJECT / "docs/rbac-start-first.yaml"))
 
 
-def read_setting(cluster: Cluster, program: Path, limit: int) -> Setting:
+def read_setting(cluster: Cluster, program: Path, options: argparse.Namespace) -> Setting:
     processors = re.findall(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
     return Setting(
         program=cluster.run(str(program), "--version").strip(),
@@ -75,17 +80,18 @@ def read_setting(cluster: Cluster, program: Path, limit: int) -> Setting:
         processor=processors[0],
         cores=len(os.sched_getaffinity(0)),
         workers=len(cluster.workers),
-        limit=limit,
+        limit=options.limit,
+        reboot_seconds=options.reboot_seconds,
     )
 
 
 def run_trials(options: argparse.Namespace, program: Path, folder: Path) -> Results:
     contenders = [each for each in CONTENDERS if each.name in options.contenders]
     cluster = Cluster(Shape(1, options.workers, (OLD,), has_audit_log=True), folder)
-    evenkeel: Evenkeel | None = start_cluster(cluster, program)
-    results = Results(read_setting(cluster, program, options.limit), folder)
+    evenkeel: Evenkeel | None = start_cluster(cluster, program, options.reboot_seconds)
+    results = Results(read_setting(cluster, program, options), folder)
     for name, contender, step, round_number in schedule(contenders, options.rounds, options.bad_patches):
-        evenkeel = evenkeel or start_cluster(cluster, program)
+        evenkeel = evenkeel or start_cluster(cluster, program, options.reboot_seconds)
         logs = folder / name
         try:
             trial = run_trial(contender, Task(cluster, evenkeel, options.limit, step, logs), round_number)

@@ -2,6 +2,7 @@
 
 import json
 from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -32,6 +33,12 @@ class AuditLog:
 
     def save(self, file: Path) -> None:
         file.write_bytes(self.file.read_bytes()[self.start :])
+
+    def time_of_first_cordon(self) -> float:
+        """In seconds since 1970."""
+        writes = (each for each in self.events() if each["objectRef"]["resource"] == "nodes")
+        cordon = next(each for each in writes if each["responseObject"].get("spec", {}).get("unschedulable"))
+        return datetime.fromisoformat(cordon["stageTimestamp"]).timestamp()
 
     def counts(self) -> AuditCounts:
         evicted: list[str] = []

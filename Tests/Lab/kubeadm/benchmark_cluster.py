@@ -39,6 +39,14 @@ def prepare(cluster: Cluster) -> None:
     wait_until("all workers have rebooted", lambda: not old_boots & boot_ids(cluster))
 
 
+def slow_down_reboots(cluster: Cluster, mean_seconds: int) -> None:
+    """The times are spread evenly from half of the mean to one and a half times the mean, in a fixed random order."""
+    workers = random.Random(1).sample(cluster.workers, len(cluster.workers))
+    for index, node in enumerate(workers):
+        seconds = mean_seconds * (0.5 + index / (len(workers) - 1))
+        (cluster.folder / "nodes" / node / "firmware-seconds").write_text(f"{seconds:.0f}\n")
+
+
 def prepare_worker(cluster: Cluster, node: str) -> None:
     # A kubelet that starts before containerd fails and waits for 10 s. That would happen at random.
     unit = "[Unit]\nAfter=containerd.service\n"

@@ -110,6 +110,7 @@ def plan_and_run(options: tuple[str, ...], task: Task) -> Iterator[Started]:
 CONTENDERS = [
     Contender("one-by-one", "`kubectl drain`, one by one", partial(kubectl_loop, "batches", limit=1)),
     Contender("batches", "`kubectl drain`, in batches", partial(kubectl_loop, "batches")),
+    Contender("careful", "`kubectl drain`, one node first and then batches", partial(kubectl_loop, "careful")),
     Contender("rolling", "`kubectl drain`, rolling", partial(kubectl_loop, "rolling"), is_default=False),
     Contender("ansible", "Ansible with `serial`", ansible),
     Contender("evenkeel", "Evenkeel", partial(plan_and_run, ())),

@@ -22,6 +22,8 @@ class Setting:
     cores: int
     workers: int
     limit: int
+    # Zero if the workers reboot as fast as the lab can.
+    reboot_seconds: int
 
 
 class Results:
@@ -46,6 +48,8 @@ class Results:
             f"Evenkeel {setting.program}, Kubernetes {setting.kubernetes}, ansible-core {setting.ansible}; "
             f"{setting.cores} cores of {setting.processor}; {setting.workers} workers, at most {setting.limit} out."
         ]
+        if setting.reboot_seconds:
+            parts.append(f"A worker that reboots is off for {setting.reboot_seconds} s on average.")
         reboots = [trial for trial in self.trials if not trial.has_bad_patch]
         bad_patches = [trial for trial in self.trials if trial.has_bad_patch]
         if reboots:
@@ -65,6 +69,7 @@ def reboot_table(trials: Sequence[Trial]) -> str:
             title,
             str(len(own)),
             median_and_range([trial.seconds for trial in own]),
+            median_and_range([trial.seconds_to_first_cordon for trial in own]),
             median_and_range([failed(trial, REPLICATED_SERVICES) for trial in own]),
             median_and_range([failed(trial, SINGLE_SERVICES) for trial in own]),
             median_and_range([trial.audit.evictions for trial in own]),
@@ -74,7 +79,8 @@ def reboot_table(trials: Sequence[Trial]) -> str:
         for title, own in by_contender(trials)
     ]
     requests = ["failed requests, replicated", "failed requests, single pod"]
-    return table(["tool", "rounds", "seconds", *requests, "evictions", "pods deleted", "most nodes cordoned"], rows)
+    times = ["seconds", "seconds to the first cordon"]
+    return table(["tool", "rounds", *times, *requests, "evictions", "pods deleted", "most nodes cordoned"], rows)
 
 
 def round_table(trials: Sequence[Trial]) -> str:

@@ -12,7 +12,7 @@ from checks import expect, expect_equal
 from client import ServiceCounts
 from cluster import Cluster
 
-MAX_SECONDS = 600
+MAX_SECONDS = 3600
 # After a bad patch, a contender may wait for many minutes. It is stopped when it has ended no pod and has harmed no
 # node for this time.
 IDLE_SECONDS = 20
@@ -26,6 +26,8 @@ class Trial:
     # From the contender's first command to the end of its last.
     seconds: float
     planning_seconds: float
+    # From the end of the planning.
+    seconds_to_first_cordon: float
     estimate: tuple[float, float] | None
     # None if the benchmark has stopped the contender.
     exit_code: int | None
@@ -47,7 +49,7 @@ def run_trial(contender: Contender, task: Task, round_number: int) -> Trial:
     audit = AuditLog(cluster)
     # The client ends first, so that it does not observe the clean-up after a contender that was stopped.
     with ExitStack() as clean_up, cluster.client() as seen:
-        start = time.monotonic()
+        start, started_at = time.monotonic(), time.time()
         started = clean_up.enter_context(contender.start(task))
         exit_code = wait_while_active(started, cluster, audit) if has_bad_patch else started.process.wait(MAX_SECONDS)
         seconds = time.monotonic() - start
@@ -69,6 +71,7 @@ def run_trial(contender: Contender, task: Task, round_number: int) -> Trial:
         has_bad_patch=has_bad_patch,
         seconds=seconds,
         planning_seconds=started.planning_seconds,
+        seconds_to_first_cordon=audit.time_of_first_cordon() - started_at - started.planning_seconds,
         estimate=started.estimate,
         exit_code=exit_code,
         services=seen["services"],

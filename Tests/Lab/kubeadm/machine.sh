@@ -8,8 +8,6 @@ set -eu
 . "$here/network.sh"
 name=$1 number=$2
 dir=$cluster/nodes/$name net=evenkeel-lab-$name
-# The time between the shutdown and the next boot.
-boot_seconds=3
 
 # The machine's control groups are below those of the caller, so the caller's limits apply to the machine too.
 groups=$(while IFS=: read -r _ kind path; do
@@ -72,5 +70,6 @@ while [ ! -e "$dir/off" ]; do
   clean_up
   # The kernel ends the first process of a namespace with SIGHUP for a reboot, and with SIGINT for a power-off.
   [ "$status" = 129 ] || break
-  sleep $boot_seconds
+  # A real machine spends this time in its firmware. The benchmark can give each machine its own.
+  sleep "$(cat "$dir/firmware-seconds" 2>/dev/null || echo 3)"
 done

@@ -1,7 +1,8 @@
 #!/bin/bash
-# peer-kubectl.sh batches|rolling LIMIT SSH-CONFIG STEP NODE...: the benchmark's loop around `kubectl drain`.
-# With `batches`, LIMIT nodes start together when the batch before is done. With `rolling`, a node starts as soon as
-# another one is done. STEP is `reboot`, or a script. The loop starts no more nodes after a failure.
+# peer-kubectl.sh batches|careful|rolling LIMIT SSH-CONFIG STEP NODE...: the benchmark's loop around `kubectl drain`.
+# With `batches`, LIMIT nodes start together when the batch before is done. With `careful`, the first node goes alone,
+# and a batch is done only when all workloads are Ready. With `rolling`, a node starts as soon as another one is done.
+# STEP is `reboot`, or a script. The loop starts no more nodes after a failure.
 set -euo pipefail
 order=$1 limit=$2 ssh_config=$3 step=$4
 shift 4
@@ -38,8 +39,11 @@ await_one() {
   running=$((running - 1))
 }
 
+allowed=$limit
+[ "$order" != careful ] || allowed=1
 while [ $# -gt 0 ]; do
-  starting=("${@:1:limit-running}")
+  starting=("${@:1:allowed-running}")
+  allowed=$limit
   shift ${#starting[@]}
   # The nodes are cordoned together, so that no pod moves from one of them to another.
   [ ${#starting[@]} = 1 ] || kubectl cordon "${starting[@]}"
@@ -48,5 +52,6 @@ while [ $# -gt 0 ]; do
     running=$((running + 1))
   done
   await_one
-  while [ $running -gt 0 ] && { [ "$order" = batches ] || [ $# = 0 ]; }; do await_one; done
+  while [ $running -gt 0 ] && { [ "$order" != rolling ] || [ $# = 0 ]; }; do await_one; done
+  [ "$order" != careful ] || kubectl rollout status deployments,statefulsets --namespace shop --timeout 6m
 done
