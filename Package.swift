@@ -15,7 +15,8 @@ let optimised = Context.environment["EVENKEEL_UNOPTIMISED"] == nil ? ["ClusterMo
 
 /// A release optimises these modules for size. They are large, and no plan or run spends its time in them.
 let optimisedForSize = [
-    "Config", "Docker", "ECS", "EvenkeelCommands", "NodeAccess", "Operations", "RemoteAgent", "Reporting", "Simulation",
+    "BackendAPI", "Config", "Docker", "ECS", "EvenkeelCommands", "Execution", "KubernetesReleases", "Monitoring",
+    "NodeAccess", "Operations", "RemoteAgent", "Reporting", "Simulation", "Storage",
 ]
 
 /// A target has the name of its folder.
