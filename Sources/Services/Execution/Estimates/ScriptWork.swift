@@ -83,7 +83,7 @@ extension ScriptWork {
         Row("fetch_updates bring_images bring_image_archives bring_k0s_bundle", "", download),
         Row("pull_talos_images pull_talos_installer", "", download),
         Row("crictl ctr docker podman", "pull import load", download),
-        Row("check_packages check_kubelet check_kubeadm check_images check_kept_settings", "", installation),
+        Row("run_check check_packages check_kubelet check_kubeadm check_images check_kept_settings", "", installation),
         // A restarted kubelet reports its static pods as not Ready until their next probes.
         Row("systemctl", "restart, kubelet k3s rke2-server $unit", shortWork, onControlPlane: ScriptWork(seconds: 15)),
         Row("wait_until_stable wait_for_k0s", "", ScriptWork(seconds: 5)),
