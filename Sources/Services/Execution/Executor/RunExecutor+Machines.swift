@@ -60,8 +60,8 @@ extension RunExecutor {
         let offer = try await compareOffer(of: name)
         let inspector = job.logsIn ? machines : nil
         try await requireNewLogin(on: name)
-        // Most machines pass at once, so the first attempt tries the connections while it reads the state. A machine
-        // that has failed gets no further connections until its state is right.
+        // The first attempt usually passes, so it tests the connections in parallel with the comparison of the machine.
+        // A retry tests them only after that comparison has passed, to send fewer requests to other servers.
         let isFirstAttempt = stateMachine.attempts(of: .compareMachine(node: name)) == nil
         async let earlyConnections: Void = isFirstAttempt ? compareConnections(ofMachine: name) : ()
         let state = try await tolerating(errorOn: name) { () -> MachineComparison? in

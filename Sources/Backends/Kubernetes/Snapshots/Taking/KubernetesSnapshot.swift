@@ -47,7 +47,7 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
         }
     }
 
-    /// The name of an image can tell what a site runs. So a snapshot keeps only those that can cause a finding.
+    /// Image names reveal which software a customer runs. So a snapshot keeps only the images that can cause a finding.
     private static func imagesThatPlansRead(in cluster: Cluster) -> Set<String> {
         let templates = cluster.templateRanges.map { cluster.pods[$0.lowerBound] }
         let withSecret = cluster.imagesWithPullSecret
