@@ -84,6 +84,31 @@ struct ConnectionComparisonTests {
         #expect(named.sorted() == simulation.outline.waves.flatMap(\.nodes).sorted())
     }
 
+    @Test func `the second node tries its connections while the first is tested, and starts its step only then`() throws
+    {
+        let simulation = try simulation(seed: 2) { _, _ in nil }.finish()
+        let (events, second) = (simulation.events, simulation.outline.waves[1].nodes[0])
+        let tried = events.firstIndex {
+            if case .nodeBaselineRecorded(second, let baseline) = $0 { !baseline.paths.isEmpty } else { false }
+        }
+        let tested = try #require(events.firstIndex { if case .firstNodeTested = $0 { true } else { false } })
+        let step = events.firstIndex { if case .stepFinished(second, _, _) = $0 { true } else { false } }
+        #expect(try #require(tried) < tested)
+        #expect(try #require(step) > tested)
+    }
+
+    @Test(arguments: 1...6 as ClosedRange<UInt64>)
+    func `a healthy run compares the connections to pods for each node, also beside the last one`(seed: UInt64) throws {
+        var simulation = simulation(seed: seed) { _, _ in nil }
+        (simulation.outline.pace, simulation.validator) = (.eager, MaxOutValidator(maxOut: 2))
+        simulation.outline.maxOut = .count(2)
+        simulation.shared.state.withLock { $0.faults.slow["n002"] = .seconds(20) }
+        let gaps = try simulation.finish().events.compactMap {
+            if case .checkSkipped(.connectionsInUse, let reason, _) = $0 { reason.description } else { nil }
+        }
+        #expect(gaps.filter { $0.hasPrefix("the connection to the pod") } == [])
+    }
+
     @Test func `with the rights of an earlier release, logs and exec are named as not checked`() throws {
         let simulation = try simulation(mayAskKubelets: false) { _, _ in nil }.finish()
         let named = simulation.events.compactMap {

@@ -17,7 +17,11 @@ struct WaitForFirstNode: NodeRule {
 struct WaitForMaintainedNodes: NodeRule {
     func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
         guard node.isBeforePlaybook(in: run) else { return nil }
-        return (node.wave.evictionPause ?? node.wave.firstPodWait).map { .wait($0) }
+        if let pause = node.wave.evictionPause { return .wait(pause) }
+        // No maintained node shows a fault so far, so the drained node uses the wait to try its connections.
+        return node.wave.firstPodWait.map {
+            .wait($0, doing: TryConnections().decide(for: node, in: run)?.effects ?? [])
+        }
     }
 }
 

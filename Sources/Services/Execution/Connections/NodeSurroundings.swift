@@ -45,7 +45,8 @@ struct NodeSurroundings: Sendable {
         let names = [ConnectionTest(.resolver), ConnectionTest(.hostsFile)]
         let tests = inUse.ofMachine + (hasProbePod ? [] : destinationsOfPods(inUse)) + names
         paths += outgoingPaths(tests, from: .machine(node: node))
-        paths += remotePods.prefix(1).flatMap { self.paths(to: $0, from: .machine(node: node)) }
+        // Near the end of a run, the node of the first pod is in maintenance itself, so a second pod is tried too.
+        paths += remotePods.prefix(2).flatMap { self.paths(to: $0, from: .machine(node: node)) }
         return paths.filter { !$0.sources.isEmpty }
     }
 

@@ -42,7 +42,8 @@ extension RunExecutor {
         try await recordEvent(.nodeBaselineRecorded(node: name, baseline: baseline))
     }
 
-    /// Tries the connections of the drained node, and keeps those that work. The probe pod starts meanwhile.
+    /// Tries the connections of the drained node, and keeps those that work. Meanwhile, the probe pod starts
+    /// and the machine's state is saved.
     func tryConnections(of name: String) async throws -> [RunEvent] {
         guard var baseline = stateMachine.recorded.nodeBaselines[name], let inUse = baseline.untried.take() else {
             return []
@@ -62,27 +63,46 @@ extension RunExecutor {
         if node.ready, let probePods, case .created = try await findOrCreateProbePod(on: name, probePods) {
             hasProbePod = true
         }
-        if stateMachine.attempts(of: effect) == nil || machinePaths[name] == nil {
-            async let isSaved: Void = saveStateAhead(of: name)
-            let around = await surroundings(of: name, with: inUse, connections)
-            let candidates = around.machinePaths(for: inUse, hasProbePod: hasProbePod && connections.mayBecomeRoot)
-            let paths = try await workingPaths(among: candidates, on: node, probePod: nil, connections)
-            machinePaths[name] = (around, paths)
+        if stateMachine.attempts(of: effect) == nil { machinePaths[name] = nil }
+        let waitsOnlyForProbePod = machinePaths[name] != nil
+        async let isSaved: Void = waitsOnlyForProbePod ? () : saveStateAhead(of: name)
+        do {
+            baseline.paths = try await workingPaths(of: node, inUse, hasProbePod: hasProbePod, connections)
+        } catch let attempt as FailedAttempt {
+            // A retry for the probe pod does not save the machine's state again, so the saving must not be cancelled.
             await isSaved
+            throw attempt
         }
-        guard let (around, paths) = machinePaths[name] else { return [] }
-        baseline.paths = paths
-        if around.peers.isEmpty, stateMachine.cluster?.snapshot.onlyNode == nil {
-            try await skip(.connectionsInUse, on: name, because: "no other node could try them for \(name)")
-        }
-        if hasProbePod {
-            let own = try await workingPodPaths(of: node, inUse, around, connections)
-            try await reportGaps(in: own, on: name, hasPeers: !around.peers.isEmpty)
-            baseline.paths += own
-        }
+        await isSaved
         try Task.checkCancellation()
         machinePaths[name] = nil
         return [.nodeBaselineRecorded(node: name, baseline: baseline)]
+    }
+
+    /// The paths of the machine are kept in `machinePaths`, so a retry for the probe pod does not try them again.
+    private func workingPaths(
+        of node: Node,
+        _ inUse: ConnectionsInUse,
+        hasProbePod: Bool,
+        _ connections: ConnectionChecker
+    ) async throws -> [NetworkPath] {
+        let name = node.name
+        let (around, paths): (NodeSurroundings, [NetworkPath])
+        if let known = machinePaths[name] {
+            (around, paths) = known
+        } else {
+            around = await surroundings(of: name, with: inUse, connections)
+            let candidates = around.machinePaths(for: inUse, hasProbePod: hasProbePod && connections.mayBecomeRoot)
+            paths = try await workingPaths(among: candidates, on: node, probePod: nil, connections)
+            machinePaths[name] = (around, paths)
+        }
+        if around.peers.isEmpty, stateMachine.cluster?.snapshot.onlyNode == nil {
+            try await skip(.connectionsInUse, on: name, because: "no other node could try them for \(name)")
+        }
+        guard hasProbePod else { return paths }
+        let own = try await workingPodPaths(of: node, inUse, around, connections)
+        try await reportGaps(in: own, on: name, hasPeers: !around.peers.isEmpty)
+        return paths + own
     }
 
     private func workingPodPaths(
