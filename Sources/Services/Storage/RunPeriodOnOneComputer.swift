@@ -17,12 +17,6 @@ struct RunPeriodOnOneComputer: Hashable {
     var copiedUntil: Int64?
     /// The ID of the previous `RunPeriodOnOneComputer`, if this computer took the run over from another computer.
     var previousID: String?
-
-    /// The two parts of `id`: the journal's ID and the counter.
-    var idParts: (record: String, number: Int)? {
-        let parts = id.split(separator: "/")
-        return parts.count == 2 ? Int(parts[1]).map { (String(parts[0]), $0) } : nil
-    }
 }
 
 extension RunPeriodOnOneComputer {

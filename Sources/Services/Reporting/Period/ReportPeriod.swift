@@ -88,9 +88,6 @@ package struct LocalTimeFormatter: Sendable {
     /// Formats the instant as `10-01 09:30`, for chart axes.
     package func short(_ instant: Instant) -> String { String(text(instant).dropFirst(5).dropLast(3)) }
 
-    /// Formats the instant as `09:30:15`.
-    package func timeOfDay(_ instant: Instant) -> String { String(text(instant).suffix(8)) }
-
     /// Adds the time zone's offset, so that formatting the result as UTC shows the local time.
     private func shifted(_ instant: Instant) -> Instant {
         let date = Date(timeIntervalSince1970: Double(instant.milliseconds) / 1000)
