@@ -12,7 +12,7 @@ check_new_boot_settings() { check_boot_settings /run/systemd/units/invocation:sy
 check_next_kernel() {
   next=$(next_kernel)
   if find_grub; then check_newest_kernel "$next"; fi
-  check_way_back
+  check_kernel_fallback
   check_return "$next"
   check_inhibitors
 }
@@ -84,7 +84,7 @@ check_return() {
   check_default_target
 }
 
-check_way_back() {
+check_kernel_fallback() {
   # A container has no kernel of its own.
   [ ! -e /run/systemd/container ] || return 0
   obstacle=$(why_no_trial)
