@@ -103,6 +103,13 @@ struct RunLengthEstimatorTests {
         #expect(result.guessedSteps == [])
     }
 
+    @Test func `a step on the node also costs the comparison of its machine and its connections`() {
+        var step = PlaybookStep(name: "nothing", run: "true")
+        let onNode = estimate(playbook(step), in: cluster()).longestMaintenance
+        step.location = .operator
+        #expect(onNode - estimate(playbook(step), in: cluster()).longestMaintenance > 5)
+    }
+
     @Test(arguments: [0.4, 2, 7, 119, 121, 1201, 500_000])
     func `a range spans less than three times`(seconds: Double) {
         let range = EstimatedDurationRange(around: seconds)

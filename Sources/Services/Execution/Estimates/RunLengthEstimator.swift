@@ -22,6 +22,8 @@ package struct RunLengthEstimator {
     private static let startOfRun = 1.0
     /// Checking a wave on the live cluster, its cordons and its uncordons.
     private static let secondsPerWave = 0.5
+    /// Trying a node's connections and recording its machine before its steps, and comparing both afterwards.
+    private static let secondsPerComparison = 7.0
     private static let maxMovesRead = 10_000
 
     package init(_ work: PlaybookWithInputs?, in cluster: Cluster) {
@@ -113,7 +115,8 @@ package struct RunLengthEstimator {
     private func maintenance(of node: String, role: PlaybookNodeRole, _ times: inout PlaybookTimes?) -> Double {
         if let measured = measuredMaintenance[node] { return measured }
         guard let steps = times?.steps(of: node, role: role) else { return 0 }
-        return steps + pods.sandboxStart
+        let logsIn = work?.playbook.steps(for: role).contains { $0.location == .node } == true
+        return steps + pods.sandboxStart + (logsIn ? Self.secondsPerComparison : 0)
     }
 
     private func seconds(of task: BetweenWavesTask, _ times: inout PlaybookTimes?) -> Double {
