@@ -98,7 +98,7 @@ else
 	.build/release/Benchmarks $(SECTION)
 endif
 
-program: setup ## Build the optimised program and its manual pages in dist/
+program: setup ## Build the optimised program in dist/, with its manual pages, notices and SBOM
 	@scripts/debian-packages.sh libssl-dev zlib1g-dev dpkg-dev debian-archive-keyring make binutils:objdump python3:python3
 	@scripts/check-libssh2.sh
 	install -d dist .build/archives
@@ -112,12 +112,13 @@ program: setup ## Build the optimised program and its manual pages in dist/
 	@# Unreachable code refers to arc4random, which needs glibc 2.36, so define that symbol as 0.
 	PKG_CONFIG_PATH=$(CURDIR)/.build/archives $(BUILD_OPTIMISED) --static-swift-stdlib --product evenkeel $(DROP_UNUSED_CODE) \
 	  -Xlinker --defsym=arc4random=0 -Xlinker --no-export-dynamic \
-	  -Xlinker $(CURDIR)/.build/archives/icu-data.o -Xlinker --wrap=$$(cat .build/archives/icu-symbol)
+	  -Xlinker $(CURDIR)/.build/archives/icu-data.o -Xlinker --wrap=$$(cat .build/archives/icu-symbol) -Xlinker -Map=$(CURDIR)/.build/evenkeel.map
 	@# This builds only ArgumentParser and its generator, and no module of Evenkeel.
 	$(BUILD) --product generate-manual
 	install -s -m 0755 .build/release/evenkeel .build/evenkeel-stripped
 	scripts/stamp-commit.sh .build/evenkeel-stripped
 	scripts/manual-pages.sh .build/evenkeel-stripped dist/man
+	packaging/parts.py .build/evenkeel-stripped .build/evenkeel.map dist
 	@# The program comes last, because `make install` takes it as the sign of a complete build.
 	mv .build/evenkeel-stripped dist/evenkeel
 
@@ -126,7 +127,7 @@ release: program ## Also check that the program is portable, and write its SHA-2
 	! objdump --dynamic-syms dist/evenkeel | grep -E 'GLIBC_2\.(3[5-9]|[4-9][0-9])|GLIBCXX'
 	@# Fail if the binary needs any other shared library, which may be missing on other machines.
 	! objdump --private-headers dist/evenkeel | grep NEEDED | grep -vE ' (lib(c|m|gcc_s)|ld-linux.*)\.so'
-	cd dist && sha256sum evenkeel > SHA256SUMS
+	cd dist && sha256sum evenkeel NOTICES.txt evenkeel.spdx.json > SHA256SUMS
 	@ls -l dist && ldd dist/evenkeel
 
 # Without root, the default is the user's own folder.
@@ -134,7 +135,7 @@ PREFIX ?= $(if $(DESTDIR)$(filter 0,$(shell id -u)),/usr/local,$(HOME)/.local)
 install: ## Install the optimised program, its manual and completion; PREFIX is /usr/local, or ~/.local without root
 	@scripts/install.sh check '$(PREFIX)' '$(DESTDIR)'
 	@# A current program is not built again, so `sudo make install` needs no Swift.
-	@[ -x dist/evenkeel ] && [ -z "$$(find Package.swift Sources playbooks -newer dist/evenkeel -print -quit)" ] || \
+	@[ -x dist/evenkeel ] && [ -z "$$(find Package.swift Sources playbooks packaging -newer dist/evenkeel -print -quit)" ] || \
 	  $(MAKE) program
 	@scripts/install.sh add '$(PREFIX)' '$(DESTDIR)'
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds a .deb and an .rpm from dist/evenkeel, with an SBOM and checksums.
+# Builds a .deb and an .rpm from dist/evenkeel, and writes the checksums.
 #
 # SIGNING_KEY=FILE signs them. An OpenPGP key signs the .rpm and the checksums. An SSH key signs only the checksums,
 # because rpm does not support SSH keys.
@@ -14,18 +14,7 @@ maintainer=${MAINTAINER:-$("$project/scripts/source-commit.sh" author)}
 install_files() {
     "$here/copy-files.sh" "$tree/usr"
     install -d -m 0750 "$tree/etc/evenkeel"
-    install -m 0644 -t "$tree/usr/share/doc/evenkeel" "$work/evenkeel.spdx.json"
     install -D -m 0644 -t "$tree/usr/lib/systemd/system" "$here"/*.service
-}
-
-# Prints the SBOM as SPDX 2.3: the Swift packages and the statically linked libraries.
-print_sbom() {
-    local libraries
-    libraries=$(dpkg-query --show --showformat '${source:Package} ${source:Version}\n' libssh2-1-dev libsqlite3-dev \
-        libssl-dev zlib1g-dev libcurl4-openssl-dev libstdc++-12-dev)
-    jq --null-input --slurpfile resolved "$project/Package.resolved" --arg libraries "$libraries" \
-        --arg version "$version" --arg sum "$(sha256sum "$dist/evenkeel" | cut -d' ' -f1)" \
-        --arg date "$(date --date "@$SOURCE_DATE_EPOCH" +%Y-%m-%dT%H:%M:%SZ)" --from-file "$here/parts.jq"
 }
 
 # Debian wants a changelog, and a copyright file that points to the system's own copy of the licence.
@@ -36,7 +25,7 @@ Copyright $(date --date "@$SOURCE_DATE_EPOCH" +%Y) The Evenkeel authors
 
 Evenkeel is licensed under the Apache License, Version 2.0. Its text is in
 /usr/share/common-licenses/Apache-2.0. The libraries that are part of the
-program are listed in evenkeel.spdx.json.
+program have their licences in NOTICES.txt.
 COPYRIGHT
     gzip -9n >"$folder/changelog.gz" <<CHANGELOG
 evenkeel ($version) stable; urgency=medium
@@ -88,7 +77,7 @@ make_rpm() {
 }
 
 write_checksums() {
-    sha256sum evenkeel evenkeel.spdx.json ./*.deb ./*.rpm ./*.oci.tar | sed 's| \./| |' >SHA256SUMS
+    sha256sum evenkeel NOTICES.txt evenkeel.spdx.json ./*.deb ./*.rpm ./*.oci.tar | sed 's| \./| |' >SHA256SUMS
 }
 
 # Signing changes the .rpm, so the checksums are written afterwards. A temporary keyring leaves the user's own
@@ -112,11 +101,9 @@ sign_with_ssh() {
     echo "packaging: the .rpm has no signature of its own: for that, SIGNING_KEY has to be an OpenPGP key" >&2
 }
 
-print_sbom >"$work/evenkeel.spdx.json"
 install_files
 make_deb
 make_rpm
-cp "$work/evenkeel.spdx.json" "$dist/"
 key=${SIGNING_KEY:+$(realpath "$SIGNING_KEY")}
 cd "$dist"
 rm -f SHA256SUMS.sig SHA256SUMS.asc

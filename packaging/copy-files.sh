@@ -17,6 +17,7 @@ copy_folder() {
 
 install -D -m 0755 -t "$prefix/bin" "$dist/evenkeel" "$here"/kubectl-evenkeel "$here"/kubectl_complete-evenkeel
 install_playbooks "$prefix"
+install_notices "$prefix"
 copy_folder "$here/monitoring" "$prefix/share/evenkeel/monitoring"
 install -D -m 0644 -t "$prefix/share/doc/evenkeel" "$project/README.md" "$project"/docs/*.yaml
 # The program's messages name pages of the manual, and a closed site has no other copy of them.

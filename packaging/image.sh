@@ -11,12 +11,28 @@
 root=$work/root
 layout=$work/layout
 
+# add_notice FILE: copies the copyright file and the status of the Debian package that FILE is from, if there is one.
+# Scanners of images read status.d, as in the distroless images.
+add_notice() {
+    local real package
+    real=$(realpath "$1")
+    # dpkg knows some files only by their old path, without /usr.
+    package=$({ dpkg-query --search "$real" "${real#/usr}" 2>/dev/null || true; } | sed -n '/diversion/!{s/: .*//p;q}')
+    [ -n "$package" ] || return 0
+    install -D -m 0644 "/usr/share/doc/${package%:*}/copyright" "$root/usr/share/doc/${package%:*}/copyright"
+    install -d "$root/var/lib/dpkg/status.d"
+    dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/${package%:*}"
+}
+
 # add_program SOURCE TARGET: copies a program and its shared libraries into the image.
 add_program() {
     local program=$1 library
     install -D -m 0755 "$program" "$root$2"
+    add_notice "$program"
     for library in $(ldd "$program" | grep -o '/[^ ]*'); do
-        [ -e "$root$library" ] || install -D -m 0755 "$library" "$root$library"
+        [ ! -e "$root$library" ] || continue
+        install -D -m 0755 "$library" "$root$library"
+        add_notice "$library"
     done
 }
 
@@ -27,9 +43,12 @@ for name in ssh cat cut date env grep head ls mkdir rm sed sleep tail timeout to
     add_program "$program" "/usr/bin/${name##*/}"
 done
 install_playbooks "$root/usr"
+install_notices "$root/usr"
 install -D -m 0644 -t "$root/etc/ssl/certs" /etc/ssl/certs/ca-certificates.crt
 install -d "$root/usr/share" "$root/etc/evenkeel" "$root/var/lib/evenkeel" "$root/tmp"
-cp -r /usr/share/zoneinfo "$root/usr/share/"
+cp -r /usr/share/zoneinfo /usr/share/common-licenses "$root/usr/share/"
+add_notice /usr/share/zoneinfo/tzdata.zi
+add_notice /usr/sbin/update-ca-certificates
 chmod 1777 "$root/tmp"
 echo 'evenkeel:x:10001:10001::/var/lib/evenkeel:/bin/sh' >"$root/etc/passwd"
 echo 'evenkeel:x:10001:' >"$root/etc/group"

@@ -28,5 +28,7 @@ install_playbooks() {
     install -D -m 0644 -t "$1/share/evenkeel/playbooks/library" "$project"/playbooks/library/*
 }
 
+install_notices() { install -D -m 0644 -t "$1/share/doc/evenkeel" "$dist/NOTICES.txt" "$dist/evenkeel.spdx.json"; }
+
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds a static libcurl for the release. The library supports only HTTP(S), and needs only OpenSSL and zlib.
 #
-#    curl-archive.sh FOLDER      writes FOLDER/libcurl.a, unless it exists
+#    curl-archive.sh FOLDER      writes libcurl.a, curl.copyright and curl.version into FOLDER, unless they exist
 #
 # Debian's static libcurl needs Kerberos and LDAP, for which Debian has no static libraries.
 set -Eeuo pipefail
@@ -15,7 +15,7 @@ trap 'fail "stopped in line $LINENO: $BASH_COMMAND"' ERR
 [ $# = 1 ] || fail "usage: curl-archive.sh FOLDER"
 mkdir -p "$1"
 folder=$(cd "$1" && pwd)
-[ ! -e "$folder/libcurl.a" ] || exit 0
+[ ! -e "$folder/curl.version" ] || exit 0
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -34,3 +34,5 @@ libraries=(brotli gssapi libidn2 libpsl librtmp libssh2 nghttp2 zstd ca-bundle c
     fail "configure: $(tail -n 1 "$work/configure.log")"
 make -C lib -j"$(nproc)" >"$work/make.log" 2>&1 || fail "make: $(grep -m 1 error "$work/make.log")"
 cp lib/.libs/libcurl.a "$folder/"
+cp debian/copyright "$folder/curl.copyright"
+dpkg-parsechangelog --show-field Version >"$folder/curl.version"

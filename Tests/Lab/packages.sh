@@ -103,6 +103,8 @@ image() {
     layer=$(jq -r '.layers[0].digest' "$blobs/${manifest#*:}")
     tar --extract --file "$blobs/${layer#*:}" --directory "$root"
     quietly chroot "$root" /usr/bin/evenkeel --version
+    expect_notices image
+    [ -s "$root/usr/share/doc/openssh-client/copyright" ] || fail "image: ssh has no notice"
     quietly chroot --userspec=10001 "$root" /bin/sh -c 'echo off | grep -q off'
     # The added programs need parts of glibc that the image does not have.
     cp --no-clobber "$work"/debian12/usr/lib/*-linux-gnu/lib{dl,pthread,resolv,rt,util}.so.? "$root"/lib/*-linux-gnu/
@@ -145,6 +147,13 @@ remove_package() {
     esac
 }
 
+expect_notices() {
+    local file
+    for file in NOTICES.txt evenkeel.spdx.json; do
+        cmp "$dist/$file" "$work/$1/usr/share/doc/evenkeel/$file" || fail "$1: $file is not that of the program"
+    done
+}
+
 test_install() {
     add_package "$1"
     expect_output "$1" "$("$dist/evenkeel" --version)" chroot --userspec=evenkeel / evenkeel --version
@@ -156,6 +165,7 @@ test_install() {
     fi
     [ ! -e "$work/$1/var/lib/evenkeel" ] || fail "$1: the package has taken the folder of the playbooks"
     [ -e "$work/$1/usr/share/evenkeel/playbooks/library/files.sh" ] || fail "$1: the playbooks lack their library"
+    expect_notices "$1"
     # Create the user for the demo. The image already has a user with this ID.
     quietly inside "$1" useradd --uid 10001 somebody
     log "$1: installed, and what it brings along is in order"

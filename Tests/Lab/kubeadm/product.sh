@@ -17,10 +17,12 @@ umask 022
 work=$(mktemp -d "$lab/work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 # The scripts work in a copy of the project, so that a release in its dist/ stays as it is.
-cp -r "$project"/{packaging,scripts,playbooks,docs,README.md,LICENSE,Package.resolved} "$work"
+cp -r "$project"/{packaging,scripts,playbooks,docs,README.md,LICENSE} "$work"
 ln -s "$project"/{.build,.git} "$work"
 mkdir "$work/dist"
 strip -o "$work/dist/evenkeel" "$program"
+# Only `make program` lists the linked parts, and no case reads that list.
+touch "$work"/dist/{NOTICES.txt,evenkeel.spdx.json}
 "$project/scripts/manual-pages.sh" "$work/dist/evenkeel" "$work/dist/man"
 
 # The usual compression of the packages would take minutes.

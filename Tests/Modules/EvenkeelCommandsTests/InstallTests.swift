@@ -13,6 +13,7 @@ struct InstallTests {
                 set -e; mkdir -p project/dist/man; cp -r \(paths) project
                 printf '#!/bin/sh\\necho 1.0.0+abc\\n' >project/dist/evenkeel; chmod +x project/dist/evenkeel
                 touch project/dist/man/evenkeel.1.gz project/dist/man/evenkeel-old.1.gz
+                touch project/dist/NOTICES.txt project/dist/evenkeel.spdx.json
                 """
             )
             try await body(scratch)
@@ -27,7 +28,8 @@ struct InstallTests {
             let files = [
                 "bin/evenkeel", "bin/kubectl-evenkeel", "share/man/man1/evenkeel-old.1.gz",
                 "share/bash-completion/completions/evenkeel", "share/doc/evenkeel/docs/install.md",
-                "share/evenkeel/playbooks/library/files.sh",
+                "share/evenkeel/playbooks/library/files.sh", "share/doc/evenkeel/NOTICES.txt",
+                "share/doc/evenkeel/evenkeel.spdx.json",
             ]
             #expect(files.filter { !scratch.has("\(prefix)/\($0)") } == [])
             try scratch.write("mine", to: "\(prefix)/share/evenkeel/playbooks/mine.yaml")
