@@ -21,7 +21,7 @@ PYTHON_SCRIPTS = $(shell $(FOR_EACH_FILE) awk 'FILENAME ~ /\.py$$/ || /^\043!.*p
 ARCHIVES := ssh2 sqlite3 ssl crypto z stdc++
 
 .PHONY: help setup build demo test-packages test-build test slow slow-status thorough compatibility smoke e2e conformance \
-  deflake mutations soak bench program release install uninstall packages format lint
+  deflake mutations soak bench program release install uninstall packages test-installation publish format lint
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -146,6 +146,13 @@ packages: release ## Build a .deb, an .rpm, a container image and checksums in d
 	@scripts/debian-packages.sh jq rpm:rpmbuild gpg:gpg openssh-client:ssh
 	packaging/image.sh
 	packaging/build.sh
+
+test-installation: ## Install, use and remove the packages in dist/ on minimal systems, as root
+	Tests/Lab/packages.sh
+
+publish: ## Upload the packages in dist/ to GitHub as the release TAG=v1.2.0; it needs GH_TOKEN
+	@scripts/debian-packages.sh gh:gh
+	packaging/publish.sh '$(TAG)'
 
 format: ## Format the Swift code
 	swift format -i -r $(SOURCES)
