@@ -91,9 +91,10 @@ def find_source(row: dict[str, Any]) -> Source:
     if "debian_source" in row:
         built = PROJECT / ".build/archives" / row["debian_source"]
         return debian(built.name, built.with_suffix(".version").read_text().strip(), built.with_suffix(".copyright"))
-    package = row["debian_package"]
-    name, version = output("dpkg-query", "--show", "--showformat=${source:Package} ${source:Version}\n", package).split()[:2]
-    return debian(name, version, Path("/usr/share/doc") / package / "copyright")
+    library = Path(output("cc", f"-print-file-name={row['debian_library']}")).resolve()
+    package = output("dpkg-query", "--search", library).partition(": ")[0]
+    name, version = output("dpkg-query", "--show", "--showformat=${source:Package} ${source:Version}", package).split()
+    return debian(name, version, Path("/usr/share/doc") / package.partition(":")[0] / "copyright")
 
 
 def read_part(name: str, row: dict[str, Any]) -> Part:
