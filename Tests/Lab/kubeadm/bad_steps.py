@@ -79,8 +79,9 @@ AFTER_UNCORDON = {
     ),
     # Either a real pod or the second test finds this first.
     "late-network": later(NO_FORWARDING, f"(shop/\\S+ cannot be reached there|{NO_API})"),
+    # The rule rejects only connections into the node's pods. The probe pod would find a rule for both directions.
     "rejected-port": firewall(
-        "FORWARD -p tcp --dport 8080 -j REJECT --reject-with tcp-reset",
+        "FORWARD -o cni0 -p tcp --dport 8080 -j REJECT --reject-with tcp-reset",
         "port 8080 (of the probe pod )?refuses connections from",
         table="filter",
     ),
