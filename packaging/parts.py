@@ -78,7 +78,7 @@ def debian(name: str, version: str, copyright_file: Path) -> Source:
     return Source(
         version=version,
         package_url=f"pkg:deb/debian/{name}@{quote(version)}?arch=source",
-        download=f"https://snapshot.debian.org/package/{name}/{quote(version)}/",
+        download="NOASSERTION",
         notices=(copyright_file, *sorted({Path(path).resolve() for path in named if Path(path).exists()})),
     )
 
