@@ -22,7 +22,7 @@ package struct RunLengthEstimator {
     private static let startOfRun = 1.0
     /// Checking a wave on the live cluster, its cordons and its uncordons.
     private static let secondsPerWave = 0.5
-    /// Trying a node's connections and recording its machine before its steps, and comparing both afterwards.
+    /// A run needs these seconds to record a node's state and connections before its steps, and to compare them later.
     private static let secondsPerComparison = 7.0
     private static let maxMovesRead = 10_000
 

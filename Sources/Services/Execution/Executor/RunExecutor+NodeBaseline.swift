@@ -79,7 +79,8 @@ extension RunExecutor {
         return [.nodeBaselineRecorded(node: name, baseline: baseline)]
     }
 
-    /// The paths of the machine are kept in `machinePaths`, so a retry for the probe pod does not try them again.
+    /// Returns the connections that work, first those of the machine and then those of the probe pod. If that pod has
+    /// not started yet, the next attempt takes the machine's results from `machinePaths`.
     private func workingPaths(
         of node: Node,
         _ inUse: ConnectionsInUse,
