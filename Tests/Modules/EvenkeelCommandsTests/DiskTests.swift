@@ -91,7 +91,7 @@ private struct LoopbackDisk {
         _ body: (LoopbackDisk) async throws -> Void
     ) async throws {
         let disk = LoopbackDisk(scratch: scratch, folder: try scratch.makeFolder(name).folder)
-        // Real disks have blocks of 4 KiB. SQLite crashes on a full disk with smaller ones: see docs/operations.md.
+        // Real disks have blocks of 4 KiB. SQLite crashes on a full disk with smaller ones.
         try await disk.shell("truncate -s 16M disk.img && mkfs.ext4 -q -F -b 4096 -m 0 disk.img")
         try await disk.mount()
         do { try await body(disk) } catch {

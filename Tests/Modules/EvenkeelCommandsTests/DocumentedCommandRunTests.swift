@@ -55,6 +55,12 @@ import Testing
         rm -f plan.json; evenkeel plan maintenance --playbook failing.yaml --save plan.json
         ! evenkeel run plan.json
         """
+    /// A script that ends with a halted run, because a step that can be undone has failed on `worker-2`.
+    private static let failedNode = """
+        echo '{name: bad, steps: [{name: install, run: "false", undo: "true", become: false}]}' > bad.yaml
+        rm -f plan.json; evenkeel plan maintenance --node worker-2 --playbook bad.yaml --save plan.json
+        ! evenkeel run plan.json
+        """
     private static let cordoned = #"api PATCH /api/v1/nodes/worker-7 '{"spec": {"unschedulable": true}}'"#
     private static let owned = #"""
         api PATCH /api/v1/nodes/worker-7 '{"spec": {"unschedulable": true}, "metadata": {"annotations":
@@ -111,6 +117,7 @@ import Testing
         evenkeel pause --wait; wait $run || true
         """,
         "evenkeel skip": halted,
+        "evenkeel undo": failedNode,
         "evenkeel uncordon worker-7 --owner run-": owned,
         "evenkeel uncordon worker-7 --owner none": cordoned,
         "evenkeel lock break": locked,

@@ -30,7 +30,7 @@ struct MonitoringFilesTests {
     }
 
     @Test func `the manual names every metric, and no other`() throws {
-        let (documented, metrics) = (Self.names(in: try Project.text(of: "docs/monitoring.md")), try Self.metrics())
+        let (documented, metrics) = (Self.names(in: try Project.text(of: "docs/prometheus.md")), try Self.metrics())
         #expect(documented.symmetricDifference(metrics).sorted() == [])
     }
 
