@@ -180,10 +180,10 @@ let package = Package(
         module(
             "CLI/EvenkeelCommands",
             [
-                "Availability", "BackendAPI", "ClusterModel", "Config", "Docker", "ECS", "Execution", "HTTP",
-                "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Operations", "Planning",
-                "RemoteAgent", "Reporting", "Rollout", "SSH", "Simulation", "Storage", "Support", argumentParser,
-                nioCore, nioHTTP1, nioPosix, systemPackage, unixSignals,
+                "Availability", "BackendAPI", "CEmbeddedFiles", "ClusterModel", "Config", "Docker", "ECS", "Execution",
+                "HTTP", "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Operations",
+                "Planning", "RemoteAgent", "Reporting", "Rollout", "SSH", "Simulation", "Storage", "Support",
+                argumentParser, nioCore, nioHTTP1, nioPosix, systemPackage, unixSignals,
             ]
         ),
         .executableTarget(

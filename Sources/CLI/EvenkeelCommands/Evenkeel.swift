@@ -20,6 +20,10 @@ package struct Evenkeel: AsyncParsableCommand {
 
               evenkeel demo
 
+            Explain the code that a finding has in brackets:
+
+              evenkeel help impossible-budget
+
             As in kubectl, -o is short for --output, and -l for --selector.
 
             Exit codes: 0 done, 1 failed, 3 planned nothing, 4 halted safely, 5 a gate stayed closed, 6 some nodes were \
@@ -82,6 +86,11 @@ package struct Evenkeel: AsyncParsableCommand {
     package static func runToExit() async -> Never {
         await SSHAskpass.runIfCalled()
         let typed = NormalizedArguments(arguments.others)
+        if let help = FindingHelp(typed.arguments) {
+            Console.printResult(help.text(width: TextLayoutOptions.forTerminal().textWidth) ?? helpMessage())
+            for warning in help.unknownCodeWarnings { Console.printNote("evenkeel: warning: \(warning)") }
+            exit()
+        }
         do {
             var command = try await asyncParseAsRoot(typed.arguments)
             for note in typed.notes { Console.printNote("evenkeel: \(note)") }

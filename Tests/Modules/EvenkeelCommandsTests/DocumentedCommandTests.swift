@@ -50,7 +50,9 @@ struct DocumentedCommandTests {
             }
             let rest = line.words.dropFirst(line.command.split(separator: " ").count)
             let isGroup = helps[own + ".txt"]?.contains("USAGE: \(line.command) <subcommand>") == true
-            if isGroup, let word = rest.first {
+            if let help = FindingHelp(Array(line.words.dropFirst())) {
+                #expect(help.unknownCodeWarnings.isEmpty || rest.last == "CODE", "\(line): no such code")
+            } else if isGroup, let word = rest.first {
                 #expect(word.hasPrefix("-") || word == "…", "\(line): no such command")
             }
         }

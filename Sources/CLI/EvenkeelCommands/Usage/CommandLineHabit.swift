@@ -120,7 +120,8 @@ struct CommandLineHabit: Sendable {
             .advice("`evenkeel status` shows the run, `evenkeel doctor` the cluster, and `evenkeel facts` the machines")
         ),
         Self("describe events", .command("history show NODE")),
-        Self("show explain", .command("plan show PLAN")),
+        Self("show", .command("plan show PLAN")),
+        Self("explain", .advice("`evenkeel help CODE` explains a finding, and `evenkeel plan show PLAN` a plan")),
         Self("diff validate", .command("verify PLAN")),
         Self("check preflight cluster-info", .command("doctor")),
         Self("lint", .command("playbook check FILE")),

@@ -21,3 +21,8 @@ extern const EmbeddedText embedded_stand_in_sh;
 extern const EmbeddedText embedded_swarm_sh;
 extern const EmbeddedText embedded_tour_sh;
 extern const EmbeddedText embedded_waiting_sh;
+
+extern const EmbeddedText embedded_doctor_md;
+extern const EmbeddedText embedded_findings_md;
+extern const EmbeddedText embedded_machine_checks_md;
+extern const EmbeddedText embedded_plan_reference_md;

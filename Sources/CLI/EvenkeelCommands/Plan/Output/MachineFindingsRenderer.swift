@@ -14,11 +14,12 @@ struct MachineFindingsRenderer {
         let groups = FindingsWithSameCause.all(findings) {
             FindingsWithSameCause.GroupingKey(rule: $0.rule, severity: $0.severity, fix: $0.advice, subject: $0.problem)
         }
-        return groups.flatMap { group in
+        let lines = groups.flatMap { group in
             let label = group.first.severity == .obstacle ? "PROBLEM" : "warning"
             return group.machineLines(style, label: "\(label): ")
         }
-        .joined(separator: "\n")
+        let help = FindingHelp.command(for: groups.map(\.code)).map { ["More:  \($0)"] } ?? []
+        return (lines + help).joined(separator: "\n")
     }
 }
 
@@ -30,6 +31,9 @@ extension FindingsWithSameCause {
     var tag: String {
         [first.rule.rawValue, isAboutMachines ? first.subject : nil].compactMap(\.self).joined(separator: " ")
     }
+
+    /// The last word of the label, which `evenkeel help` explains best.
+    var code: String { (isAboutMachines ? first.subject : nil) ?? first.rule.rawValue }
 
     /// Renders the problem, the affected nodes, and the advice on how to solve the problem.
     func machineLines(_ style: TextLayoutOptions, label: String = "") -> [String] {

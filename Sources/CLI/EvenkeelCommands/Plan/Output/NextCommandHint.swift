@@ -10,14 +10,18 @@ enum NextCommandHint {
     /// input, and so cannot be repeated.
     case save(arguments: [String]?)
 
-    func lines(_ plan: Plan, _ notes: PlanNotes, _ style: TextLayoutOptions) -> [String] {
+    func lines(_ plan: Plan, _ notes: PlanNotes, _ style: TextLayoutOptions, obstacleCodes: [String]) -> [String] {
         let playbook = notes.suggestedPlaybook ?? "FILE"
         let lines: [String]
         switch self {
         case .run(let file, let options): lines = run(file, options, plan, playbook)
         case .save(let arguments): lines = save(arguments, plan, playbook)
         }
-        return lines + optionHints(plan, notes.terms ?? PlatformSpecificTerminology(), style)
+        let help = FindingHelp.command(for: obstacleCodes)
+        let hints = help.map { [$0] } ?? waveHints(plan, notes.terms ?? PlatformSpecificTerminology())
+        if hints.isEmpty { return lines }
+        let verbose = style.isVerbose ? [] : ["--verbose (everything)"]
+        return lines + ["More:  " + (verbose + hints).joined(separator: "   ")]
     }
 
     private func run(_ file: String, _ options: [String], _ plan: Plan, _ playbook: String) -> [String] {
@@ -56,15 +60,13 @@ enum NextCommandHint {
         [intro, "    " + ShellCommandFormatter.command(arguments)]
     }
 
-    private func optionHints(_ plan: Plan, _ terms: PlatformSpecificTerminology, _ style: TextLayoutOptions) -> [String]
-    {
+    private func waveHints(_ plan: Plan, _ terms: PlatformSpecificTerminology) -> [String] {
         if plan.waves.isEmpty { return [] }
-        var hints = style.isVerbose ? [] : ["--verbose (everything)"]
-        hints.append("--moves (where each \(terms.pod) goes)")
+        var hints = ["--moves (where each \(terms.pod) goes)"]
         if case .save = self, let node = plan.waves.last?.nodes.first, plan.waves.count > 1 {
             hints.append("--explain \(node) (why so late)")
         }
-        return ["More:  " + hints.joined(separator: "   ")]
+        return hints
     }
 }
 

@@ -46,9 +46,8 @@ struct PlanTextRenderer {
             parts.append(TextWrapper.lines(style.localize(warning), width: style.textWidth, rest: "    "))
         }
         if listsMoves { parts += plan.waves.map { WavePodMovesRenderer($0, of: plan, terms).lines } }
-        parts += [
-            rebalance, windows, errorBudgetLines, boundsAndAssumptions, trialHints, next.lines(plan, notes, style),
-        ]
+        parts += [rebalance, windows, errorBudgetLines, boundsAndAssumptions, trialHints]
+        parts.append(next.lines(plan, notes, style, obstacleCodes: obstacles.causes.map(\.group.code)))
         parts.removeAll(where: \.isEmpty)
         // The first lines of a long output scroll away. So repeat the result and the main advice at the end.
         if parts.reduce(parts.count - 1, { $0 + $1.count }) > style.height - 1 {
