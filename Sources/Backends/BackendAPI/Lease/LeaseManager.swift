@@ -6,7 +6,8 @@ package final class LeaseManager: Sendable {
     package let writeGuard: LeaseWriteGuard
     private let time: any WallClock
     private let expiryTracker = LeaseExpiryTracker()
-    private let renewal = LeaseRenewalCoalescer()
+    /// Concurrent writes share one renewal of the Lease, because parallel renewals would conflict.
+    private let renewal = SharedRequest()
 
     /// - Parameter recheckInterval: how long the client may write before it reads the Lease again. If nil, it reads the
     ///   Lease before each write.
@@ -97,28 +98,13 @@ package final class LeaseManager: Sendable {
             writeGuard.recordLost(to: current)
             throw ClusterAPIError.leaseLost(to: current)
         case .expired(let holder, let duration):
-            let outcome = try await renewal.once {
+            try await renewal.perform {
                 // Skip the renewal if a concurrent task of this process has renewed the Lease in the meantime.
-                if case .confirmed = self.writeGuard.state(at: self.time.now) { return .held }
-                return try await self.acquire(for: holder, duration, in: store)
+                if case .confirmed = writeGuard.state(at: time.now) { return }
+                let outcome = try await acquire(for: holder, duration, in: store)
+                if case .heldBy(let other, _) = outcome { throw ClusterAPIError.leaseLost(to: other) }
             }
-            if case .heldBy(let other, _) = outcome { throw ClusterAPIError.leaseLost(to: other) }
         }
-    }
-}
-
-/// Concurrent writes share one renewal of the Lease, because parallel renewals would conflict.
-private actor LeaseRenewalCoalescer {
-    private var running: Task<LeaseAcquisitionResult, any Error>?
-
-    func once(
-        _ renew: @escaping @Sendable () async throws -> LeaseAcquisitionResult
-    ) async throws -> LeaseAcquisitionResult {
-        if let running { return try await running.value }
-        let task = Task { try await renew() }
-        running = task
-        defer { running = nil }
-        return try await task.value
     }
 }
 

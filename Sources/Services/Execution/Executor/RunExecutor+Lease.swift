@@ -17,8 +17,7 @@ struct RunLease {
     /// A number that grows with each new Lease holder, so that nodes can reject an earlier holder's scripts. Nil if the
     /// orchestrator provides none.
     var fencingToken: Int64?
-    /// The callers that wait for the present renewal. Nil while no renewal is in progress.
-    fileprivate var waiters: [AsyncThrowingStream<Void, any Error>.Continuation]?
+    fileprivate let renewal = SharedRequest()
 }
 
 /// The one owner of the run's Lease.
@@ -111,24 +110,12 @@ extension RunExecutor {
     ///
     /// - Throws: `FatalRunError.leaseLost` or `ClusterAPIError`.
     func renewLease() async throws {
-        while lease.waiters != nil {
-            let (answer, waiter) = AsyncThrowingStream<Void, any Error>.makeStream()
-            lease.waiters?.append(waiter)
-            for try await _ in answer { return }
-            try Task.checkCancellation()
-        }
-        lease.waiters = []
-        let requestedAt = time.now
-        do {
+        try await lease.renewal.perform {
+            let requestedAt = time.now
             let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
             if case .heldBy(let holder, _) = outcome { throw FatalRunError.leaseLost(to: holder) }
             if time.now.since(lease.confirmedAt) > setup.leaseDuration { lease.lateRenewals += 1 }
             lease.confirmedAt = requestedAt
-            for waiter in lease.waiters.take() ?? [] { waiter.yield() }
-        } catch {
-            // If only this caller was cancelled, the next one sends a new request.
-            for waiter in lease.waiters.take() ?? [] { waiter.finish(throwing: Task.isCancelled ? nil : error) }
-            throw error
         }
     }
 }
