@@ -43,10 +43,9 @@ package struct KubernetesBreakingChange: Hashable, Sendable, Decodable {
     /// The Kubernetes minor version in which `kubeadm upgrade` removes this obsolete argument from the nodes.
     package var cleaner: Int?
     /// The source of this information: a file in the Kubernetes source code, or a pull request or issue of
-    /// kubernetes/kubernetes.
+    /// kubernetes/kubernetes. A row of the table that was not confirmed in the source code says so in `certainty`, which
+    /// is only for the readers of the table.
     package var source: String
-    /// How certain the entry is: `documented` or `inferred`. Nil if it was confirmed in the Kubernetes source code.
-    package var certainty: String?
 
     struct RemedyWithShellCommand: Hashable, Sendable, Decodable {
         var remedy: String
