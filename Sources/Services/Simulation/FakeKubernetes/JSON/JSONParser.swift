@@ -4,6 +4,9 @@ package struct JSONSyntaxError: Error, Equatable, CustomStringConvertible {
 }
 
 /// A strict JSON parser for UTF-8 bytes. Allows at most 512 levels of nesting.
+///
+/// Foundation's parsers accept a trailing comma, which the real API server refuses. With them, the fake cluster would
+/// hide that mistake in the requests that Evenkeel writes as text.
 struct JSONParser {
     private let bytes: [UInt8]
     private var position = 0

@@ -1,4 +1,4 @@
-/// Writes JSON without spaces, as the API server does.
+/// Writes JSON without spaces and with the keys in their order, as the API server does. Foundation keeps no order.
 enum JSONWriter {
     static func write(_ value: FakeAPIJSONValue, into output: inout [UInt8]) {
         switch value {
