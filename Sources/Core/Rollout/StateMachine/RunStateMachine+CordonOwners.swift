@@ -97,15 +97,15 @@ extension RunStateMachine {
     /// - Parameter start: the pending actions that start the wave.
     func uncordonInterruptedDrains(while start: [RunEffect]) -> [RunEffect] {
         let present = Set(currentWave?.nodes ?? [])
-        let isBeingProven = (start + session.inFlight.globalEffects).contains(where: \.leadsToProof)
-        return nodes.filter { $0.value.needsDrainValidation && !(isBeingProven && present.contains($0.key)) }.map(\.key)
+        let isValidating = (start + session.inFlight.globalEffects).contains(where: \.leadsToWaveValidation)
+        return nodes.filter { $0.value.needsDrainValidation && !(isValidating && present.contains($0.key)) }.map(\.key)
             .sorted()
             .filter { !hasEffectInFlight($0) }.map { .uncordon(node: $0) }
     }
 }
 
 extension RunEffect {
-    fileprivate var leadsToProof: Bool {
+    fileprivate var leadsToWaveValidation: Bool {
         switch self {
         case .validateWave, .record(.skipped), .record(.waveFinished): true
         default: false

@@ -12,7 +12,7 @@ enum YAMLEntryParser {
         YAML_SEQUENCE_END_EVENT, YAML_DOCUMENT_END_EVENT, YAML_STREAM_END_EVENT,
     ]
     /// The value is followed by the ends of the collection, the document and the stream.
-    private static let eventsAfterValue = 3
+    private static let closingEventCount = 3
 
     /// Writes the entry's value to `json`.
     ///
@@ -49,7 +49,7 @@ enum YAMLEntryParser {
             guard event.type == kind else { return false }
             // A written end of the document would also apply to the text after the entry.
             if kind == YAML_DOCUMENT_END_EVENT, event.data.document_end.implicit == 0 { return false }
-            guard index == kinds.count - eventsAfterValue - 1 else { continue }
+            guard index == kinds.count - closingEventCount - 1 else { continue }
             let scalar = event.data.scalar
             let text = UnsafeBufferPointer(start: scalar.value, count: scalar.length)
             // Yams drops a byte order mark at the start of a scalar, so leave such a text to it.
