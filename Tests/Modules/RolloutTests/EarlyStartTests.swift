@@ -21,6 +21,13 @@ struct EarlyStartTests {
         #expect(limited.admit(1).earlyStartCandidates.isEmpty)
     }
 
+    @Test func `a slow answer of the API causes no long pause before the next search`() {
+        var machine = ready()
+        machine.admit(1)
+        machine.observe(after: .seconds(20))
+        #expect(machine.askAgain(after: 2) == [["b", "c", "d"]])
+    }
+
     @Test func `nodes that were slow before are proposed first, the slowest at the top`() {
         let seconds = ["a": 60, "b": 60, "c": 300, "d": 600, "e": 60, "f": 60]
         var machine = ready { $0.expected.maintenanceByNode = seconds.mapValues { .seconds($0) } }

@@ -82,8 +82,11 @@ package struct RunStateMachine: Sendable {
 
     /// Starts a pause before the next validation, four times as long as the last validation took. Without it, a large
     /// cluster would keep the CPU busy all the time.
+    ///
+    /// A validation also waits for the API and for etcd, which costs no CPU. So the cluster's size limits the pause.
     mutating func startValidationCooldown() {
-        session.validationCooldownEnd = now + now.since(session.validationRequestedAt) * 4
+        let limit = Duration.milliseconds(2) * (cluster?.nodes.count ?? 0)
+        session.validationCooldownEnd = now + min(now.since(session.validationRequestedAt) * 4, limit)
     }
 
     /// Updates the state for an input, but does not compute the next actions. Use this method if more inputs are
