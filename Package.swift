@@ -108,6 +108,7 @@ let package = Package(
         systemLibrary("CLibCurl", pkgConfig: "libcurl", debianPackage: "libcurl4-openssl-dev"),
         systemLibrary("CLibSSH2", pkgConfig: "libssh2", debianPackage: "libssh2-1-dev"),
         systemLibrary("CZlib", pkgConfig: "zlib", debianPackage: "zlib1g-dev"),
+        .systemLibrary(name: "CMalloc", path: "Sources/CShims/CMalloc"),
         .target(name: "CBuildCommit", path: "Sources/CShims/CBuildCommit"),
         .target(name: "CEmbeddedFiles", path: "Sources/CShims/CEmbeddedFiles"),
         .target(name: "CLibCryptoInit", dependencies: ["CLibCrypto"], path: "Sources/CShims/CLibCryptoInit"),
@@ -180,10 +181,10 @@ let package = Package(
         module(
             "CLI/EvenkeelCommands",
             [
-                "Availability", "BackendAPI", "CEmbeddedFiles", "ClusterModel", "Config", "Docker", "ECS", "Execution",
-                "HTTP", "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Operations",
-                "Planning", "RemoteAgent", "Reporting", "Rollout", "SSH", "Simulation", "Storage", "Support",
-                argumentParser, nioCore, nioHTTP1, nioPosix, systemPackage, unixSignals,
+                "Availability", "BackendAPI", "CEmbeddedFiles", "CMalloc", "ClusterModel", "Config", "Docker", "ECS",
+                "Execution", "HTTP", "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess",
+                "Operations", "Planning", "RemoteAgent", "Reporting", "Rollout", "SSH", "Simulation", "Storage",
+                "Support", argumentParser, nioCore, nioHTTP1, nioPosix, systemPackage, unixSignals,
             ]
         ),
         .executableTarget(

@@ -1,0 +1,2 @@
+// Swift's module Glibc does not have this header.
+#include <malloc.h>
