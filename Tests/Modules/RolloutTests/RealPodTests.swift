@@ -81,6 +81,17 @@ struct RealPodTests {
         #expect(machine.record(tested) == [.eviction(of: "only", from: "b")])
     }
 
+    @Test func `a drain that waits for the watch of the first node says so, and since when`() {
+        var machine = with(.named("new", on: "a"), watch: .seconds(40))
+        machine.observe()
+        machine.handle(.podsChecked([PodReachability(of: machine.pods[0], .reached)]))
+        let start = machine.stateMachine.waitDescription(of: "b")?.since
+        machine.observe(after: .seconds(20))
+        let wait = machine.stateMachine.waitDescription(of: "b")
+        #expect(wait?.reason.description == "a is watched for 40 s after its last step")
+        #expect(wait?.since == start)
+    }
+
     @Test func `the first node is tested again at the end of its watch`() {
         var machine = with(.named("new", on: "a"), watch: .seconds(40))
         machine.observe()

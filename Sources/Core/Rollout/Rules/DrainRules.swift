@@ -164,6 +164,8 @@ extension RunStateMachine {
     func drainWait(of node: NodeInWave, for reason: LocalizableMessage, onTimeout: LocalizableMessage? = nil) -> Wait {
         let (limit, end) = (spec.timeouts.drain, drainDeadline(node.progress))
         var wait = node.wait(for: reason)
+        // The start of a held drain moves on, to postpone its timeout. The user must see how long it has really waited.
+        wait.since = nodes[node.name]?.phaseStartedAt ?? wait.since
         wait.deadline = node.failure(at: end, "not drained in \(DurationFormatter.text(limit)): \(onTimeout ?? reason)")
         guard let podLimit = spec.timeouts.pod, let (pod, since) = node.firstLeavingPod else { return wait }
         let podEnd = session.watchGaps.deadline(for: podLimit, since: since)
