@@ -7,13 +7,16 @@ import Testing
 
 struct PlanForecastTests {
     private let solo = WorkloadID.deployment("solo")
+    private var soloStartsFirst = false
     private let none = EstimatedDurationRange(low: 0, high: 0)
 
     private var cluster: Cluster {
         let homes = [("web-0", "n-1"), ("web-1", "n-1"), ("web-2", "n-2"), ("solo-0", "n-2")]
         let pods = homes.map { name, node in
             let workload: WorkloadID = name == "solo-0" ? solo : .web
-            return Pod(id: PodID(namespace: "shop", name: name), uid: name, node: node, workload: workload)
+            var pod = Pod(id: PodID(namespace: "shop", name: name), uid: name, node: node, workload: workload)
+            pod.startsFirst = soloStartsFirst && workload == solo
+            return pod
         }
         return Cluster(nodes: [], pods: pods, workloads: [.init(id: .web, replicas: 3), .init(id: solo, replicas: 1)])
     }
@@ -53,6 +56,12 @@ struct PlanForecastTests {
         let effects = forecast(wave(["n-1", "n-2"], stay: solo)).impacts
         #expect(effects[.web]?.down == EstimatedDurationRange(low: 10, high: 20))
         #expect(effects[solo]?.down == EstimatedDurationRange(low: 310, high: 420))
+    }
+
+    @Test mutating func `a single pod whose replacement starts first is not expected to be down`() {
+        soloStartsFirst = true
+        let impact = forecast(wave(["n-2"])).impacts[solo]
+        #expect(impact?.down == none && impact?.belowDesired == none && impact?.moves == 1)
     }
 
     @Test func `the table calls an objective by its name in the settings`() throws {

@@ -28,7 +28,8 @@ package struct PlanForecast: Hashable, Sendable {
                 let waits = moved.filter { $0.move.to == $0.move.from }
                 var effect = impacts[workload, default: WorkloadImpact()]
                 effect.moves += moved.count
-                effect.add(moved.count - waits.count, of: wanted, atOnce: atOnce, for: estimates.round)
+                let evicted = moved.count { $0.move.to != $0.move.from && !$0.pod.startsFirst }
+                effect.add(evicted, of: wanted, atOnce: atOnce, for: estimates.round)
                 for wait in waits {
                     let away = estimates.round + (estimates.maintenanceByNode[wait.move.from] ?? estimates.maintenance)
                     effect.add(1, of: wanted, atOnce: 1, for: away)
