@@ -112,11 +112,15 @@ struct NodeTimeline {
         stepStartedAt = instant
     }
 
-    /// Records that the node passed the checks after its maintenance. The time since the last playbook step counts as
-    /// the `verify` phase.
+    /// Records that the node passed the checks after its maintenance.
     mutating func recordVerified(at instant: Instant) {
-        if part?.kind == .service, let ended = stepStartedAt { enter(.verify, state, at: ended) }
+        countChecksSinceLastStep()
         enter(.return, .returning, at: instant)
+    }
+
+    /// No event marks the start of the checks, so their result turns the time since the last step into `verify`.
+    private mutating func countChecksSinceLastStep() {
+        if part?.kind == .service, let ended = stepStartedAt { enter(.verify, state, at: ended) }
     }
 
     /// Records an uncordon. If the node's maintenance was complete, its state becomes `returned`. Otherwise the node
@@ -141,6 +145,7 @@ struct NodeTimeline {
     }
 
     mutating func fail(in phase: NodePhase) {
+        if phase == .verifying { countChecksSinceLastStep() }
         failedIn = phase
         hasFailed = true
         state = .failed
@@ -159,6 +164,8 @@ struct NodeTimeline {
             )
         )
         (stepStartedAt, hasWorked) = (instant, true)
+        // After failed checks and an undo, the steps run again.
+        if part?.kind == .verify { part?.kind = .service }
         if part?.kind == .reboot { enter(.service, state, at: instant) }
         let times = stepTimes.filter { $0.step == step }
         steps[step] = SingleRunReport.PlaybookStepSummary(

@@ -33,6 +33,13 @@ struct NotReadyReportTests {
         #expect(journal.report().nodesUnproven.isEmpty)
     }
 
+    @Test func `the time of checks that fail counts as verify`() {
+        var journal = TestJournal([0: .admission, 1: .cordon, 2: .drain, 10: .step("kernel", on: "w-1")])
+        journal.add([58: .nodeFailed(node: "w-1", phase: .verifying, reason: "no pod"), 59: .halt])
+        #expect(journal.report().node()?.verify == 49)
+        #expect(journal.report().node()?.service == 57)
+    }
+
     @Test func `a node that is cordoned again after its failure counts as failed`() {
         var journal = TestJournal([0: .admission])
         journal.addMaintenance(from: 1)

@@ -112,13 +112,15 @@ struct ReferenceNodeTimeline {
             let next = index + 1 < marks.count ? marks[index + 1] : nil
             parts[mark.event.enumCaseName == "drained" ? "service" : "return", default: 0] +=
                 (next?.at ?? end) - mark.at
-            guard mark.event.enumCaseName == "drained", let next, next.event.enumCaseName == "verified" else {
-                continue
+            guard mark.event.enumCaseName == "drained" else { continue }
+            let work = entries.filter { $0.place >= mark.place && $0.place < next?.place ?? .max }
+            let last = work.last { $0.event.enumCaseName == "stepFinished" } ?? mark
+            let hasFailedChecks = work.contains {
+                if case .nodeFailed(_, .verifying, _) = $0.event { $0.place > last.place } else { false }
             }
-            let last = entries.last {
-                $0.place < next.place && ["drained", "stepFinished"].contains($0.event.enumCaseName)
+            if next?.event.enumCaseName == "verified" || hasFailedChecks {
+                parts["verify", default: 0] += (next?.at ?? end) - last.at
             }
-            parts["verify", default: 0] += next.at - (last?.at ?? next.at)
         }
         for entry in entries {
             guard case .stepFinished(_, _, let report) = entry.event else { continue }
