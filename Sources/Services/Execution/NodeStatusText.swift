@@ -23,6 +23,9 @@ package struct NodeStatusText {
     package func text(of node: String) -> LocalizableMessage {
         guard let progress = stateMachine.nodes[node] else { return "is not in the plan" }
         switch progress.phase {
+        case .pending where stateMachine.conclusion == .aborted,
+            .recovered where stateMachine.conclusion == .aborted && laterWaves[node]?.version != nil:
+            return "not done, because the run was aborted"
         case .pending: return waiting(node)
         case .admitted, .draining: return draining(progress)
         case .inMaintenance: return inMaintenance(node, progress)

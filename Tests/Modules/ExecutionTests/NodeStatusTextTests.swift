@@ -22,6 +22,11 @@ struct NodeStatusTextTests {
         #expect(statusText("a", [["a"]], service + stop) == next)
     }
 
+    @Test func `a node of an aborted run waits for no wave`() {
+        let events: [RunEvent] = [.firstWave, .aborting(by: "kim"), .aborted]
+        #expect(statusText("b", [["a"], ["b"]], events) == "not done, because the run was aborted")
+    }
+
     @Test func `a wave keeps its number when the nodes of an earlier wave have started early`() {
         let early: [RunEvent] = [
             .firstWave, .startedEarly(node: "b", healthy: []), .cordoned(node: "a"), .cordoned(node: "b"),

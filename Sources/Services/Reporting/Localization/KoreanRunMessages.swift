@@ -571,6 +571,7 @@ enum KoreanRunMessages {
         "done; no pod has started there yet": "완료. 아직 시작된 파드가 없습니다",
         "skipped, and uncordoned since": "건너뛴 뒤 코든을 해제했습니다",
         "skipped: …": "건너뜀: $1",
+        "not done, because the run was aborted": "실행이 취소되어 완료하지 못했습니다",
         "is about to be skipped": "곧 건너뜁니다",
         "its wave's proof is next": "웨이브를 시작해도 되는지 곧 확인합니다",
         "its wave has not begun": "웨이브가 아직 시작되지 않았습니다",
