@@ -503,6 +503,8 @@ enum KoreanRunMessages {
         "…: no probe pod, so the first pod that starts there is the proof: …":
             "$1: 확인용 파드를 만들 수 없어, 처음 시작되는 파드로 확인합니다: $2",
         "workloads that answer now, and must answer after each node: …": "점검 후에도 연결되어야 하는 워크로드: $1",
+        "not checked on further nodes too: …; `evenkeel history show RUN` names them":
+            "다른 노드에서도 확인하지 못함: $1. 해당 노드는 `evenkeel history show RUN`에 나옵니다",
         "not checked: …: …": "확인하지 않음: $1: $2",
         "…: has passed its test: … serves there": "$1: 검사를 통과했습니다: $2 파드가 서비스 중입니다",
         "…: runs the new kernel …": "$1: 새 커널 $2 버전으로 실행 중입니다",

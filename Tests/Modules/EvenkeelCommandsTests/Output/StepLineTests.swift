@@ -1,4 +1,5 @@
 import ClusterModel
+import Execution
 import Rollout
 import Testing
 
@@ -22,6 +23,21 @@ struct StepLineTests {
     ])
     func `the log says what a step did`(event: RunEvent, line: String) {
         #expect(RunLogFormatter(scope: .nodes).shortTexts(for: event) == ["\(line)"])
+    }
+
+    @Test(arguments: [(false, 2), (true, 4)])
+    func `a check that is skipped on many nodes has a line for each only in the verbose log`(
+        isVerbose: Bool,
+        count: Int
+    ) {
+        var formatter = RunLogFormatter(isVerbose: isVerbose, scope: .nodes)
+        let lines = ["a", "b", "c", "d"].flatMap { node -> [String] in
+            let event = RunEvent.checkSkipped(check: .machine, reason: "\(node) has no systemd", node: node)
+            formatter.record(TimestampedRunEvent(at: Instant(milliseconds: 0), event: event))
+            return formatter.lines(for: .event(event, at: Instant(milliseconds: 0)))
+        }
+        #expect(lines.count == count)
+        #expect(lines.last?.contains(isVerbose ? "d has no systemd" : "not checked on further nodes too") == true)
     }
 
     @Test func `the end of a rollback is named so`() {

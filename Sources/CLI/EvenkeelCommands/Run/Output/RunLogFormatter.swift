@@ -16,6 +16,8 @@ struct RunLogFormatter {
     private var followed: (run: RunStateMachine, waves: [Int: Set<String>])?
     /// The nodes on which a step has been undone since their cordon, and none has run afterwards.
     private var undoneNodes: Set<String> = []
+    /// How often each check was skipped for one kind of reason.
+    private var skipCounts: [SkippedCheck: [String: Int]] = [:]
 
     /// - Parameter isVerbose: true to also print each evicted pod and the output of each playbook step.
     init(
@@ -48,6 +50,7 @@ struct RunLogFormatter {
         case .undone(let node, _, let report) where report.outcome != .failed: undoneNodes.insert(node)
         case .stepFinished(let node, _, let report) where report.isUndone == true: undoneNodes.insert(node)
         case .stepFinished(let node, _, _), .cordoned(let node): undoneNodes.remove(node)
+        case .checkSkipped(let check, let reason, _?): skipCounts[check, default: [:]][reason.id, default: 0] += 1
         default: break
         }
     }
@@ -55,6 +58,11 @@ struct RunLogFormatter {
     func lines(for update: RunProgressUpdate) -> [String] {
         switch update {
         case .event(let event, _) where !isVerbose && isDetail(event): return []
+        case .event(.checkSkipped(let check, let reason, _?), let instant)
+        where !isVerbose && skipCounts[check]?[reason.id] ?? 0 > 1:
+            let text: LocalizableMessage =
+                "not checked on further nodes too: \(check.text); `evenkeel history show RUN` names them"
+            return skipCounts[check]?[reason.id] == 2 ? [timestamped("\(text)", instant)] : []
         case .event(let event, let instant): return texts(for: event).map { timestamped("\($0)", instant) }
         case .waiting(.node, _) where scope == .nodesInTable && !isVerbose: return []
         case .waiting(let wait, let instant): return [timestamped(line(for: wait, at: instant), instant)]
