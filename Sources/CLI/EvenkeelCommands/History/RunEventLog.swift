@@ -29,8 +29,15 @@ struct RunEventLog: Encodable, Sendable {
     init(_ history: RunHistory, of node: String?) {
         var formatter = RunLogFormatter(isVerbose: true)
         formatter.follow(history.plan)
+        var lastChanges: [String: [MachineChange]] = [:]
         entries = history.events.withoutStartsOfAbortsAndUndos.flatMap { entry -> [Entry] in
             formatter.record(entry)
+            // The versions of a failed node are recorded again whenever the run halts.
+            if case .machineCompared(let name, let changes, let hasPassed) = entry.event,
+                lastChanges.updateValue(changes, forKey: name) == changes, !hasPassed
+            {
+                return []
+            }
             guard node == nil || entry.event.concerns(node ?? "", in: history) else { return [] }
             return formatter.texts(for: entry.event).map {
                 Entry(at: "\(entry.at)", node: entry.event.node, text: TerminalText.sanitized("\($0)"))

@@ -45,7 +45,7 @@ struct HaltAdvice {
     }
 
     private static func newPlan(_ suggested: SuggestedCommands) -> UserActionItem.Command {
-        UserActionItem.Command(purpose: "abort, correct the playbook, and plan again", text: suggested.abort)
+        UserActionItem.Command(purpose: "abort, correct the package or playbook, and plan again", text: suggested.abort)
     }
 
     /// The lines for a screen. A command is never wrapped, because the user must be able to copy it.

@@ -62,10 +62,17 @@ struct HaltAdviceTests {
         let advice = [
             "The step “firewall” is the suspect: `resume` runs it on the other nodes too, one first.",
             "Undo it on a now:  evenkeel undo a --state-dir s",
-            "Abort, correct the playbook, and plan again:  evenkeel abort --state-dir s",
+            "Abort, correct the package or playbook, and plan again:  evenkeel abort --state-dir s",
             "Or repair a, then resume:  evenkeel resume --state-dir s",
         ]
         #expect(Array(Self.screen(of: Self.history(Self.halt)).suffix(4)) == advice)
+    }
+
+    @Test func `the history lists the unchanged versions of a failed node once`() {
+        let change = MachineChange(.package, name: "site-tool", before: "1", after: "2")
+        let versions = RunEvent.machineCompared(node: "a", changes: [change], hasPassed: false)
+        let log = RunEventLog(Self.history(Self.halt + [versions, versions]), of: "a")
+        #expect(log.entries.count { $0.text.contains("site-tool") } == 1)
     }
 
     @Test func `a step without an undo is named in place of the command`() {
