@@ -36,7 +36,10 @@ package struct SettingsFileTemplate: Sendable {
     package var text: String {
         let parts = [
             ["# Settings of Evenkeel, written by `evenkeel init`.", "# Every key is in docs/evenkeel.example.yaml."],
-            ["# The name in plans and reports.", "cluster: \(Self.yamlScalar(name))"], connectionLines, sshLines,
+            [
+                "# The name in plans and reports. Change it before the first run: the history is kept under it.",
+                "cluster: \(Self.yamlScalar(name))",
+            ], connectionLines, sshLines,
             nodeLines, machineLines, policyLines,
             ["# Start new nodes only in your maintenance window:", "# windows: [\"Sat 01:00-05:00 \(timeZone)\"]"],
         ]

@@ -170,7 +170,7 @@ package struct TextReportRenderer {
         var parts = affected > 0 && !listsWorkloads ? ["\(affected.counted("workload")) affected"] : []
         let observed = report.observation.secondsObserved / max(report.period.seconds, 1)
         if healthy > 0, report.run == nil, !MinimumMonitoredTimeCheck.isEnough(observed) {
-            parts.append("too little data of \(healthy.counted(affected > 0 ? "other workload" : "workload"))")
+            parts.append("too little data to judge \(healthy.counted(affected > 0 ? "other workload" : "workload"))")
         } else if healthy > 0 {
             let longest = (others.healthy + others.withoutData).map(\.figures.secondsUnobserved).max() ?? 0
             let isPartial = report.run != nil || report.hasTimeWithoutData
