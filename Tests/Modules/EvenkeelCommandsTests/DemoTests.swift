@@ -13,7 +13,8 @@ struct DemoTests {
             try await scratch.run("demo --keep record")
                 .says("see the run in a browser: http://127.0.0.1:", "The record is kept: evenkeel report --state-dir ")
                 .says("was slow. Nodes that were upgraded meanwhile: ", "The bad patch: it stopped at worker-")
-                .omits("meanwhile: 0.")
+                .says("uncordoned, with its steps undone")
+                .omits("meanwhile: 0.", "no runs are recorded")
             try await scratch.run("report --state-dir record --output html").prints("worker-4")
             #expect(try scratch.names(in: ".") == ["record"])
         }

@@ -27,7 +27,7 @@ struct DemoWalkthrough: Sendable {
         Console.printNote("This is what you would type there:\n")
         let target = ["--to", "1.36.2", "--playbook", "upgrade.yaml", "--max-out", "3"]
         let state = stateFolder.map { ["--state-dir", $0] } ?? []
-        try await step(["plan", "upgrade"] + target + state + ["--save", "plan.json"])
+        try await step(["plan", "upgrade"] + target + ["--save", "plan.json"])
         Console.printNote("\nBy default, a node starts before its wave when that is safe. A run can need fewer waves.")
         try await step(["run", "plan.json", "--board"] + runOptions + state)
         try await step(["report", "--output", "json"] + state, into: "report.json")
@@ -43,6 +43,8 @@ struct DemoWalkthrough: Sendable {
         try await step(["run", "patch.json", "--state-dir", "patch"] + runOptions, mayFail: true)
         try await step(["report", "--output", "json", "--state-dir", "patch"], into: "report.json")
         try folder.verifyReport(returned: nil)
+        Console.printNote("\nThe patch has an undo. The node returns to service when it passes its checks again.\n")
+        try await step(["undo", try folder.onlyPatchedNode(), "--state-dir", "patch"])
     }
 
     private func step(_ arguments: [String], into file: String? = nil, mayFail: Bool = false) async throws {

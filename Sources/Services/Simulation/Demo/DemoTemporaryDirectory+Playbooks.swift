@@ -9,6 +9,7 @@ extension DemoTemporaryDirectory {
 
     /// The nodes that have got the bad patch.
     var patchedNodes: [String] { lines(of: "patched") }
+    var undoneNodes: [String] { lines(of: "undone") }
 
     private func lines(of name: String) -> [String] {
         String(decoding: FileManager.default.contents(atPath: path(name)) ?? Data(), as: UTF8.self).split(
@@ -62,22 +63,30 @@ extension DemoTemporaryDirectory {
             run: |
               echo "$NODE" >> "\(path("patched"))"
               until [ -e "\(root)/broken-$NODE" ]; do sleep 1; done
+            undo: echo "$NODE" >> "\(path("undone"))"
             timeout: 1m
             become: false
 
         """
     }
 
-    /// Says what the machines have seen in both runs. Throws unless the bad patch has reached exactly one node.
-    package func summary() throws -> String {
-        let (slow, patched) = (lines(of: "slow"), patchedNodes)
-        guard patched.count == 1, let slowNode = slow.first else {
+    /// Throws unless the bad patch has reached exactly one node.
+    package func onlyPatchedNode() throws -> String {
+        let patched = patchedNodes
+        guard patched.count == 1 else {
             throw DemoError("the demo did not keep its promise: the bad patch has reached \(patched.count) nodes")
         }
+        return patched[0]
+    }
+
+    /// Says what the machines have seen in both runs.
+    package func summary() throws -> String {
+        let slow = lines(of: "slow")
+        guard let slowNode = slow.first else { throw DemoError("the demo did not keep its promise: no node was slow") }
         return """
             What you have seen:
               The upgrade: \(slowNode) was slow. Nodes that were upgraded meanwhile: \(slow.count - 1).
-              The bad patch: it stopped at \(patched[0]), which stayed cordoned and got no pods.
+              The bad patch: it stopped at \(try onlyPatchedNode()), which got no pods until the patch was undone.
               In both runs, no workload fell below its PodDisruptionBudget.
             To try it yourself:  evenkeel demo --stay
             """
