@@ -66,7 +66,7 @@ spec:
       terminationGracePeriodSeconds: 900
       containers:
       - name: evenkeel
-        image: localhost/evenkeel:1.1.0
+        image: localhost/evenkeel:1.2.0
         # If your pods have only IPv6 addresses, listen at "[::]:9464".
         args: [maintain, --config, /etc/evenkeel/evenkeel.yaml, --metrics-listen, "0.0.0.0:9464"]
         ports: [{name: metrics, containerPort: 9464}]
