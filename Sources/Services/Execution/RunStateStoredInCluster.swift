@@ -4,6 +4,7 @@ import Foundation
 package import Planning
 package import Rollout
 import Support
+import Synchronization
 
 /// The copy of a run's state that is stored in the cluster. With this copy, Evenkeel on another computer can continue
 /// the run.
@@ -221,10 +222,9 @@ actor InClusterRunStateWriter {
     private let store: any RunStateStore
     private let time: any WallClock
     private var version: String?
-    /// The most recent state that was passed to `save`.
-    private var latest: RunStateStoredInCluster?
+    /// The most recent state, and how many states there have been.
+    private let latest = Mutex<(state: RunStateStoredInCluster?, count: Int)>((nil, 0))
     private var encodedEvents = EncodedEventCache()
-    private var wanted = 0
     private var saved = 0
     private var isSaving = false
     /// The states that were sent since the last confirmed write. The API server might still have stored any of them.
@@ -245,15 +245,19 @@ actor InClusterRunStateWriter {
         self.version = version
     }
 
-    /// Writes the run's state to the cluster, and waits for the result. After a failure, writes are skipped for
+    /// Sets the state for the next write. This is separate from `save`, so that a caller keeps no copy while it waits.
+    /// In a large run, a hundred callers can wait, and each copy has thousands of events.
+    nonisolated func setLatest(_ state: RunStateStoredInCluster) {
+        latest.withLock { $0 = (state, $0.count + 1) }
+    }
+
+    /// Writes the latest state to the cluster, and waits for the result. After a failure, writes are skipped for
     /// `retryDelay`.
     ///
     /// - Throws: `FatalRunError.takenOver` if another computer has written the state. `ClusterAPIError.unreachable`
     ///   only for the first failure in a row.
-    func save(_ state: RunStateStoredInCluster, after event: RunEvent) async throws {
-        latest = state
-        wanted += 1
-        let mine = wanted
+    func save(after event: RunEvent) async throws {
+        let mine = latest.withLock { $0.count }
         while isSaving { await withCheckedContinuation { waiters.append($0) } }
         if saved >= mine { return }
         isSaving = true
@@ -267,10 +271,10 @@ actor InClusterRunStateWriter {
         if let nextTry, time.now < nextTry, !event.endsProcess {
             return try await requireNoOtherWriter()
         }
-        let target = wanted
+        guard case (let state?, let target) = latest.withLock({ $0 }) else { return }
         let wasFailing = nextTry != nil
         do {
-            try await write(try (latest ?? state).text(reusing: &encodedEvents))
+            try await write(try state.text(reusing: &encodedEvents))
             saved = target
             nextTry = nil
         } catch ClusterAPIError.unreachable(let reason) {

@@ -70,8 +70,7 @@ extension RunExecutor {
         try await save(after: last.event, at: last.at)
     }
 
-    private func save(after event: RunEvent, at instant: Instant) async throws {
-        guard let stateWriter else { return }
+    private func stateToStore(at instant: Instant) -> RunStateStoredInCluster {
         var state = RunStateStoredInCluster(
             run: setup.storedRun,
             holder: setup.holder,
@@ -80,9 +79,14 @@ extension RunExecutor {
         )
         state.ownershipID = ownershipID
         state.ended = endedRuns.isEmpty ? nil : endedRuns
-        state = state.withWaves(of: stateMachine, planned: setup.spec.waves).withCheckpoint(checkpoint)
+        return state.withWaves(of: stateMachine, planned: setup.spec.waves).withCheckpoint(checkpoint)
+    }
+
+    private func save(after event: RunEvent, at instant: Instant) async throws {
+        guard let stateWriter else { return }
+        stateWriter.setLatest(stateToStore(at: instant))
         do {
-            try await stateWriter.save(state, after: event)
+            try await stateWriter.save(after: event)
         } catch ClusterAPIError.unreachable(let reason) {
             // Saving the run's state in the cluster has failed. A warning is enough, because the whole state is saved
             // again after a later event.
