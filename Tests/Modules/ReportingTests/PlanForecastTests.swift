@@ -73,6 +73,16 @@ struct PlanForecastTests {
         #expect(ErrorBudgetForecast.table([budget]).render(width: 120, color: false).contains("Online shop"))
     }
 
+    @Test func `if each workload must meet the target, the error budget is that of the worst one`() throws {
+        let objective = AvailabilitySLO(availability: 0.99, window: .seconds(10_000), appliesTo: .each)
+        let named = WorkloadSLO(name: "all", objective: objective) { _ in true }
+        let budget = try #require(ErrorBudgetForecast(named, forecast(wave(["n-1", "n-2"], stay: solo)), in: cluster))
+        #expect(budget.secondsAllowed == 100)
+        #expect(budget.secondsDown == EstimatedDurationRange(low: 310, high: 420))
+        #expect((budget.spentShare.high - 4.2).magnitude < 1e-9)
+        #expect(budget.downWorkloads == ["shop/solo", "shop/web"])
+    }
+
     @Test func `an error budget covers all workloads of the objective, and excluded maintenance spends none`() throws {
         func expected(_ planned: Bool, _ matches: @escaping @Sendable (WorkloadID) -> Bool) -> ErrorBudgetForecast? {
             let objective = AvailabilitySLO(availability: 0.99, window: .seconds(10_000), countsPlanned: planned)

@@ -76,10 +76,10 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package var windowSeconds: Double
     /// True if downtime from planned maintenance counts against the error budget.
     package var plannedCounts: Bool
-    /// The sum of the expected downtimes of the objective's workloads.
+    /// The expected downtime: that of all workloads together, or that of the worst one if each must meet the target.
     package var secondsDown: EstimatedDurationRange
     package var secondsBelowDesired: EstimatedDurationRange
-    /// The error budget in seconds: the downtime that the SLO allows in its rolling period, summed over its workloads.
+    /// The error budget in seconds: the downtime that the SLO allows in its rolling period, for the same workloads.
     package var secondsAllowed: Double
     /// The expected downtime as a fraction of the error budget (`secondsAllowed`). 0 if the objective (SLO) ignores
     /// downtime from planned maintenance.
@@ -94,7 +94,9 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
             .sorted()
         if matching.isEmpty { return nil }
         let effects = matching.map { forecast.impacts[$0, default: PlanForecast.WorkloadImpact()] }
-        let exact = named.objective.window.seconds * (1 - named.objective.availability) * Double(matching.count)
+        let worstFirst = effects.sorted { ($0.down.high, $0.belowDesired.high) > ($1.down.high, $1.belowDesired.high) }
+        let counted = named.objective.appliesTo == .each ? Array(worstFirst.prefix(1)) : effects
+        let exact = named.objective.window.seconds * (1 - named.objective.availability) * Double(counted.count)
         let allowed = (exact * 1000).rounded() / 1000
         objective = named.name
         displayName = named.displayName
@@ -102,8 +104,8 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         target = named.objective.availability
         windowSeconds = named.objective.window.seconds
         plannedCounts = named.objective.countsPlanned
-        secondsDown = effects.reduce(EstimatedDurationRange(low: 0, high: 0)) { $0 + $1.down }
-        secondsBelowDesired = effects.reduce(EstimatedDurationRange(low: 0, high: 0)) { $0 + $1.belowDesired }
+        secondsDown = counted.reduce(EstimatedDurationRange(low: 0, high: 0)) { $0 + $1.down }
+        secondsBelowDesired = counted.reduce(EstimatedDurationRange(low: 0, high: 0)) { $0 + $1.belowDesired }
         secondsAllowed = allowed
         let scale = named.objective.countsPlanned ? 1 / allowed : 0
         spentShare = EstimatedDurationRange(low: secondsDown.low * scale, high: secondsDown.high * scale)
