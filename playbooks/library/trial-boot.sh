@@ -150,6 +150,7 @@ end_trial() { [ ! -e $trial/end ] || sh $trial/end; }
 prepare_boot() {
   rm -f "$record/booted" "$record/failed"
   reason=$(reboot_reason)
+  if [ -z "$reason" ] && [ -e /run/evenkeel-undone ]; then reason='the undo needs it'; fi
   printf 'reboot\t%s\n' "${reason:-the playbook asks for it}" >>"$record/reboots"
   next=$(next_kernel)
   # Without GRUB, only a playbook that declares the input is known to mean the newest kernel.
