@@ -87,6 +87,16 @@ struct PodStartCheckTests {
         #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
     }
 
+    @Test func `a run that waits for a lost connection says so, with the time at which the node fails`() {
+        var machine = maintained()
+        machine.observe()
+        machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.loss, "no DNS")))
+        machine.observe(after: .seconds(31))
+        let wait = machine.stateMachine.waveWaitDescription()
+        #expect(wait?.reason == "a has to pass the test of its connections first")
+        #expect(wait?.until != nil && wait?.until == machine.stateMachine.waitDescription(of: "a")?.until)
+    }
+
     @Test func `the cause of a waiting probe pod is named only when it is late`() {
         var machine = maintained()
         machine.observe()

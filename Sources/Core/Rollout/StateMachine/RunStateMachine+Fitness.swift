@@ -59,10 +59,16 @@ extension RunStateMachine {
         )
     }
 
+    /// Nil unless the node's probe pod lacks a connection that worked before.
+    func lostConnectionDeadline(on node: String) -> Instant? {
+        guard let check = probePodCheck(on: node), check.last.kind == .loss else { return nil }
+        return deadline(for: lossTimeout, since: check.kindSince)
+    }
+
     /// - Parameter start: nil if the time counts from the first attempt.
     private func probePodDeadline(on node: String, limit: Duration, since start: Instant?) -> Instant? {
+        if let end = lostConnectionDeadline(on: node) { return end }
         let (check, grace) = (probePodCheck(on: node), min(Self.slowProbeThreshold, limit))
-        if let check, check.last.kind == .loss { return deadline(for: lossTimeout, since: check.kindSince) }
         guard let start else { return check.map { deadline(for: limit, since: $0.since) } }
         // The probe pod might be very new when the node's timeout expires, so it gets some time of its own.
         let end = deadline(for: limit, since: start)

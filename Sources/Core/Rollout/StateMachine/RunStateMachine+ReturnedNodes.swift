@@ -61,7 +61,13 @@ extension RunStateMachine {
             nodes[$0]?.phase == .verifying && currentWave?.nodes.contains($0) == true
         }
         guard let node = suspects.min(), let progress = nodes[node] else { return nil }
-        let deadline = Wait.Deadline(verificationDeadline(progress), then: nil)
-        return Wait("\(node) has to start a pod first", since: progress.phaseStartedAt, deadline: deadline)
+        let hasStartedPod = [.loss, .noData].contains(probePodCheck(on: node)?.last.kind)
+        let end = lostConnectionDeadline(on: node) ?? verificationDeadline(progress)
+        return Wait(
+            hasStartedPod
+                ? "\(node) has to pass the test of its connections first" : "\(node) has to start a pod first",
+            since: progress.phaseStartedAt,
+            deadline: Wait.Deadline(end, then: nil)
+        )
     }
 }

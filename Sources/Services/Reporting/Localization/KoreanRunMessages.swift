@@ -137,6 +137,7 @@ enum KoreanRunMessages {
         "… moves to an emptier node": "$1 파드를 더 비어 있는 노드로 옮깁니다",
         "was back in service, and has not been Ready for …": "서비스에 복귀한 뒤 Ready가 아닙니다: $1",
         "… was back in service, and is not Ready now": "$1 노드가 서비스에 복귀한 뒤 Ready가 아닙니다",
+        "… has to pass the test of its connections first": "$1 노드가 먼저 연결 검사를 통과해야 합니다",
         "… has to start a pod first": "$1 노드가 먼저 파드를 시작해야 합니다",
         "its volume": "볼륨",
         "its image": "이미지",
