@@ -33,6 +33,11 @@ struct NotReadyReportTests {
         #expect(journal.report().nodesUnproven.isEmpty)
     }
 
+    @Test func `a node that was drained and has got no step counts as not begun`() {
+        let journal = TestJournal([0: .admission, 1: .cordon, 2: .drain, 3: .uncordon, 4: .halt])
+        #expect(journal.text().contains("1 node not begun"))
+    }
+
     @Test func `the time of checks that fail counts as verify`() {
         var journal = TestJournal([0: .admission, 1: .cordon, 2: .drain, 10: .step("kernel", on: "w-1")])
         journal.add([58: .nodeFailed(node: "w-1", phase: .verifying, reason: "no pod"), 59: .halt])

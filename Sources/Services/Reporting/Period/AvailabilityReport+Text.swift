@@ -102,7 +102,7 @@ extension AvailabilityReport.Run {
     }
 
     var unstartedText: String? {
-        let waiting = maintenances.count { $0.outOfService == 0 && $0.state == .pending }
+        let waiting = maintenances.count { $0.state == .pending }
         return waiting > 0 ? "\(waiting.counted("node")) not begun" : nil
     }
 
