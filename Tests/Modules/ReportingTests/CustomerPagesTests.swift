@@ -126,6 +126,17 @@ struct CustomerPagesTests {
         }
     }
 
+    @Test(arguments: Format.allCases) func `a period with all its data names the window that lacks data`(format: Format)
+    {
+        let watch = RecordedClusterHealth([.web: .steps((0, 3, 3))]).seen(in: .seconds(0, 60))
+        let objective = WorkloadSLO("shop", 0.999, over: 86_400)
+        let report = AvailabilityReport(watch: watch, probes: [], on: .seconds(0, 60), objectives: [objective])
+        for text in [format.text(of: report), report.table] {
+            #expect(text.contains("too little data to judge shop/*"))
+            #expect(text.contains("A result for shop/* needs data since "))
+        }
+    }
+
     @Test(arguments: Format.allCases) func `a Korean report has no English but names`(format: Format) {
         let notes = MonthFixture.notes.map { note -> OutageNoteEntry in
             var note = note

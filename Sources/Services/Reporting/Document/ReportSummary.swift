@@ -44,7 +44,7 @@ struct ReportSummary {
         let first: [ReportText?] = [verdicts.first ?? downtime, timeWithoutData]
         var lines: [ReportText] = [.list(first.compactMap(\.self), separator: " ")]
         lines += verdicts.dropFirst()
-        lines += workloadsBelowTarget
+        lines += windowsWithoutData + workloadsBelowTarget
         if !verdicts.isEmpty { lines.append(downtime) }
         lines += workloadsBelowTargetBeforeExclusions
         if let month, let end = Instant(text: report.period.to), end < month.interval.end {
@@ -71,6 +71,16 @@ struct ReportSummary {
                 case nil: "There is too little data to judge \(list)."
                 }
             return .list([.verdict(met), sentence], separator: " ")
+        }
+    }
+
+    /// An objective can lack data although the period has enough, because its window is longer than the period.
+    var windowsWithoutData: [ReportText] {
+        guard report.run == nil, overall.measured.availability != nil else { return [] }
+        let unjudged = report.objectives.filter { $0.outcome.met == nil && $0.from != report.period.from }
+        return unjudged.map(\.from).withoutRepeats.map { start in
+            let names = ReportText.names(unjudged.filter { $0.from == start }.map(\.title), limit: 8)
+            return "A result for \(names) needs data since \(ReportText.time(start)), which is before this period."
         }
     }
 

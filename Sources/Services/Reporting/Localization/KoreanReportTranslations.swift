@@ -11,6 +11,7 @@ enum KoreanReportTranslations {
         "… …: … of … nodes and … of … machines done": "$1 $2: 노드 $4대 중 $3대, 머신 $6대 중 $5대 완료",
         "met": "달성", "missed": "미달", "The target was missed for ….": "$1의 가용성이 목표에 미달했습니다.",
         "The target was met for ….": "$1의 가용성 목표를 달성했습니다.",
+        "A result for … needs data since …, which is before this period.": "$1의 판정에는 이 기간보다 앞선 $2부터의 데이터가 필요합니다.",
         "There is too little data to judge ….": "데이터가 부족하여 $1의 목표 달성 여부를 판정할 수 없습니다.",
         "… met the target on average, but not for ….": "$1의 평균은 목표를 달성했으나, 다음 워크로드는 미달했습니다: $2",
         "Before exclusions, below the target in …: ….": "제외 적용 전 기준으로 $1 중 목표에 미달한 워크로드: $2",

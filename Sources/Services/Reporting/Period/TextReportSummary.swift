@@ -43,7 +43,7 @@ struct TextReportSummary {
             lines.append(("\(missing.counted("run")) removed from the record: these figures lack what it held", .bad))
         }
         if report.run == nil, report.overall.measured.availability == nil {
-            lines.append(("`evenkeel watch` records the time between runs", .warning))
+            lines.append(("between runs, only a running `evenkeel watch` records data", .warning))
         }
         return lines + changes + notices
     }
@@ -96,8 +96,9 @@ struct TextReportSummary {
 
     private var periodLines: [Line] {
         let headline = "\(report.cluster), \(report.period.name): \(verdict)\(timeWithoutData)"
-        let below = ReportSummary(report: report).workloadsBelowTarget.map { line($0, .warning) }
-        return [(headline, .bold), (times, .dim)] + below
+        let summary = ReportSummary(report: report)
+        let warnings = (summary.windowsWithoutData + summary.workloadsBelowTarget).map { line($0, .warning) }
+        return [(headline, .bold), (times, .dim)] + warnings
     }
 
     private var verdict: String {
