@@ -50,6 +50,10 @@ struct NodeTimeline {
     private(set) var wasCordoned = false
     /// True if no pod has started on the node since its maintenance, not even a test pod.
     var awaitsFirstPod = false
+    /// True if the last script on the node was an undo that has succeeded.
+    var hasUndoneLastStep = false
+    /// True if the run has returned the node to service after an undo, and no step has run there since.
+    private(set) var isUndone = false
 
     init(name: String, wave: Int) {
         self.name = name
@@ -127,6 +131,7 @@ struct NodeTimeline {
     /// becomes `pending` again, unless it has failed or was skipped.
     mutating func uncordon(at instant: Instant) {
         close(at: lastKnownCordonedAt ?? instant, isGivenUp: state != .returning)
+        isUndone = hasUndoneLastStep && lastKnownCordonedAt == nil
         lastKnownCordonedAt = nil
         if state == .returning { recoveringSince = instant }
         if state != .failed, state != .skipped { state = state == .returning ? .returned : .pending }
@@ -164,6 +169,7 @@ struct NodeTimeline {
             )
         )
         (stepStartedAt, hasWorked) = (instant, true)
+        (hasUndoneLastStep, isUndone) = (report.isUndone == true, false)
         // After failed checks and an undo, the steps run again.
         if part?.kind == .verify { part?.kind = .service }
         if part?.kind == .reboot { enter(.service, state, at: instant) }
@@ -267,6 +273,11 @@ extension [NodeTimeline] {
     /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
     var unprovenNodes: [String]? {
         let names = filter { $0.awaitsFirstPod && [.returned, .recovered].contains($0.state) }.map(\.name)
+        return names.isEmpty ? nil : names
+    }
+
+    var undoneNodes: [String]? {
+        let names = filter(\.isUndone).map(\.name)
         return names.isEmpty ? nil : names
     }
 }

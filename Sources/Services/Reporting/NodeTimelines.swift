@@ -73,6 +73,8 @@ struct NodeTimelines {
         case .cordoned(let node): updateNode(node) { $0.cordon(at: instant) }
         case .drained(let node), .evacuated(let node): updateNode(node) { $0.drained(at: instant) }
         case .stepFinished(let node, let step, let report): updateNode(node) { $0.add(report, as: step, at: instant) }
+        case .undoing(let node, _): updateNode(node) { $0.hasUndoneLastStep = false }
+        case .undone(let node, _, let report): updateNode(node) { $0.hasUndoneLastStep = report.outcome != .failed }
         case .probeUnavailable(let node, _): updateNode(node) { $0.awaitsFirstPod = true }
         case .podStarted(let node, _): updateNode(node) { $0.awaitsFirstPod = false }
         case .verified(let node): updateNode(node) { $0.recordVerified(at: instant) }

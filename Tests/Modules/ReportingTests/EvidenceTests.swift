@@ -104,6 +104,36 @@ struct EvidenceTests {
         #expect(entry?.incidents?.map(\.description) == ["failed earlier: a panic", "waived lost/mount/data: retired"])
     }
 
+    private static let failedPatch: [RunEvent] = [
+        .cordoned(node: "a"), .drained(node: "a"), .step("patch", on: "a"),
+        .nodeFailed(node: "a", phase: .verifying, reason: "no DNS"),
+    ]
+
+    private static func undo(_ outcome: PlaybookStepResult.Outcome) -> RunEvent {
+        .undone(node: "a", step: 0, report: PlaybookStepResult(name: "undo of patch", outcome: outcome))
+    }
+
+    @Test func `the evidence and the customer's page name a failed node whose patch was undone`() {
+        var report = Self.report(Self.failedPatch + [Self.undo(.done), .uncordoned(node: "a"), .aborted], waves: ["a"])
+        #expect(report.evidence?.first?.result == .failed)
+        #expect(report.evidence?.first?.incidents?.map(\.description) == ["changes were undone"])
+        report.evidence = nil
+        let page = MarkdownReportRenderer.render(report, language: .en, hasAppendix: false)
+        #expect(page.contains("failed on a") && page.contains("changes undone on a"))
+    }
+
+    @Test(
+        arguments: [
+            [undo(.done)], [undo(.failed), .uncordoned(node: "a")],
+            [undo(.done), .undoing(node: "a", step: 0), .uncordoned(node: "a")],
+            [undo(.done), .foundUncordoned(node: "a"), .uncordoned(node: "a")],
+            [undo(.done), .uncordoned(node: "a"), .resumed] + failedPatch,
+        ] as [[RunEvent]]
+    )
+    func `a node counts as undone only if the run has returned it to service after a whole undo`(events: [RunEvent]) {
+        #expect(Self.report(Self.failedPatch + events, waves: ["a"]).runs.map(\.nodesUndone) == [nil])
+    }
+
     @Test func `a period has only the work that falls into it`() {
         #expect(Self.night(minutes: 8..<12).evidence?.map(\.node) == ["worker-2"])
     }

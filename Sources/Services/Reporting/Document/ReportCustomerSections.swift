@@ -194,10 +194,14 @@ struct ReportCustomerSections {
         let unreached = run?.maintenances.filter { [.pending, .admitted].contains($0.state) }.map(\.node) ?? []
         let skipped = run?.skippedNodes.map(\.node) ?? []
         let open = (work.nodesNotDone + skipped + unreached).withoutRepeats
+        let failed = run?.maintenances.filter { $0.state == .failed }.map(\.node).filter(open.contains) ?? []
+        let undone = run?.nodesUndone?.filter(open.contains) ?? []
         let done: ReportText = work.nodesDone.count == 1 ? "\(1) node done" : "\(work.nodesDone.count) nodes done"
         return done.with(
             (1...3).contains(work.nodesDone.count) ? ReportText.names(work.nodesDone) : nil,
             open.isEmpty ? nil : "not done: \(ReportText.names(open, limit: 3))",
+            failed.isEmpty ? nil : "failed on \(ReportText.names(failed, limit: 3))",
+            undone.isEmpty ? nil : "changes undone on \(ReportText.names(undone, limit: 3))",
             run?.state == .running ? "still in progress" : nil
         )
     }

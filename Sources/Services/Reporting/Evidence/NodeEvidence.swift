@@ -29,7 +29,7 @@ package struct NodeEvidence: Hashable, Sendable, Codable {
     package var schedule: String?
     package var result: Result
     package var reason: LocalizableMessage?
-    /// Earlier failures, resets, and the findings that a waiver has accepted. Nil if there are none.
+    /// Earlier failures, undos, resets, and the findings that a waiver has accepted. Nil if there are none.
     package var incidents: [LocalizableMessage]?
     /// Nil if the machine was not compared. That does not mean that nothing has changed.
     package var changes: [MachineChange]?

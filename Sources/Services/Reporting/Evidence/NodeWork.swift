@@ -14,7 +14,7 @@ struct NodeWork {
     private(set) var result = NodeEvidence.Result.notStarted
     private(set) var reason: LocalizableMessage?
     private(set) var machine = MachineRecord()
-    /// The failures, resets and waivers, in order. The result does not show them after a repair.
+    /// The failures, undos, resets and waivers, in order. The result does not show them after a repair.
     private(set) var incidents: [LocalizableMessage] = []
     private var finishedTurns = 0
     private var isVerified = false
@@ -57,8 +57,12 @@ struct NodeWork {
         switch event {
         // A node that has failed in service is cordoned again, and stays failed.
         case .cordoned: if result != .failed { end(.unfinished) }
-        case .taskStarted, .drained, .stepFinished, .taskStepFinished: end(.unfinished)
-        case .undone, .machineCompared: break
+        case .taskStarted, .drained, .taskStepFinished: end(.unfinished)
+        case .stepFinished(_, _, let report):
+            if report.isUndone == true { incidents.append(Self.undoIncident) }
+            end(.unfinished)
+        case .undone(_, _, let report): if report.outcome != .failed { incidents.append(Self.undoIncident) }
+        case .machineCompared: break
         case .machineReset: incidents.append("resetCommand has run, because it did not answer after its reboot")
         case .afterReturnFinished(_, let report, _) where report.outcome == .failed:
             incidents.append(report.commandFailureMessage)
@@ -93,6 +97,8 @@ struct NodeWork {
         incidents.append(Self.incident(ofFailure: reason))
         end(.failed, reason)
     }
+
+    private static let undoIncident: LocalizableMessage = "changes were undone"
 
     static func incident(ofFailure reason: LocalizableMessage) -> LocalizableMessage { "failed earlier: \(reason)" }
     static func incident(waiving code: String, by waiver: String) -> LocalizableMessage { "waived \(code): \(waiver)" }

@@ -63,10 +63,7 @@ extension ReportDocument {
     }
 
     private static let limits: [(term: ReportText, meaning: ReportText)] = [
-        (
-            "Approval",
-            "The agent has verified the signatures of an order. Other names and tickets are as the operator typed them."
-        ),
+        ("Approval", "Names in a signed order are verified. Other names and tickets are as the operator typed them."),
         ("Versions", "Each machine was read before and after its maintenance. Changes outside a run are not recorded."),
     ]
 }

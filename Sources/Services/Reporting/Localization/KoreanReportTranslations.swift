@@ -53,7 +53,8 @@ enum KoreanReportTranslations {
         "Maintenance work": "점검 내역", "No node was taken out of service.": "점검한 노드가 없습니다.", "Work": "작업",
         "Upgrade to …": "$1 업그레이드", "Maintenance of nodes": "노드 점검", "Replacement of a node": "노드 교체",
         "Manual work on a node": "노드 수동 작업", "… node done": "노드 $1대 완료", "… nodes done": "노드 $1대 완료",
-        "not done: …": "미완료: $1", "still in progress": "진행 중",
+        "not done: …": "미완료: $1", "failed on …": "실패: $1", "changes undone on …": "변경 사항 되돌림: $1",
+        "still in progress": "진행 중",
         // The definitions for the customer.
         "How this report counts": "산정 기준", "Incident": "중단", "Planned": "계획", "No data": "데이터 없음", "Excluded": "산정 제외",
         "A workload had no healthy pod, or failed its check. Outages that overlap are one incident.":
@@ -132,8 +133,8 @@ enum KoreanReportTranslations {
         "Maintenance of nodes: ….": "노드 점검: $1.",
         "Without a recorded approver: ….": "승인자가 기록되지 않은 점검은 $1건입니다.",
         "Nodes in no run of this period: ….": "이 기간의 실행에 포함되지 않은 노드: $1.",
-        "The agent has verified the signatures of an order. Other names and tickets are as the operator typed them.":
-            "지시의 서명은 에이전트가 검증했습니다. 그 밖의 이름과 티켓은 운영자가 입력한 그대로입니다.",
+        "Names in a signed order are verified. Other names and tickets are as the operator typed them.":
+            "서명된 지시에 있는 이름은 검증된 것입니다. 그 밖의 이름과 티켓은 운영자가 입력한 그대로입니다.",
         "Versions": "버전",
         "Each machine was read before and after its maintenance. Changes outside a run are not recorded.":
             "점검 전후에 각 머신에서 읽은 값입니다. 실행 밖에서 일어난 변경은 기록되지 않습니다.",

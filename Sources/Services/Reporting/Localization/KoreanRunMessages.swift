@@ -465,6 +465,7 @@ enum KoreanRunMessages {
         "nothing shows that it is out of service": "서비스에서 빠졌는지 확인할 수 없습니다",
         "resetCommand has run, because it did not answer after its reboot": "재부팅 후 응답이 없어 resetCommand를 실행했습니다",
         "waived …: …": "$1 예외 승인: $2",
+        "changes were undone": "변경 사항을 되돌렸습니다",
         "failed earlier: …": "앞서 실패했습니다: $1",
         "reboot: another program on the machine forbids it": "재부팅: 머신의 다른 프로그램이 막고 있습니다",
         "reboot: exit status …": "재부팅: 종료 코드 $1",

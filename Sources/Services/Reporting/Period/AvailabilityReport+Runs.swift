@@ -28,6 +28,8 @@ extension AvailabilityReport {
         package var nodesNotReady: [NodeNotReadyPeriod]?
         /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
         package var nodesUnproven: [String]?
+        /// The nodes that are back in service with their steps undone. Nil if there are none.
+        package var nodesUndone: [String]?
         package var evidence: HealthEvidence?
         package var changes: [ChangeOnMachines]?
         /// The lines that playbook steps wrote for the report. Nil if there are none.
@@ -52,7 +54,7 @@ extension AvailabilityReport {
             case id, purpose, label, startedBy, startedAt, endedAt, state, reason, seconds, nodes, returned, failed
             case skippedNodes = "leftOut"
             case nodesNotReady, nodesUnproven, notices, evictions, refusals, retries, secondsWaiting, nodeMeanTimeOut,
-                movesPerPod, waves, tasks, evidence, changes, approvals
+                movesPerPod, waves, tasks, evidence, changes, approvals, nodesUndone
             case maintenances = "services"
         }
     }
@@ -134,6 +136,7 @@ extension RunAvailabilityData {
             skippedNodes: SkippedNodeEntry.all(of: plan, events).filter { focus.includes(node: $0.node) },
             nodesNotReady: nodesNotReady(about: focus),
             nodesUnproven: timelines.unprovenNodes,
+            nodesUndone: timelines.undoneNodes,
             evidence: HealthEvidence(events),
             changes: ChangeOnMachines.all(in: nodeEvents),
             notices: notices.isEmpty ? nil : notices,
