@@ -94,8 +94,10 @@ def record_upgrade() -> dict[str, str]:
         screen = terminals.wait("run", r"[5-9] of 12 nodes done(?=.*in maintenance).*moving pods")
         status = terminals.output("evenkeel status", columns=100)
         page = terminals.folder / "run.html"
-        page.write_text(as_html(screen), encoding="utf-8")
-        photograph(page.as_uri(), "run.png", f"880,{32 + 20 * len(screen.splitlines())}")
+        # The first lines say what the practice cluster cannot check, which is not true for the cluster of the guide.
+        lines = screen.splitlines()[-14:]
+        page.write_text(as_html("\n".join(lines)), encoding="utf-8")
+        photograph(page.as_uri(), "run.png", f"880,{32 + 20 * len(lines)}")
         return {"status": status}
 
 
