@@ -19,11 +19,10 @@ check_default_target() {
 }
 
 # `systemctl list-dependencies` also lists the units of a masked target, which no boot starts.
-is_wanted_by_unmasked_unit() {
-  for parent in $(unit_property "$1" WantedBy) $(unit_property "$1" RequiredBy) $(unit_property "$1" BoundBy) $(unit_property "$1" UpheldBy); do
-    [ "$(unit_property "$parent" LoadState)" = masked ] || return 0
-  done
-  return 1
+is_wanted_only_by_masked_units() {
+  parents="$(unit_property "$1" WantedBy) $(unit_property "$1" RequiredBy)"
+  for parent in $parents; do [ "$(unit_property "$parent" LoadState)" = masked ] || return 1; done
+  [ "$parents" != ' ' ]
 }
 
 # ConditionTimestampMonotonic is zero if systemd has not tried to start the unit since the last boot.
@@ -32,7 +31,7 @@ report_new_units() {
     xargs -r -d '\n' systemctl show --property Id,ActiveState,UnitFileState,ConditionTimestampMonotonic -- |
     awk -v RS= '/ActiveState=inactive/ && /UnitFileState=enabled/ && /Monotonic=0/ { sub(/.*Id=/, ""); sub(/\.service.*/, ""); print }' |
     while read -r name; do
-      if matches "$name" "$firewall_units evenkeel-trial" || ! is_wanted_by_unmasked_unit "$name.service"; then continue; fi
+      if matches "$name" "$firewall_units evenkeel-trial" || is_wanted_only_by_masked_units "$name.service"; then continue; fi
       report_warning "starts-at-boot/$name" "the next boot starts $name, which has not run since the last boot" \
         "start it and test the node, or run \`systemctl disable $name\`"
     done
