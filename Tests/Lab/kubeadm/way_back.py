@@ -124,6 +124,7 @@ def expect_way_back(version: int, package: BadPackage, cluster: Cluster, evenkee
     expect_equal("installations of the bad version", sum(counts.values()), 1)
     expect_equal("versions", {cluster.ssh(node, f"cat /opt/{NAME}") for node in cluster.workers}, {"1\n"})
     expect_equal("cordoned nodes", cordoned, harmed if package.repair else [])
+    expect(": reboots" not in log or "reboot: the undo needs it" in log, "the report gives another reason for the undo's reboot")
     cluster.wait_until_services_answer(times=10)
     evidence = evenkeel.succeed("report", "--last", "2h", "--evidence", "--output", "csv")
     for old, new in [(1, version), (version, 1)]:
