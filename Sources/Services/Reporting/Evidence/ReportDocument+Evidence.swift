@@ -63,7 +63,10 @@ extension ReportDocument {
     }
 
     private static let limits: [(term: ReportText, meaning: ReportText)] = [
-        ("Approval", "Names in a signed order are verified. Other names and tickets are as the operator typed them."),
+        (
+            "Approval",
+            "If a run has an order, the agent has verified its signatures. Other names and tickets are as the operator typed them."
+        ),
         ("Versions", "Each machine was read before and after its maintenance. Changes outside a run are not recorded."),
     ]
 }

@@ -133,8 +133,8 @@ enum KoreanReportTranslations {
         "Maintenance of nodes: ….": "노드 점검: $1.",
         "Without a recorded approver: ….": "승인자가 기록되지 않은 점검은 $1건입니다.",
         "Nodes in no run of this period: ….": "이 기간의 실행에 포함되지 않은 노드: $1.",
-        "Names in a signed order are verified. Other names and tickets are as the operator typed them.":
-            "서명된 지시에 있는 이름은 검증된 것입니다. 그 밖의 이름과 티켓은 운영자가 입력한 그대로입니다.",
+        "If a run has an order, the agent has verified its signatures. Other names and tickets are as the operator typed them.":
+            "지시에 따른 실행이면 에이전트가 그 서명을 검증했습니다. 그 밖의 이름과 티켓은 운영자가 입력한 그대로입니다.",
         "Versions": "버전",
         "Each machine was read before and after its maintenance. Changes outside a run are not recorded.":
             "점검 전후에 각 머신에서 읽은 값입니다. 실행 밖에서 일어난 변경은 기록되지 않습니다.",
