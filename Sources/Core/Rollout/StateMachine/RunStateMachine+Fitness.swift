@@ -59,7 +59,7 @@ extension RunStateMachine {
         )
     }
 
-    /// Nil unless the node's probe pod lacks a connection that worked before.
+    /// Returns when the node fails, if its probe pod cannot make a connection that worked before the maintenance.
     func lostConnectionDeadline(on node: String) -> Instant? {
         guard let check = probePodCheck(on: node), check.last.kind == .loss else { return nil }
         return deadline(for: lossTimeout, since: check.kindSince)

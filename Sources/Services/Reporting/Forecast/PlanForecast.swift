@@ -76,10 +76,11 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package var windowSeconds: Double
     /// True if downtime from planned maintenance counts against the error budget.
     package var plannedCounts: Bool
-    /// The expected downtime: that of all workloads together, or that of the worst one if each must meet the target.
+    /// This is the sum of the workloads' expected downtimes. With `appliesTo: each`, only the longest one counts.
     package var secondsDown: EstimatedDurationRange
     package var secondsBelowDesired: EstimatedDurationRange
-    /// The error budget in seconds: the downtime that the SLO allows in its rolling period, for the same workloads.
+    /// The error budget is the downtime that the SLO allows in its rolling period, in seconds. It is the sum for all
+    /// workloads, or the budget of one workload with `appliesTo: each`.
     package var secondsAllowed: Double
     /// The expected downtime as a fraction of the error budget (`secondsAllowed`). 0 if the objective (SLO) ignores
     /// downtime from planned maintenance.
