@@ -145,7 +145,7 @@ find_image_tool() {
   if [ -x /var/lib/rancher/rke2/bin/crictl ]; then
     tool=/var/lib/rancher/rke2/bin/crictl
     export CRI_CONFIG_FILE=/var/lib/rancher/rke2/agent/etc/crictl.yaml
-  elif [ ! -d /var/lib/kubelet ] && command -v docker >/dev/null; then
+  elif [ ! -d /var/lib/kubelet ] && [ ! -d /var/lib/k0s/kubelet ] && command -v docker >/dev/null; then
     tool=docker
   else
     for tool in crictl 'k3s crictl' ctr docker ''; do ! command -v "${tool% *}" >/dev/null || break; done
