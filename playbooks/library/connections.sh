@@ -140,16 +140,20 @@ test_arrival() {
   fi
 }
 
-# Sets $tool to the program that asks the container runtime. k3s and RKE2 have their own crictl.
-find_image_tool() {
+# Sets $tool to the program that asks the container runtime of a Kubernetes node. k3s and RKE2 have their own crictl.
+find_node_image_tool() {
   if [ -x /var/lib/rancher/rke2/bin/crictl ]; then
     tool=/var/lib/rancher/rke2/bin/crictl
     export CRI_CONFIG_FILE=/var/lib/rancher/rke2/agent/etc/crictl.yaml
-  elif [ ! -d /var/lib/kubelet ] && [ ! -d /var/lib/k0s/kubelet ] && command -v docker >/dev/null; then
-    tool=docker
   else
     for tool in crictl 'k3s crictl' ctr docker ''; do ! command -v "${tool% *}" >/dev/null || break; done
   fi
+}
+
+# Sets $tool on a machine that can also be a Docker host. Each kubelet makes /var/lib/kubelet for its device plugins,
+# also if it keeps its data in another folder.
+find_image_tool() {
+  if [ ! -d /var/lib/kubelet ] && command -v docker >/dev/null; then tool=docker; else find_node_image_tool; fi
 }
 
 # Prints the machine's images as REGISTRY/REPOSITORY@DIGEST. A pull by digest cannot change what a tag means.

@@ -10,11 +10,9 @@ extension SSHNodeShell: ImagePuller {
     private static let failedExitCode = 5
 
     /// The script that pulls an image. A failure shows nothing if `crictl` cannot reach the runtime, or if the kubelet
-    /// has its own credentials. `find_image_tool` takes a machine without `/var/lib/kubelet` for a Docker host, but a
-    /// kubelet can have another folder.
+    /// has its own credentials.
     private static let pull = """
-        find_image_tool
-        if [ "$tool" = docker ] && command -v crictl >/dev/null; then tool=crictl; fi
+        find_node_image_tool
         case $tool in *crictl) ;; *) exit \(cannotTellExitCode) ;; esac
         if [ "$POLICY" != Always ] && $tool inspecti "$IMAGE" >/dev/null 2>&1; then exit \(alreadyPresentExitCode); fi
         if answer=$($tool pull "$IMAGE" 2>&1); then exit 0; fi
