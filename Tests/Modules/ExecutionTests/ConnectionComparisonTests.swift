@@ -15,12 +15,15 @@ struct ConnectionComparisonTests {
     /// - Parameter appAnswer: the result of a connection to an app. Nil if it takes longer than the run.
     private func simulation(
         seed: UInt64 = 1,
+        plannedNodes: Int = 4,
         services: ServiceTargets = ServiceTargets(),
         mayAskKubelets: Bool = true,
         appAnswer: @escaping @Sendable (SimulatedWorld, _ source: String) -> ConnectionResult? = { _, _ in .open },
+        isDown: @escaping @Sendable (_ host: String, _ isFromPod: Bool, SimulatedWorld) -> Bool = { _, _, _ in false },
         fault: @escaping @Sendable (String, SimulatedWorld) -> Fault?
     ) -> RunSimulation {
-        var simulation = RunSimulation(seed: seed, workers: 4, apps: 5, waveSize: 1 + Int(seed % 2))
+        let world = SimulatedWorld(seed: seed, workers: 4, apps: 5, asking: ResourceAmounts(pods: 1))
+        var simulation = RunSimulation(world, workers: plannedNodes, waveSize: 1 + Int(seed % 2))
         var options = PodStartCheckOptions(notReadyDelay: .seconds(60))
         (options.recordsBaseline, options.defaultFirstNodeWatch) = (true, .seconds(40))
         (simulation.outline.podCheck, simulation.outline.startsWithOneNode) = (options, true)
@@ -35,7 +38,8 @@ struct ConnectionComparisonTests {
                 return .lost
             },
             fault: { node in shared.state.withLock { fault(node, $0) } },
-            mayAskKubelets: mayAskKubelets
+            mayAskKubelets: mayAskKubelets,
+            isDown: { host, isFromPod in shared.state.withLock { isDown(host, isFromPod, $0) } }
         )
         (simulation.probePods, simulation.connectionChecks) = (network, network.checks)
         return simulation
@@ -127,6 +131,40 @@ struct ConnectionComparisonTests {
         #expect(reasons.contains("the connection to database:5432 has failed for other nodes too"))
     }
 
+    @Test func `a destination that ends before the other nodes have tried it fails no node`() throws {
+        let attempts = Mutex(0)
+        let endsAfterOneConnection: @Sendable (String, Bool, SimulatedWorld) -> Bool = { host, _, _ in
+            host == "database" && attempts.withLock { exchange(&$0, with: $0 + 1) } > 0
+        }
+
+        try simulation(isDown: endsAfterOneConnection, fault: { _, _ in nil }).finish()
+
+        #expect(attempts.withLock { $0 } > 1)
+    }
+
+    @Test(arguments: 1...6 as ClosedRange<UInt64>)
+    func `a pod that only pods could reach fails no node by leaving in another drain`(seed: UInt64) throws {
+        let knownPods = Mutex<Set<String>>([])
+        let attemptsAfterEnd = Mutex(0)
+        let admitsOnlyPods: @Sendable (String, Bool, SimulatedWorld) -> Bool = { host, isFromPod, world in
+            if world.cluster.snapshot.pods.contains(where: { $0.uid == host }) {
+                knownPods.withLock { _ = $0.insert(host) }
+                return !isFromPod
+            }
+            let hasEnded = knownPods.withLock { $0.contains(host) }
+            if hasEnded { attemptsAfterEnd.withLock { $0 += 1 } }
+            return hasEnded
+        }
+        var simulation = simulation(seed: seed, isDown: admitsOnlyPods, fault: { _, _ in nil })
+        (simulation.outline.pace, simulation.validator) = (.eager, MaxOutValidator(maxOut: 2))
+        simulation.outline.maxOut = .count(2)
+        simulation.shared.state.withLock { $0.faults.slow["n002"] = .seconds(100) }
+
+        try simulation.finish()
+
+        #expect(attemptsAfterEnd.withLock { $0 } > 0)
+    }
+
     @Test(arguments: [
         ("connection/port/8000", true), ("connection", true), ("lost", false), ("connection/port/80", false),
     ])
@@ -143,6 +181,19 @@ struct ConnectionComparisonTests {
         let conclusion = try simulation.runProcess(dyingAt: point * 3) ?? simulation.runProcess()
         #expect(conclusion?.whyHalted?.contains("port 8000") == true)
         #expect(simulation.state.hosts.values.count { !$0.done.isEmpty } == 1)
+    }
+
+    @Test func `a plan of three nodes takes a fourth source, because two of them can be in maintenance at once`() throws
+    {
+        var services = ServiceTargets()
+        for app in 0..<5 { services.add(selector: ["app": "app-\(app)"], ports: ["8080"], in: "shop") }
+
+        let events = try simulation(plannedNodes: 3, services: services) { _, _ in nil }.finish().events
+
+        let sources = events.compactMap {
+            if case .baselineRecorded(let baseline) = $0 { baseline.sources } else { nil }
+        }
+        #expect(sources.map(\.count) == [4], "\(sources)")
     }
 
     @Test func `a source that has not reached a workload before is not asked afterwards`() throws {

@@ -79,7 +79,9 @@ extension ConnectionChecker {
             timeout: Self.timeoutSeconds.before
         )
         for index in paths.indices { paths[index].worksElsewhere = controls[paths[index]] == true }
-        return WorkingPaths(paths: paths, isComplete: isComplete)
+        // The other nodes also fail if the destination has ended since the node's own test, so the node tries it again.
+        let ended = await compare(paths.filter { controls[$0] == false }, places).losses.map(\.path)
+        return WorkingPaths(paths: paths.filter { !ended.contains($0) }, isComplete: isComplete)
     }
 
     func compare(_ paths: [NetworkPath], _ places: PathSources) async -> PathComparison {
@@ -92,7 +94,7 @@ extension ConnectionChecker {
             }
             if own.contains(where: { path.accepts($0.answer.result) && !path.lacksSourceNAT($0.answer) }) {
                 working.insert(path.subject)
-            } else if let failed = own.first(where: { $0.answer.result != .untestable }) {
+            } else if let failed = own.first(where: { $0.answer.result != .untestable }), await hasDestination(path) {
                 comparison.losses.append(LostPath(path: path, source: failed.source, answer: failed.answer))
             } else if own.count < sources.count {
                 comparison.unanswered.append(path)
@@ -112,6 +114,14 @@ extension ConnectionChecker {
         }
         comparison.notCompared.removeAll { working.contains($0.path.subject) }
         return comparison
+    }
+
+    /// False if the path leads to a pod that has left its address, for example in the drain of another node.
+    private func hasDestination(_ path: NetworkPath) async -> Bool {
+        guard case .pod(let name, let node) = path.destination, let api,
+            let pods = await tryOrLog({ try await api.podAddresses(on: node) })
+        else { return true }
+        return pods.contains { "\($0.id)" == name && $0.hosts.contains(path.test.host) }
     }
 
     /// Tries the paths for other nodes. The result is true if one of them succeeds, and missing if none could try.

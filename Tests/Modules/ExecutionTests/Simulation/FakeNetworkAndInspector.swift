@@ -19,6 +19,8 @@ struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
     let fault: @Sendable (_ node: String) -> Fault?
     var startsPods: @Sendable (_ node: String) -> Bool = { _ in true }
     var mayAskKubelets = true
+    /// Returns true for a destination that does not answer, whatever the faults of the nodes are.
+    var isDown: @Sendable (_ host: String, _ isFromPod: Bool) -> Bool = { _, _ in false }
 
     var checks: ConnectionChecks {
         let checker = ConnectionChecker(api: self, tester: self, mayBecomeRoot: true) {
@@ -72,6 +74,7 @@ struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
     }
 
     private func result(of test: ConnectionTest, from source: String, isFromPod: Bool) -> ConnectionResult {
+        if isDown(test.host, isFromPod) { return .lost }
         if test.host.hasPrefix("probe-") {
             if fault(String(test.host.trimmingPrefix("probe-"))) == .incoming { return .lost }
             return test.kind == .tcp ? .refused : .open
