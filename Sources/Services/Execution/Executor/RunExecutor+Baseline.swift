@@ -139,9 +139,14 @@ extension RunExecutor {
         let own = await usable(candidates.indices.filter(indices.contains).map { candidates[$0] })
         let earlier = self.sources(except: nil).filter { source in !own.contains { $0.name == source.name } }
         let known = own + earlier
-        // A login to a node outside the plan might be refused, so it is tried only if it is needed.
-        guard (1...2).contains(known.count) else { return known }
-        return known + (await usable(others.filter { other in !known.contains { $0.name == other.name } }.prefix(2)))
+        // A login to a node outside the plan might be refused, so it is tried only if it is needed. Three sources are not
+        // enough: one has the pod, and two can be in maintenance.
+        guard (1..<Self.maxSources).contains(known.count) else { return known }
+        // Only a running pod shows that a login has reached the right machine.
+        let outside = others.filter { other in
+            !known.contains { $0.name == other.name } && cluster.pods(on: other.name).contains(where: \.isHealthy)
+        }
+        return known + (await usable(outside.prefix(min(2, Self.maxSources - known.count))))
     }
 
     func measure(_ node: String) async throws -> [RunEvent] {
