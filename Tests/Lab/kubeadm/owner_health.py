@@ -70,7 +70,7 @@ def owner_health(workers: tuple[str, ...], cluster: Cluster, evenkeel: Evenkeel)
     playbook.write_text("name: pause\nsteps:\n- {name: pause, run: sleep 3}\n")
     evenkeel.plan("maintenance", *workers, playbook=playbook)
     with evenkeel.started("run", "plan.json", "--require-all") as run:
-        wait_until("the first wave starts", lambda: has_logged("wave 1: checked"))
+        wait_until("the first worker is drained", lambda: has_logged(": drained"))
         set_health("YELLOW")
         wait_until("the run waits for the health", lambda: has_logged("CrateDB default/search shows HEALTH"))
         cluster.wait_until_healthy()
