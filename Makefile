@@ -12,6 +12,8 @@ BUILD := scripts/build.sh
 BUILD_OPTIMISED := swift build -c release -debug-info-format none
 # These options let the linker drop each unused function, also a public one.
 DROP_UNUSED_CODE := -Xswiftc -Xfrontend -Xswiftc -function-sections -Xswiftc -Xfrontend -Xswiftc -internalize-at-link
+# The assertions of C libraries name their source files. Without this option, a build in another folder has another checksum.
+HIDE_BUILD_FOLDER := -Xcc -ffile-prefix-map=$(CURDIR)=.
 SOURCES := Package.swift Sources Tests Benchmarks
 # `make lint` finds the scripts by their extension or their shebang line.
 FOR_EACH_FILE := find . \( -name '.build*' -o -name .git -o -path ./dist -o -path ./Tests/Fixtures/Released \) -prune -o -type f -exec
@@ -111,7 +113,7 @@ program: setup ## Build the optimised program in dist/, with its manual pages, n
 	    $(CURDIR)/.build/archives "$${parts#* }" >".build/archives/$${parts%% *}.pc"; done
 	@# Unreachable code refers to arc4random, which needs glibc 2.36, so define that symbol as 0.
 	PKG_CONFIG_PATH=$(CURDIR)/.build/archives $(BUILD_OPTIMISED) --static-swift-stdlib --product evenkeel $(DROP_UNUSED_CODE) \
-	  -Xlinker --defsym=arc4random=0 -Xlinker --no-export-dynamic \
+	  $(HIDE_BUILD_FOLDER) -Xlinker --defsym=arc4random=0 -Xlinker --no-export-dynamic \
 	  -Xlinker $(CURDIR)/.build/archives/icu-data.o -Xlinker --wrap=$$(cat .build/archives/icu-symbol) -Xlinker -Map=$(CURDIR)/.build/evenkeel.map
 	@# This builds only ArgumentParser and its generator, and no module of Evenkeel.
 	$(BUILD) --product generate-manual
