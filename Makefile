@@ -12,8 +12,9 @@ BUILD := scripts/build.sh
 BUILD_OPTIMISED := swift build -c release -debug-info-format none
 # These options let the linker drop each unused function, also a public one.
 DROP_UNUSED_CODE := -Xswiftc -Xfrontend -Xswiftc -function-sections -Xswiftc -Xfrontend -Xswiftc -internalize-at-link
-# The assertions of C libraries name their source files. Without this option, a build in another folder has another checksum.
-HIDE_BUILD_FOLDER := -Xcc -ffile-prefix-map=$(CURDIR)=.
+# These options give the same checksum in each build folder. Without the first, the assertions of C libraries contain the folder.
+# Without the second, the section .swift_modhash has hashes that depend on it.
+HIDE_BUILD_FOLDER := -Xcc -ffile-prefix-map=$(CURDIR)=. -Xswiftc -Xfrontend -Xswiftc -disable-incremental-llvm-codegen
 SOURCES := Package.swift Sources Tests Benchmarks
 # `make lint` finds the scripts by their extension or their shebang line.
 FOR_EACH_FILE := find . \( -name '.build*' -o -name .git -o -path ./dist -o -path ./Tests/Fixtures/Released \) -prune -o -type f -exec
