@@ -56,8 +56,8 @@ install_etcd() {
   install_unit "$1" etcd Type=notify EnvironmentFile=/etc/etcd.env ExecStart=/usr/local/bin/etcd
 }
 
-# install_kubernetes NODE PROGRAMS: the kubelet reads neither of the files that kubeadm writes for it, and a worker has
-# no kubectl.
+# install_kubernetes NODE PROGRAMS VERSION: the kubelet reads neither of the files that kubeadm writes for it, and a
+# worker has no kubectl.
 install_kubernetes() {
   local disk=$cluster/nodes/$1/upper
   install -D --target-directory "$disk/usr/local/bin" "$2"/{kubeadm,kubelet}
@@ -70,7 +70,7 @@ KUBELET_ARGS="--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \\
 --kubeconfig=/etc/kubernetes/kubelet.conf"
 ENV
   {
-    kubelet_config
+    kubelet_config "$3"
     printf '%s\n' 'staticPodPath: /etc/kubernetes/manifests' 'cgroupDriver: systemd' 'rotateCertificates: true' \
       'clusterDomain: cluster.local' 'clusterDNS: [10.96.0.10]' \
       'authentication: {x509: {clientCAFile: /etc/kubernetes/pki/ca.crt}}'
@@ -88,7 +88,7 @@ install_kubespray_layout() {
   install_system etcd-1 31
   make_etcd_certificates 2>"$cluster/openssl.log"
   for machine in $(etcd_members); do install_etcd "$machine"; done
-  for machine in $(nodes | grep -v ^etcd-); do install_kubernetes "$machine" "$programs"; done
+  for machine in $(nodes | grep -v ^etcd-); do install_kubernetes "$machine" "$programs" "$1"; done
 }
 
 # Prints the key `etcd` of the ClusterConfiguration.
