@@ -13,6 +13,8 @@ class Handler(http.server.SimpleHTTPRequestHandler):
     def send_head(self) -> BinaryIO | None:
         match = re.fullmatch(r"/v2/([\w/-]+)/(manifests|blobs)/([\w.:-]+)", self.path.split("?")[0])
         if not match:
+            # This header has whole seconds, and a case can publish two package lists within one second.
+            del self.headers["If-Modified-Since"]
             return super().send_head()
         name, kind, key = match.groups()
         path = Path(f"registry/blobs/{key}" if key.startswith("sha256:") else f"registry/tags/{name}/{key}")
