@@ -111,13 +111,15 @@ quorum_lost() {
     expect_run_succeeds
 }
 
-# One manager is down. The run must wait, because taking out another manager would break the quorum.
+# One manager is down. The run must wait, because taking out another manager would break the quorum. It waits before
+# the first reboot if the swarm has noticed the death by then, and otherwise before the next wave.
 manager_dead() {
     plan --skip m3
     start_run
     host m3 pkill -KILL dockerd
     log "$fault: the engine of m3 is dead"
-    wait_until 300 "the run to wait" grep -q 'cannot start yet.*m3 is not Ready' run.log
+    wait_until 300 "the run to wait" grep -q -e 'cannot start yet.*m3 is not Ready' \
+        -e "next step waits: 1 of 3 members of the managers' quorum .* already out of service: m3" run.log
     [ "$(engine m1 node ls --format '{{.Status}} {{.ManagerStatus}}' | grep -cE '^Ready (Leader|Reachable)')" = 2 ] ||
         fail "$fault: a second manager has left"
     host m3 systemctl reboot || true

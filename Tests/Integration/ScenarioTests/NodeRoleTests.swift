@@ -22,6 +22,11 @@ private let master = ["node-role.kubernetes.io/master": ""]
 private let etcd = ["node-role.kubernetes.io/etcd": "true"]
 private let labelled = TestCluster().nodes(abc, labels: TestLabels.controlPlane)
 
+/// The violation of a first wave that drains `a` while the member on `c` is out of service.
+private func noMajority(of store: String) -> PlanViolation {
+    .controlPlane(.quorum(of: store, ready: 1, needed: 2, members: 3, unavailable: ["c"]), wave: 1)
+}
+
 /// How control-plane nodes are detected.
 private enum ControlPlaneDetectionCases {
     /// etcd containers that are recognized by their name, image, command or port.
@@ -49,7 +54,9 @@ private enum ControlPlaneDetectionCases {
         PlanCase("a control plane without labels leaves one node at a time, whatever its static pods are called")
             .given(plain.staticPods("etcd", on: abc).staticPods("kube-apiserver", on: abc), renamed).maxOut(3)
             .waves(oneByOne + [twoWorkers]).forced(abc).isRefused(for: .controlPlane(.several(abc), wave: 1))
-            .isRefused(for: .controlPlane(.quorum(ready: 0, needed: 2, members: 3), wave: 1))
+            .isRefused(
+                for: .controlPlane(.quorum(of: "etcd", ready: 0, needed: 2, members: 3, unavailable: []), wave: 1)
+            )
         for container in stores {
             let spec: FakeAPIJSONValue = ["hostNetwork": true, "containers": [container]]
             PlanCase("what runs in a static pod tells that it is a member of etcd: \(container.text)")
@@ -193,7 +200,6 @@ private enum EtcdQuorumCases {
             .given(TestCluster(workers: 1).nodes(abc, labels: etcd).nodes(["cp-1", "cp-2"], labels: master))
             .upgrade(to: "1.36.1").waves([["cp-1"], ["cp-2"], ["a"], ["b"], ["c"], ["w-1"]])
         // kops runs a second etcd for events. Since Kubernetes 1.34, an API server is not ready without it.
-        let noMajority = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
         PlanCase("the etcd for events keeps a majority of its own")
             .given(
                 labelled.staticPods("etcd-manager-main", on: abc)
@@ -201,11 +207,12 @@ private enum EtcdQuorumCases {
             )
             .inCluster { $0.controlPlane.members.values.allSatisfy { $0 == .healthy } }.takes(["c"])
             .obstacle(on: "a").saying("…only 1 of 3 members of the etcd for events…").forced(["a"])
-            .isRefused(for: noMajority)
+            .isRefused(for: noMajority(of: "the etcd for events"))
         for reason in ["Unhealthy", "MemberIsLearner"] {
             PlanCase("a member of etcd without a vote keeps the others in service: \(reason)")
                 .given(servers(withoutVote: .string(reason))).takes(["c"])
-                .obstacle(on: "a").saying("…EtcdIsVoter=False, \(reason)…").forced(["a"]).isRefused(for: noMajority)
+                .obstacle(on: "a").saying("…EtcdIsVoter=False, \(reason)…").forced(["a"])
+                .isRefused(for: noMajority(of: "etcd"))
         }
         PlanCase("a server that etcd does not list is no member")
             .given(servers(withoutVote: "NotAMember")).members(["a", "b"]).servers(abc)

@@ -61,7 +61,7 @@ struct ExternalEtcdTests {
         verifiedPlan(broken).check([], ["control-plane-quorum cp-1: obstacle … only 1 of 3"])
         let forced = Plan([Wave(number: 1, rounds: 1, nodes: ["cp-1"], moves: [])])
         let expected: [PlanViolation.ControlPlaneViolation] = [
-            .quorum(ready: 1, needed: 2, members: 3), .noServer(besides: "cp-1"),
+            .quorum(of: "etcd", ready: 1, needed: 2, members: 3, unavailable: ["cp-2"]), .noServer(besides: "cp-1"),
         ]
         #expect(forced.violations(on: broken) == expected.map { .controlPlane($0, wave: 1) })
     }
@@ -102,7 +102,9 @@ struct ExternalEtcdTests {
         #expect(plan.request.machines == [] && plan.request.otherMachines == machines(.etcd, 1))
 
         (plan.request.machines, plan.request.otherMachines) = (machines(.etcd, 1), [])
-        #expect(plan.violations(on: broken) == [.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)])
+        let quorum: PlanViolation.ControlPlaneViolation =
+            .quorum(of: "etcd", ready: 1, needed: 2, members: 3, unavailable: ["cp-2"])
+        #expect(plan.violations(on: broken) == [.controlPlane(quorum, wave: 1)])
 
         let waiver = try Waiver(text: "control-plane-quorum m-1 until 2030-01-01: agreed")
         let waived = verifiedPlan(broken, request, machines: machines(.etcd, 1), waivers: [waiver])

@@ -164,7 +164,22 @@ struct VerifierReplacementTests {
         for name in dead { scenario[node: name].ready = false }
         scenario.campaign.purpose = .replace(node: "cp-3", with: nil)
         scenario.drain(["cp-3"], [:])
-        let quorum = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
-        #expect(scenario.violations == (isBroken ? [quorum] : []))
+        let quorum: PlanViolation.ControlPlaneViolation =
+            .quorum(of: "etcd", ready: 1, needed: 2, members: 3, unavailable: ["cp-1"])
+        #expect(scenario.violations == (isBroken ? [.controlPlane(quorum, wave: 1)] : []))
+    }
+
+    @Test(arguments: ["etcd", "dqlite", "the managers' quorum"])
+    func `a wait for the quorum names the cluster's own datastore, and the node that is missing`(store: String) {
+        var scenario = PlacementScenario()
+        scenario.builder.addControlPlane()
+        scenario[node: "cp-3"].ready = false
+        var cluster = scenario.cluster
+        cluster.datastore = store
+        let verifier = PlanVerifier(cluster: cluster, policy: scenario.policy, request: scenario.campaign)
+        #expect(
+            verifier.quorumViolation(without: ["cp-2"], at: scenario.moment)
+                == "1 of 3 members of \(store) stay in service, a majority is 2; already out of service: cp-3"
+        )
     }
 }

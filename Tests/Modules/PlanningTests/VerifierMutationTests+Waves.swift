@@ -47,7 +47,11 @@ extension VerifierMutationTests {
     ]
 
     private static let reboot = NodeMaintenanceByOthers(by: "kured", marker: "its lock")
-    private static let noMajority = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
+    private static let noMajority = noQuorum(unavailable: ["cp-2"])
+
+    private static func noQuorum(unavailable: [String]) -> PlanViolation {
+        .controlPlane(.quorum(of: "etcd", ready: 1, needed: 2, members: 3, unavailable: unavailable), wave: 1)
+    }
 
     static let controlPlane: [Mutation] = [
         every("the control plane after workers", [0, 1, 2]) { plan, index in
@@ -68,7 +72,7 @@ extension VerifierMutationTests {
             $0.waves[2].nodes.append("w-5")
         },
         one("no majority", noMajority) { $0[node: "cp-2"].ready = false },
-        one("two of three members", noMajority) { $0.waves[0].nodes.append("cp-2") },
+        one("two of three members", noQuorum(unavailable: [])) { $0.waves[0].nodes.append("cp-2") },
         one("a member of etcd that is not Ready on a node that is", noMajority) { scenario in
             for node in ["cp-1", "cp-2", "cp-3"] {
                 scenario.builder.addStaticPod("etcd", on: node, ready: node != "cp-2")

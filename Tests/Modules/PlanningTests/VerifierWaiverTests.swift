@@ -126,7 +126,7 @@ struct VerifierWaiverTests {
             "the majority of the control plane",
             [.controlPlaneQuorum],
             ["cp-2"],
-            .controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
+            .controlPlane(.quorum(of: "etcd", ready: 1, needed: 2, members: 3, unavailable: ["cp-1"]), wave: 1)
         ) {
             $0.builder.addControlPlane()
             $0[node: "cp-1"].ready = false

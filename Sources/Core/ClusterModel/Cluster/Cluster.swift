@@ -58,6 +58,8 @@ package struct Cluster: Hashable, Sendable {
     package var datastore = etcd
 
     package static let etcd = "etcd"
+    /// A second etcd that stores only events, as with kops.
+    package static let eventsEtcd = "the etcd for events"
     /// The datastore of MicroK8s.
     package static let dqlite = "dqlite"
     /// The words that this orchestrator uses for nodes, pods and other objects.

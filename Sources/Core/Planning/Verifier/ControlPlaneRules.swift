@@ -23,9 +23,10 @@ extension PlanVerifier.WaveReplay {
 
     private func majorityViolation(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let plane = verifier.controlPlane
-        let outside = verifier.externalControlPlane.members
-        return majorityViolation(leaving, of: plane.members, voters: plane.voters, outside: outside)
-            ?? majorityViolation(leaving, of: plane.eventMembers, voters: plane.eventMembers.count)
+        let (store, outside) = (verifier.cluster.datastore, verifier.externalControlPlane.members)
+        let events = plane.eventMembers
+        return majorityViolation(leaving, store: store, members: plane.members, voters: plane.voters, outside: outside)
+            ?? majorityViolation(leaving, store: Cluster.eventsEtcd, members: events, voters: events.count)
     }
 
     /// Checks that etcd keeps its quorum while the `leaving` nodes are down. A node that is already down may always be
@@ -37,7 +38,8 @@ extension PlanVerifier.WaveReplay {
     /// - Parameter outside: The number of voting members on machines without a Node object.
     private func majorityViolation(
         _ leaving: [Int],
-        of members: [String: ControlPlane.ComponentHealth],
+        store: String,
+        members: [String: ControlPlane.ComponentHealth],
         voters: Int,
         outside: Int = 0
     ) -> PlanViolation.ControlPlaneViolation? {
@@ -45,9 +47,11 @@ extension PlanVerifier.WaveReplay {
         guard count >= 3, leaving.contains(where: { members[node($0).name] != nil && node($0).ready }) else {
             return nil
         }
-        let present = inServiceCount(in: members, without: leaving) + outside
-        let majority = (voters + outside) / 2 + 1
-        return present < majority ? .quorum(ready: present, needed: majority, members: count) : nil
+        let remaining = inService(in: members, without: leaving)
+        let (present, majority) = (remaining.count + outside, (voters + outside) / 2 + 1)
+        guard present < majority else { return nil }
+        let unavailable = Set(members.keys).subtracting(remaining).subtracting(leaving.map { node($0).name })
+        return .quorum(of: store, ready: present, needed: majority, members: count, unavailable: unavailable.sorted())
     }
 
     /// Checks that etcd keeps its quorum without `machine`, which has no Node object. Members on cordoned nodes still
@@ -58,9 +62,11 @@ extension PlanVerifier.WaveReplay {
         guard count >= 3, external.isMember(machine), !waives(.controlPlaneQuorum, node: machine.name) else {
             return nil
         }
-        let onNodes = members.count { $0.value == .healthy && verifier.cluster.node($0.key)?.ready != false }
-        let (present, majority) = (onNodes + external.members - 1, count / 2 + 1)
-        return present < majority ? .quorum(ready: present, needed: majority, members: count) : nil
+        let unavailable = members.filter { $0.value != .healthy || verifier.cluster.node($0.key)?.ready == false }.keys
+        let (present, majority) = (count - unavailable.count - 1, count / 2 + 1)
+        guard present < majority else { return nil }
+        let store = verifier.cluster.datastore
+        return .quorum(of: store, ready: present, needed: majority, members: count, unavailable: unavailable.sorted())
     }
 
     /// Checks that at least one API server stays available while the `leaving` nodes are down. A cluster with only one
@@ -72,14 +78,14 @@ extension PlanVerifier.WaveReplay {
         else {
             return nil
         }
-        return inServiceCount(in: servers, without: leaving) == 0 ? .noServer(besides: node(last).name) : nil
+        return inService(in: servers, without: leaving).isEmpty ? .noServer(besides: node(last).name) : nil
     }
 
-    /// Counts the healthy control-plane members that remain without the `leaving` nodes. A member on an unknown node
-    /// counts if its pod is healthy.
-    private func inServiceCount(in nodes: [String: ControlPlane.ComponentHealth], without leaving: [Int]) -> Int {
-        nodes.count { name, health in
-            guard health == .healthy else { return false }
+    /// Returns the nodes whose control-plane members stay healthy without the `leaving` nodes. A member on an unknown
+    /// node counts if its pod is healthy.
+    private func inService(in nodes: [String: ControlPlane.ComponentHealth], without leaving: [Int]) -> [String] {
+        nodes.keys.filter { name in
+            guard nodes[name] == .healthy else { return false }
             guard let index = verifier.nodeIndices[name] else { return true }
             return !leaving.contains(index) && node(index).ready && !isTakenOutByOthers(node(index))
         }

@@ -74,8 +74,9 @@ extension PlanViolation.ControlPlaneViolation: CustomStringConvertible {
         case .several(let nodes): "control-plane nodes \(nodes.joined(separator: ", ")) out together, one may be"
         case .withWorkers(let node): "control-plane node \(node) shares the wave with workers"
         case .afterWorkers(let node): "control-plane node \(node) comes after workers"
-        case .quorum(let ready, let needed, let members):
-            "\(ready) of \(members) members of etcd stay in service, a majority is \(needed)"
+        case .quorum(let store, let ready, let needed, let members, let unavailable):
+            "\(ready) of \(members) members of \(store) stay in service, a majority is \(needed)"
+                + (unavailable.isEmpty ? "" : "; already out of service: \(unavailable.joined(separator: ", "))")
         case .noServer(let node): "no node would serve the API while \(node) is out"
         case .leaderFirst(let leader, let node): "control-plane node \(leader) leads, and comes before \(node)"
         }

@@ -71,8 +71,9 @@ package enum PlanViolation: Hashable, Sendable {
         case several([String])
         case withWorkers(String)
         case afterWorkers(String)
-        /// Too few etcd members would remain for a quorum.
-        case quorum(ready: Int, needed: Int, members: Int)
+        /// Too few members of a datastore, such as etcd, would remain for a quorum. `unavailable` has the other nodes
+        /// whose members are out of service.
+        case quorum(of: String, ready: Int, needed: Int, members: Int, unavailable: [String])
         case noServer(besides: String)
         case leaderFirst(String, before: String)
     }

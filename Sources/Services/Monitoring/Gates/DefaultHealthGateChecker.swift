@@ -132,8 +132,8 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
             return "the control-plane node \(node.name) is not Ready"
         }
         let parts = [
-            ("API server", controlPlane.servers), ("member of etcd", controlPlane.members),
-            ("member of the etcd for events", controlPlane.eventMembers),
+            ("API server", controlPlane.servers), ("member of \(cluster.datastore)", controlPlane.members),
+            ("member of \(Cluster.eventsEtcd)", controlPlane.eventMembers),
         ]
         for (part, healthByNode) in parts {
             for (node, health) in healthByNode.sorted(by: { $0.key < $1.key }) where health != .healthy {

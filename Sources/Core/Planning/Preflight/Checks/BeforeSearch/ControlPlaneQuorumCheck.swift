@@ -26,7 +26,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
                 )
                 ?? quorumObstacle(
                     node,
-                    store: "the etcd for events",
+                    store: Cluster.eventsEtcd,
                     plane.eventMembers,
                     voters: plane.eventMembers.count
                 )
