@@ -1,5 +1,5 @@
 import ClusterModel
-package import Planning
+import Planning
 package import Rollout
 
 /// A short form of a run's events, enough for another computer to continue the run. Each finished node has only one
@@ -26,13 +26,13 @@ package struct RunCheckpoint: Sendable {
 
     /// Adds an event of the run to the checkpoint.
     ///
-    /// - Parameter wave: the wave that was current before this event.
-    package mutating func add(_ entry: TimestampedRunEvent, in wave: Wave?) {
+    /// - Parameter run: the state of the run before this event.
+    package mutating func add(_ entry: TimestampedRunEvent, to run: RecordedRun) {
         if entry.event.endsWaitForFirstPod {
             recentEvents.removeAll { $0.event.isProbeUnavailable && $0.event.node == entry.event.node }
         }
-        if case .waveFinished = entry.event, let wave {
-            close(wave, at: entry.at)
+        if case .waveFinished = entry.event, let wave = run.currentWave {
+            close(wave, nodes: run.nodes, at: entry.at)
         } else if case .baselineExtended(let later) = entry.event {
             guard let index = recentEvents.firstIndex(where: \.event.isBaseline),
                 case .baselineRecorded(var baseline) = recentEvents[index].event
@@ -41,6 +41,7 @@ package struct RunCheckpoint: Sendable {
             recentEvents[index].event = .baselineRecorded(baseline: baseline)
         } else if RunStateStoredInCluster.mustStore(entry.event) {
             if case .steered = entry.event { recentEvents.removeAll { $0.event.isSteering } }
+            if entry.event.isReplan { keepAdmittedWaves(of: run) }
             if entry.event.isBaseline { recentEvents.removeAll(where: \.event.isBaseline) }
             if entry.event.isNodeBaseline { makeRoom(forBaselineOf: entry.event.node) }
             if entry.event.supersedesEarlier {
@@ -56,11 +57,21 @@ package struct RunCheckpoint: Sendable {
         if stored.count >= Self.maxNodeBaselines { recentEvents.remove(at: stored[0]) }
     }
 
-    private mutating func close(_ wave: Wave, at end: Instant) {
+    /// A replay starts with the latest waves. So the waves before a replan are stored ahead of their admission, which
+    /// would otherwise admit the nodes of the new wave.
+    private mutating func keepAdmittedWaves(of run: RecordedRun) {
+        guard !recentEvents.contains(where: \.event.isReplan),
+            let index = recentEvents.firstIndex(where: \.event.isAdmission)
+        else { return }
+        let waves = run.spec.waves.dropFirst(run.waveIndex).map(PlannedWave.init)
+        recentEvents.insert(TimestampedRunEvent(at: recentEvents[index].at, event: .restoring(waves)), at: index)
+    }
+
+    private mutating func close(_ wave: Wave, nodes: [String: NodeProgress], at end: Instant) {
         var eventsByNode: [String: [TimestampedRunEvent]] = [:]
         for entry in recentEvents { if let node = entry.event.node { eventsByNode[node, default: []].append(entry) } }
         let ends = wave.nodes.compactMap { node in
-            summary(of: eventsByNode[node, default: []]).map { (node, $0) }
+            nodes[node].flatMap { summary(of: eventsByNode[node, default: []], $0) }.map { (node, $0) }
         }
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
@@ -75,18 +86,19 @@ package struct RunCheckpoint: Sendable {
         let hasFailures = recentEvents.contains { if case .nodeFailed = $0.event { true } else { false } }
         recentEvents = recentEvents.filter { entry in
             if case .resumed = entry.event { return hasFailures }
+            // A replay of an early start would move the node into the next wave.
+            if case .startedEarly = entry.event { return false }
             return entry.event.node != nil || entry.event.outlivesWave
         }
     }
 
     /// Returns the compact entry for a finished or skipped node. Nil for any other node.
-    private mutating func summary(of history: [TimestampedRunEvent]) -> String? {
+    private mutating func summary(of history: [TimestampedRunEvent], _ progress: NodeProgress) -> String? {
         var (out, steps, isVerified): (Instant?, Int, Bool) = (nil, 0, false)
         var (lastEventAt, openSince, end): (Instant?, Instant?, String?) = (nil, nil, nil)
-        var (facts, back) = (FinishedNodeFacts(), Instant?.none)
+        var (facts, back) = (FinishedNodeFacts(of: progress), Instant?.none)
         for entry in history {
             defer { lastEventAt = entry.at }
-            facts.apply(entry.event, at: entry.at)
             switch entry.event {
             case .cordoned: (out, isVerified, openSince, end) = (out ?? entry.at, false, nil, nil)
             case .foundUncordoned: openSince = lastEventAt
@@ -118,8 +130,7 @@ extension RunStateStoredInCluster {
         var history: [TimestampedRunEvent] = []
         if isReplanned == true, let waves {
             let start = finishedWaves?.first?.first.flatMap { Int64($0) } ?? run.startedAt.milliseconds
-            let event = RunEvent.replanned(reason: "these are the waves of the machine before", waves: waves)
-            history.append(TimestampedRunEvent(at: Instant(milliseconds: start), event: event))
+            history.append(TimestampedRunEvent(at: Instant(milliseconds: start), event: .restoring(waves)))
         }
         let watched = (baseline ?? []).compactMap(WorkloadHealth.init(compactText:))
         for (index, (texts, wave)) in zip(finishedWaves ?? [], waves ?? []).enumerated() {
@@ -214,6 +225,12 @@ extension TimestampedRunEvent {
 }
 
 extension RunEvent {
+    fileprivate static func restoring(_ waves: [PlannedWave]) -> RunEvent {
+        .replanned(reason: "these are the waves of the machine before", waves: waves)
+    }
+
+    fileprivate var isReplan: Bool { if case .replanned = self { true } else { false } }
+
     fileprivate var isSteering: Bool {
         switch self {
         case .steering, .steered: true

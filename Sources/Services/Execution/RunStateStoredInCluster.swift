@@ -177,7 +177,7 @@ extension RunEvent {
         }
     }
 
-    fileprivate var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
+    var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
 
     /// Drops the node names from a `sessionStarted` event to save space, if all nodes have the same steps. The names
     /// can be restored from the stored waves.

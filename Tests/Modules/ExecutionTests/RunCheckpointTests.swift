@@ -14,7 +14,7 @@ struct RunCheckpointTests {
     ) throws -> RunStateStoredInCluster {
         var (rollout, digest) = (RunStateMachine(outline), RunCheckpoint())
         for entry in events {
-            digest.add(entry, in: rollout.currentWave)
+            digest.add(entry, to: rollout.recorded)
             rollout.apply(entry.event, at: entry.at)
         }
         let state = RunStateStoredInCluster(run: .first, holder: "a", user: "ops@a", savedAt: RunSimulation.start)
@@ -30,6 +30,15 @@ struct RunCheckpointTests {
         for entry in events { rollout.apply(entry.event, at: entry.at) }
         rollout.apply(.resumed, at: RunSimulation.start)
         return rollout
+    }
+
+    /// Returns the run that a takeover gets after these events. Expects it to equal the run of the journal.
+    private static func takeover(of waves: [[String]], after events: [RunEvent]) throws -> RunStateMachine {
+        let outline = RunStateMachineConfiguration(waves, steps: [])
+        let journal = events.map { TimestampedRunEvent(at: RunSimulation.start, event: $0) }
+        let taken = fold(try kept(journal, of: outline).replayEvents, outline)
+        expect(taken, toBeAs: fold(journal, outline), "after a takeover")
+        return taken
     }
 
     @Test func `a takeover knows that a skipped node stays cordoned, and does not try it again`() throws {
@@ -54,6 +63,43 @@ struct RunCheckpointTests {
         events.append(.waveFinished(wave: 1))
         let stored = try Self.kept(events.map { TimestampedRunEvent(at: RunSimulation.start, event: $0) }, of: outline)
         #expect(Self.fold(stored.replayEvents, outline).currentWave?.number == 3)
+    }
+
+    @Test func `a takeover after a replan has admitted the same nodes as the journal`() throws {
+        let waves = [PlannedWave(rounds: 1, nodes: ["b"]), PlannedWave(rounds: 1, nodes: ["a"])]
+        let taken = try Self.takeover(
+            of: [["a"], ["b"]],
+            after: [
+                .firstWave, .cordoned(node: "a"), .resumed, .uncordoned(node: "a"),
+                .replanned(reason: "a is blocked", waves: waves),
+            ]
+        )
+        #expect(taken.spec.waves.map(\.nodes) == [["b"], ["a"]])
+        #expect(taken.nodes["b"]?.phase == .pending)
+    }
+
+    @Test func `a node that began early and was postponed stays in its later wave after a takeover`() throws {
+        let waves = ["a", "b", "c"].map { PlannedWave(rounds: 1, nodes: [$0]) }
+        let postponed: [RunEvent] = [
+            .firstWave, .cordoned(node: "a"), .drained(node: "a"), .startedEarly(node: "c", healthy: []),
+            .cordoned(node: "c"), .resumed, .uncordoned(node: "c"), .replanned(reason: "c is blocked", waves: waves),
+        ]
+        let taken = try Self.takeover(
+            of: [["a"], ["b"], ["c"]],
+            after: postponed + [.verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)]
+        )
+        #expect(taken.spec.waves.map(\.nodes) == [["a"], ["b"], ["c"]])
+    }
+
+    @Test func `a takeover knows only the last attempt on a node that was skipped and begun again`() throws {
+        let report = PlaybookStepResult(name: "patch", outcome: .done)
+        let attempt: [RunEvent] = [
+            .firstWave, .cordoned(node: "a"), .drained(node: "a"), .stepFinished(node: "a", step: 0, report: report),
+        ]
+        let skip: [RunEvent] = [.skipped(node: "a", reason: "somebody has uncordoned it", code: .other), .resumed]
+        let end: [RunEvent] = [.verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)]
+        let taken = try Self.takeover(of: [["a"], ["b"]], after: attempt + skip + attempt + end)
+        #expect(taken.nodes["a"]?.changedSteps == [0])
     }
 
     /// The first releases wrote the four hash bytes of the holder name without leading zeros.
@@ -166,7 +212,7 @@ struct RunCheckpointTests {
         var now = RunSimulation.start
         func add(_ event: RunEvent) {
             now = now + .seconds(3)
-            digest.add(TimestampedRunEvent(at: now, event: event), in: rollout.currentWave)
+            digest.add(TimestampedRunEvent(at: now, event: event), to: rollout.recorded)
             rollout.apply(event, at: now)
         }
         let lists = PlaybookStepsForNodeGroup.lists(of: outline.steps)

@@ -456,7 +456,7 @@ package actor RunExecutor {
     }
 
     private func applyToState(_ entry: TimestampedRunEvent) {
-        if store != nil { checkpoint.add(entry, in: stateMachine.currentWave) }
+        if store != nil { checkpoint.add(entry, to: stateMachine.recorded) }
         readiness.apply(entry.event)
         trackAdmittedEviction(entry.event)
         stateMachine.apply(entry.event, at: entry.at)

@@ -65,7 +65,7 @@ struct FakeJournaledRun {
         var (digest, state) = (RunCheckpoint(), RunStateMachine(outline))
         for entry in events {
             if case .halted(_, .clusterUnreachable) = entry.event { continue }
-            digest.add(entry, in: state.currentWave)
+            digest.add(entry, to: state.recorded)
             state.apply(entry.event, at: entry.at)
         }
         let start = events[0].at

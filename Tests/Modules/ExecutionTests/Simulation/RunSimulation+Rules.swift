@@ -84,6 +84,7 @@ extension RunSimulation {
             if fact(own) != fact(taken) { differences.append("\(name) is \(fact(taken)), not \(fact(own))") }
         }
         compare("the baseline") { $0.recorded.baseline }
+        compare("the remaining waves") { $0.spec.waves.dropFirst($0.waveIndex).map(\.nodes) }
         compare("the node under test") { $0.nodeUnderTest }
         for node in own.nodes.keys.sorted() {
             compare("the phase of \(node)") { $0.nodes[node]?.phase }
