@@ -144,18 +144,27 @@ taken_over() {
     [ "$before" = "$after" ] || fail "$fault: a rollback makes $after of $before"
 }
 
-# A dead manager is removed, and a worker is promoted in its place. The swarm never has fewer than three managers.
+# A worker takes the place of a dead manager. The dead one leaves the quorum first, also while the worker does not
+# answer. A run that is killed in between still promotes the worker.
 host_replaced() {
     local roles
     host m3 pkill -KILL dockerd
     wait_until 60 "m3 to be missed" is_down m3
     engine m1 node update --label-add disk=ssd m3 >/dev/null
     "$program" plan replace m3 --with w2 --delete-node --output json >plan.json
-    "$program" run plan.json --state-dir "state-$fault" >run.log 2>&1 || fail "$fault: $(tail -n 30 run.log)"
+    host w2 pkill -STOP dockerd
+    "$program" run plan.json --state-dir "state-$fault" >run.log 2>&1 &
+    run=$!
+    wait_until 30 "m3 to leave the managers" has_left_managers m3
+    kill -KILL "$run"
+    wait "$run" 2>/dev/null || true
+    host w2 pkill -CONT dockerd
+    "$program" resume --state-dir "state-$fault" >run.log 2>&1 || fail "$fault: $(tail -n 30 run.log)"
     roles=$(engine m1 node ls --format '{{.Hostname}}:{{.ManagerStatus}}' | sort | tr '\n' ' ')
     [[ $roles =~ ^m1:(Leader|Reachable)\ m2:(Leader|Reachable)\ w1:\ w2:Reachable\ $ ]] || fail "$fault: $roles"
     engine m1 node inspect w2 --format '{{.Spec.Labels}}' | grep -q disk:ssd || fail "$fault: w2 lacks the label"
 }
+has_left_managers() { engine m1 node ls --format '{{.Hostname}}:{{.ManagerStatus}}' | grep -qx "$1:"; }
 is_down() { engine m1 node ls --format '{{.Hostname}} {{.Status}}' | grep -q "^$1 Down"; }
 
 mkdir -p "$lab/faults"

@@ -11,8 +11,7 @@ extension SwarmCluster: NodeReplacementAPI {
     /// The timeout for a promoted manager to become reachable, or for a demoted one to leave the managers.
     private static let roleChangeTimeout: Duration = .seconds(120)
 
-    /// Copies labels and the manager role to the replacement host. The replacement is promoted before the old manager
-    /// is demoted, so the number of managers never drops.
+    /// Copies labels and the manager role to the replacement host.
     package func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [String] {
         let new = try await requireHost(replacementNode)
         guard let old = try await host(named: node) else { return [] }
@@ -25,12 +24,39 @@ extension SwarmCluster: NodeReplacementAPI {
                 return spec
             }
         }
-        if old.isManager {
+        if old.passesOnManagerRole {
             if !new.isManager { copied.append("role manager") }
-            try await setRole(.manager, of: new, in: replacementNode)
-            try await setRole(.worker, of: old, in: node)
+            try await moveManagerRole(from: old, named: node, to: new, named: replacementNode)
         }
         return copied
+    }
+
+    /// A working manager is demoted last, so the number of managers never drops. A dead one is demoted first. Otherwise
+    /// a fourth member would raise the quorum to three, and the swarm would stop unless the new manager works at once.
+    private func moveManagerRole(
+        from old: SwarmNode,
+        named oldName: String,
+        to new: SwarmNode,
+        named newName: String
+    ) async throws {
+        if old.isManager, old.isReady {
+            try await setRole(.manager, of: new, in: newName)
+            try await setRole(.worker, of: old, in: oldName)
+        } else {
+            try await setWasManagerLabel(true, of: old)
+            try await setRole(.worker, of: old, in: oldName)
+            try await setRole(.manager, of: new, in: newName)
+        }
+        try await setWasManagerLabel(false, of: old)
+    }
+
+    private func setWasManagerLabel(_ isSet: Bool, of host: SwarmNode) async throws {
+        try await changeHost(host.id) { host in
+            if (host.labels[SwarmNode.wasManagerLabel] != nil) == isSet { return nil }
+            var spec = host.json["Spec"]
+            spec["Labels"][SwarmNode.wasManagerLabel] = isSet ? .string("true") : .null
+            return spec
+        }
     }
 
     package func metadataToCopy(from node: String, for replacementNode: String) async throws -> UserDefinedNodeMetadata
@@ -38,7 +64,7 @@ extension SwarmCluster: NodeReplacementAPI {
         let new = try await requireHost(replacementNode)
         let old = try await requireHost(node)
         var labels = Self.labels(of: old, missingOn: new)
-        if old.isManager, !new.isManager { labels["role"] = "manager" }
+        if old.passesOnManagerRole, !new.isManager { labels["role"] = "manager" }
         return UserDefinedNodeMetadata(labels: labels, taints: [], of: [])
     }
 

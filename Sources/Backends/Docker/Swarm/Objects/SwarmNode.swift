@@ -43,6 +43,11 @@ extension SwarmNode {
     /// This label holds a time. No task is moved to the host before that time. After maintenance, the overlay network
     /// needs a while to discover the host again.
     static let opensAtLabel = "evenkeel.opens-at"
+    /// The label of a dead manager that is demoted before its replacement is promoted. It lets a resumed run finish.
+    static let wasManagerLabel = "evenkeel.was-manager"
+
+    /// True if the host's replacement has to become a manager.
+    var passesOnManagerRole: Bool { isManager || labels[Self.wasManagerLabel] != nil }
 
     /// True if the maintenance is over, and the host will soon accept tasks again.
     var isAboutToReopen: Bool { availability != .active && labels[Self.opensAtLabel] != nil }
