@@ -57,8 +57,8 @@ package struct RunCheckpoint: Sendable {
         if stored.count >= Self.maxNodeBaselines { recentEvents.remove(at: stored[0]) }
     }
 
-    /// A replay starts with the latest waves. So the waves before a replan are stored ahead of their admission, which
-    /// would otherwise admit the nodes of the new wave.
+    /// Stores the waves as they were before a replan, ahead of the `waveAdmitted` event. A takeover begins with the
+    /// newest waves, so without this it would apply that old event to the wrong nodes.
     private mutating func keepAdmittedWaves(of run: RecordedRun) {
         guard !recentEvents.contains(where: \.event.isReplan),
             let index = recentEvents.firstIndex(where: \.event.isAdmission)
