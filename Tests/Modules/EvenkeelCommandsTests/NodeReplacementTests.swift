@@ -58,7 +58,7 @@ extension RunFeatureTests {
                 try await site.savePlan("replace gpu-1 --with spare-1 --delete-node")
                 try await site.run(run)
                 await expectReplaced(site)
-                try await history(site).prints("spare-1 has its labels")
+                try await history(site).prints("spare-1 has its labels and other metadata")
             }
         }
 

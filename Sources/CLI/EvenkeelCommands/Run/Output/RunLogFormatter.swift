@@ -165,8 +165,8 @@ struct RunLogFormatter {
         case .deleted(let node): "\(node): left service for good, and its Node object is deleted"
         case .metadataCopied(let node, let replacementNode, let gained):
             gained.isEmpty
-                ? "\(node): \(replacementNode) has its labels, taints and annotations already"
-                : "\(node): \(replacementNode) has its labels, taints and annotations now: \(gained.joined(separator: ", "))"
+                ? "\(node): \(replacementNode) has its labels and other metadata already"
+                : "\(node): \(replacementNode) has its labels and other metadata now: \(gained.joined(separator: ", "))"
         case .declaredPoweredOff(let node, let proof): "\(node): its machine is off, \(proof)"
         case .etcdMemberRemoved(let node, let member): "\(node): its member of etcd is removed: \(member)"
         case .evacuated(let node): "\(node): its pods are removed without its machine"
