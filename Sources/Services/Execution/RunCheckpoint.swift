@@ -57,8 +57,8 @@ package struct RunCheckpoint: Sendable {
         if stored.count >= Self.maxNodeBaselines { recentEvents.remove(at: stored[0]) }
     }
 
-    /// Stores the waves as they were before a replan, ahead of the `waveAdmitted` event. A takeover begins with the
-    /// newest waves, so without this it would apply that old event to the wrong nodes.
+    /// Inserts the old waves before the stored `waveAdmitted` event, when a replan changes them. A takeover replays the
+    /// events with the new waves. Without the old ones, that event would admit the wrong nodes.
     private mutating func keepAdmittedWaves(of run: RecordedRun) {
         guard !recentEvents.contains(where: \.event.isReplan),
             let index = recentEvents.firstIndex(where: \.event.isAdmission)
@@ -86,7 +86,7 @@ package struct RunCheckpoint: Sendable {
         let hasFailures = recentEvents.contains { if case .nodeFailed = $0.event { true } else { false } }
         recentEvents = recentEvents.filter { entry in
             if case .resumed = entry.event { return hasFailures }
-            // A replay of an early start would move the node into the next wave.
+            // A takeover would replay this event after its wave has ended, and so move the node into the next wave.
             if case .startedEarly = entry.event { return false }
             return entry.event.node != nil || entry.event.outlivesWave
         }

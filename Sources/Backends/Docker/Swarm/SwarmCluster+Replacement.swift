@@ -31,8 +31,9 @@ extension SwarmCluster: NodeReplacementAPI {
         return copied
     }
 
-    /// A working manager is demoted last, so the number of managers never drops. A dead one is demoted first. Otherwise
-    /// a fourth member would raise the quorum to three, and the swarm would stop unless the new manager works at once.
+    /// A working manager is demoted after the promotion, so the number of managers never drops. A dead one is demoted
+    /// before it, because a dead manager still counts for the quorum. With three managers, a fourth would raise the
+    /// quorum to three, and the swarm would have no leader until the new manager works.
     private func moveManagerRole(
         from old: SwarmNode,
         named oldName: String,
