@@ -12,7 +12,7 @@ extension Conformance {
             ProcessInfo.processInfo.environment[name].flatMap { UInt64($0) }
         }
 
-        /// Writes to standard error without buffering, to show progress: 30 runs take 15 minutes.
+        /// Writes to standard error without buffering, to show the progress of this long test.
         private static func log(_ line: String) { FileHandle.standardError.write(Data("\(line)\n".utf8)) }
 
         @Test(arguments: seeds)
