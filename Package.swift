@@ -319,7 +319,7 @@ let package = Package(
             [
                 "Availability", "BackendAPI", "ClusterModel", "Kubernetes", "KubernetesReleases", "Planning",
                 "Reporting", "Rollout",
-                "Simulation", "TestSupport",
+                "Simulation", "TestSupport", yams,
             ],
             data: ["Golden"]
         ),

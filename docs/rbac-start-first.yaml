@@ -1,22 +1,19 @@
-# Only for Deployments whose new pod starts before the old one stops: with the annotation `evenkeel.io/move:
-# start-first`, with `--start-first`, or with `policy.startFirst` in the settings file. Apply it in addition to `rbac.yaml`.
+# Lets the new pod of a Deployment with one replica start before the old one stops. Without these permissions, Evenkeel evicts
+# the pod, and the Deployment is down while it moves. Apply it in addition to `rbac.yaml`.
 #
 #    kubectl apply -f docs/rbac-start-first.yaml
 #
-# **This right is equivalent to cluster administration.** A user who can change a Deployment can run any image, with any
-# service account of its namespace.
+# **This right is equivalent to cluster administration.** A user who can patch a pod can run any image with the pod's
+# service account.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: evenkeel-start-first
 rules:
-- apiGroups: [apps]
-  resources: [deployments]
-  verbs: [get, patch]
-# Optional: to take the old pod out of its Services before it stops. Without it, a request can fail at that moment.
 - apiGroups: [""]
   resources: [pods]
   verbs: [patch, delete]
+# Optional: to take the old pod out of its Services before it stops. Without it, a request can fail at that moment.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [list]

@@ -55,6 +55,10 @@ rules:
 - apiGroups: [jobset.x-k8s.io]
   resources: [jobsets]
   verbs: [list]
+# Optional: to know whether KubeVirt migrates a virtual machine, or shuts it down.
+- apiGroups: [kubevirt.io]
+  resources: [virtualmachineinstances]
+  verbs: [list]
 # Optional: if your pods claim devices (ResourceClaims).
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims, resourceclaimtemplates, resourceslices, deviceclasses, devicetaintrules]

@@ -1,18 +1,27 @@
 package import ClusterModel
 
-/// Supports moves in which the new pod starts before the old pod stops. `evict` begins such a move.
+/// Supports moves in which the replacement pod starts before the old pod stops.
 package protocol StartFirstMoveAPI: Sendable {
-    /// Sets whether single pods without an annotation start first. It applies from the next snapshot on.
-    func setStartsFirstByDefault(_ isOn: Bool)
+    /// Applies from the next snapshot on.
+    func setStartFirstMode(_ mode: StartFirstMode)
 
-    /// Checks that the user may move the pod of this workload.
-    ///
-    /// - Throws: `ClusterAPIError.refused`, which names the missing right.
-    func requireRightToMove(_ workload: WorkloadID) async throws
+    /// True if RBAC allows such moves.
+    func mayMovePods(in namespace: String) async -> Bool
 
-    /// Waits until the new pod serves, takes the old pod out of its Services, and then stops it. Does nothing for a pod
-    /// that was evicted as usual. A call after a crash finishes what an earlier call began.
+    /// Has a replacement pod created while this pod keeps running. A second call changes nothing.
     ///
-    /// - Returns: why the old pod stops while it is still in its Services. Nil if there is no such risk.
-    func completeMove(of pod: PodID, uid: String) async throws -> String?
+    /// - Returns: false if the pod must be evicted as usual.
+    func beginMove(of pod: PodID, uid: String) async throws -> Bool
+
+    /// Waits until the replacement serves, takes the old pod out of its Services, and deletes it. Does nothing unless a
+    /// move has begun, also in another process. A cancelled move is rolled back.
+    func completeMove(of pod: PodID, uid: String) async throws -> StartFirstShortcoming?
+}
+
+/// Why requests might have failed in spite of a start-first move.
+package enum StartFirstShortcoming: Hashable, Sendable {
+    /// The old pod was still in its Services when it stopped.
+    case stoppedInService(reason: String)
+    /// No replacement could be created beside the old pod.
+    case evicted(reason: String)
 }

@@ -27,8 +27,8 @@ package struct Evenkeel: AsyncParsableCommand {
 
             As in kubectl, -o is short for --output, and -l for --selector.
 
-            Exit codes: 0 done, 1 failed, 3 planned nothing, 4 halted safely, 5 a gate stayed closed, 6 some nodes were \
-            skipped (with --require-all), 64 wrong usage, 130 interrupted safely.
+            Exit codes: 0 done, 1 failed, 3 planned nothing, 4 halted safely, 5 a gate stayed closed, 6 finished, but some \
+            nodes were skipped, 64 wrong usage, 130 interrupted safely.
             """,
         version: ProgramVersion.version,
         groupedSubcommands: [

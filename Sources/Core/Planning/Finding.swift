@@ -90,8 +90,4 @@ extension Finding {
             || Rule.sharedServiceOutages.contains(rule)
             || rule == .singleWebhookPod && workload != nil
     }
-
-    /// True if the finding is about `hostPath` data left behind by a moved pod. The rule `emptyDirectory` covers both
-    /// `hostPath` and `emptyDir` data.
-    package var isAboutHostPathData: Bool { rule == .emptyDirectory && node != nil }
 }

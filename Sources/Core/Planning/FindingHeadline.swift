@@ -56,13 +56,6 @@ package struct FindingHeadline: Hashable, Sendable {
         "will be down until their nodes are back"
     )
 
-    /// The headline of findings about data that stays behind on a node.
-    package static let dataLeftBehind = FindingHeadline(
-        "workload",
-        "may start without the data on its node",
-        "may start without the data on their nodes"
-    )
-
     /// The rules whose headline already explains the whole problem. Findings of such a rule differ only in the affected
     /// object.
     package static let selfExplanatoryRules: Set<Finding.Rule> = [
@@ -158,6 +151,11 @@ package struct FindingHeadline: Hashable, Sendable {
         ),
         .sealedVault: .init("workload", "will come back sealed, unless auto-unseal is set up"),
         .emptyDirectory: .init("workload", "will lose emptyDir data"),
+        .localData: .init(
+            "volume",
+            "has data that stays behind on its node",
+            "have data that stays behind on their nodes"
+        ),
         .jobRunning: .init(
             "pod",
             "has work that ends, and must not be evicted, as --jobs says",

@@ -25,8 +25,7 @@ extension Finding {
         case exhaustedBudget = "spent-budget"
         /// The API server refuses to evict a pod that two PDBs select.
         case twoBudgets = "two-budgets"
-        /// A workload has no PDB, and one of its pods is already unhealthy. The drain must still evict a healthy pod of
-        /// that workload.
+        /// A workload has an unhealthy pod already, and the drain must evict a healthy one.
         case brokenPod = "broken-pod"
         /// Unready pods cannot be evicted, because their PDB is not satisfied.
         case unhealthyPods = "unhealthy-pods"
@@ -53,9 +52,9 @@ extension Finding {
         /// The members of a database leave one after another by their Ready condition, which might come before their
         /// data is in sync.
         case readyNotRecovered = "ready-not-recovered"
-        /// A PDB allows all pods of a workload to be evicted at once.
+        /// A PDB allows all pods of a workload to be evicted at once. Only stored plans have this finding.
         case wideBudget = "wide-budget"
-        /// A PDB allows so many evictions at once that the workload loses its quorum.
+        /// A drain would leave too few healthy members for a quorum.
         case lostMajority = "lost-majority"
         /// A PDB selects no pod.
         case emptyBudget = "empty-budget"
@@ -64,8 +63,10 @@ extension Finding {
         /// A Kubernetes operator (a controller) manages a PDB, and relaxes the PDB automatically once a node is
         /// cordoned.
         case operatorBudget = "operator-budget"
-        /// Data in an emptyDir volume is lost, or data in a host folder stays behind.
+        /// Data in an emptyDir volume is lost.
         case emptyDirectory = "empty-directory"
+        /// Data stays behind on a node, because its pod moves away or the node leaves for good.
+        case localData = "local-data"
         /// Another user or tool has cordoned the node.
         case externalCordon = "foreign-cordon"
         /// Another tool maintains the node, or is about to delete it.

@@ -20,9 +20,8 @@ package struct MaintenancePolicy: Hashable, Sendable {
     package var steering: Bool
     /// If true, pods are moved from full nodes to emptier ones after the last wave.
     package var rebalance: Bool
-    /// If true, the new pod of a Deployment with one replica starts before the old pod stops. If nil, the settings of
-    /// the command that reads the plan decide.
-    package var startFirst: Bool?
+    /// Nil in a stored plan that leaves the choice to the config file of its run.
+    package var startFirst: StartFirstMode?
     /// The blocking findings that the user has accepted.
     package var waivers: [Waiver]
 
@@ -36,7 +35,7 @@ package struct MaintenancePolicy: Hashable, Sendable {
         jobs: JobDrainPolicy = .evict,
         steering: Bool = true,
         rebalance: Bool = false,
-        startFirst: Bool? = nil,
+        startFirst: StartFirstMode? = nil,
         waivers: [Waiver] = []
     ) {
         self.maxOut = maxOut

@@ -13,6 +13,7 @@ struct SelectorMatchCache {
     }
 
     private static func areAlike(_ one: Pod, _ other: Pod) -> Bool {
-        one.labels == other.labels && one.id.namespace == other.id.namespace && one.startsFirst == other.startsFirst
+        one.labels == other.labels && one.id.namespace == other.id.namespace
+            && one.isExemptFromBudgets == other.isExemptFromBudgets
     }
 }

@@ -78,7 +78,7 @@ extension Finding.Rule {
         .externalCordon, .externalMaintenance, .nodeNotReady, .controlPlaneQuorum, .podAffinity, .podAntiAffinity,
         .topologySpread, .volume, .hostPort, .unknownField, .schedulingGate, .uncountedDevices, .evictionForbidden,
         .slowShutdown, .imageUnavailable, .versionNote, .removedAPI, .playbookRequirement, .machineCheck,
-        .machineUnknown,
+        .machineUnknown, .emptyDirectory, .localData, .otherImage, .lostMajority, .brokenPod,
     ]
 }
 

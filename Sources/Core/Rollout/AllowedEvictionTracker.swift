@@ -3,7 +3,8 @@ import Planning
 
 /// Counts how many pods may be evicted right now.
 ///
-/// The API server enforces PDBs. Three other rules are enforced only here:
+/// The API server enforces PDBs. Four other rules are enforced only here:
+/// - A workload keeps its quorum, or its last healthy pod, until the replacements are Ready.
 /// - Workloads without a PDB have Evenkeel's own disruption limit.
 /// - The StatefulSets of one owner lose one pod at a time, even if each has a PDB of its own.
 /// - If the user bypasses a PDB, its pods are deleted one at a time.
@@ -39,6 +40,10 @@ struct AllowedEvictionTracker {
     /// The PDBs that a pod deletion has already bypassed in this batch. Even with the user's permission, only one pod
     /// at a time may bypass a PDB.
     private var bypassedBudgets: Set<BudgetID> = []
+    /// How many more pods may leave before the `minHealthyPods` are reached, by workload or by the PDB of a quorum.
+    private var sparePods: [PDBOrDefaultBudgetID: Int] = [:]
+    /// The UIDs of the evicted pods that still look healthy, by workload.
+    private var healthyLeaving: [WorkloadID: Set<String>] = [:]
     /// The entries of `Cluster.dataSystems` of which a pod is leaving.
     private var busyDataSystems: Set<[WorkloadID]> = []
 
@@ -73,6 +78,7 @@ struct AllowedEvictionTracker {
         for (uid, id) in leaving {
             guard let pod = cluster.pod(id), pod.uid == uid, !pod.terminating, !pod.isFinished else { continue }
             if let members = dataSystem(of: pod) { busyDataSystems.insert(members) }
+            if pod.isHealthy, let workload = pod.workload { healthyLeaving[workload, default: []].insert(uid) }
             let accounts =
                 cluster.budgets(of: pod).map { PDBOrDefaultBudgetID.budget($0.id) }
                 + (pod.workload.map { [limitKey(of: $0)] } ?? [])
@@ -86,6 +92,45 @@ struct AllowedEvictionTracker {
     /// Decides whether the pod may be evicted now. If so, uses up one allowed disruption of the pod's PDBs, or of its
     /// workload's default limit.
     mutating func reserveEviction(of pod: Pod) -> EvictionDecision {
+        guard let account = minimumAccount(of: pod) else { return reserveFromDataSystem(for: pod) }
+        guard sparePods[account, default: 0] > 0 else { return .mustStay }
+        let decision = reserveFromDataSystem(for: pod)
+        if decision == .mayBeEvicted { sparePods[account, default: 0] -= 1 }
+        return decision
+    }
+
+    /// Returns the entry of `sparePods` for the pod's replicas, and fills it. Nil if they need not keep a pod.
+    private mutating func minimumAccount(of pod: Pod) -> PDBOrDefaultBudgetID? {
+        // On the only node, no replacement can start during the drain.
+        guard pod.isHealthy, cluster.snapshot.onlyNode == nil, let id = pod.workload,
+            healthyLeaving[id]?.contains(pod.uid) != true
+        else { return nil }
+        var (account, members) = (PDBOrDefaultBudgetID.workload(id), [id])
+        var kept = cluster.snapshot.minHealthyPods(inWorkloadOf: pod)
+        if cluster.workloads[id]?.replicas == 1 {
+            guard let budget = cluster.budgets(of: pod).first else { return nil }
+            (account, members) = (.budget(budget.id), cluster.workloads(under: budget))
+            kept = cluster.snapshot.formQuorum(members, under: budget) ? members.count / 2 + 1 : 0
+        }
+        if kept == 0 { return nil }
+        if sparePods[account] == nil { sparePods[account] = spare(of: members, keeping: kept, on: pod.node) }
+        return account
+    }
+
+    /// One pod may always leave if the replicas are as healthy as when the wave began. The wave's validation has decided
+    /// that they can spare it.
+    private func spare(of members: [WorkloadID], keeping kept: Int, on node: String?) -> Int {
+        let waiting = node.flatMap { pinnedPodCounts[$0] } ?? [:]
+        var (healthy, before) = (0, 0)
+        for member in members {
+            healthy += cluster.healthyPods[member, default: 0] - healthyLeaving[member, default: []].count
+            healthy += missingPods(of: member, waiting: waiting[member, default: 0])
+            before += min(healthyBefore[member, default: 0], cluster.expectedPods(of: member))
+        }
+        return max(healthy - kept, healthy >= before ? 1 : 0)
+    }
+
+    private mutating func reserveFromDataSystem(for pod: Pod) -> EvictionDecision {
         guard let members = dataSystem(of: pod) else { return reserveFromBudgets(for: pod) }
         // Pods that wait for this very node come back only after its drain.
         let waiting = pod.node.flatMap { pinnedPodCounts[$0] } ?? [:]
@@ -113,10 +158,7 @@ struct AllowedEvictionTracker {
         for budget in budgets {
             let disruptionLimit = PDBOrDefaultBudgetID.budget(budget.id)
             if disruptionsLeft[disruptionLimit] == nil {
-                disruptionsLeft[disruptionLimit] = min(
-                    count(under: budget).allowed(by: budget),
-                    maxEvictions(forWorkloadOf: pod)
-                )
+                disruptionsLeft[disruptionLimit] = count(under: budget).allowed(by: budget)
             }
             if disruptionsLeft[disruptionLimit, default: 0] <= 0 { return decideForExhaustedBudgets(pod, budgets) }
         }
@@ -228,29 +270,22 @@ struct AllowedEvictionTracker {
 
     /// Counts the workload's evicted pods that stay Pending until `node` is uncordoned. The drain treats them as
     /// healthy, or it would never finish.
-    ///
-    /// A single such pod in a larger workload is not counted. It is evicted last, so it blocks no other eviction.
     private func podsWaitingForNode(of workload: WorkloadID, on node: String?) -> Int {
         guard let node, let waiting = pinnedPodCounts[node],
             !cluster.snapshot.leaderStatefulSets.contains(cluster.snapshot.defaultBudgetOwner(of: workload))
         else { return 0 }
         return (cluster.snapshot.serviceGroups[workload] ?? [workload]).reduce(0) { sum, member in
-            let (count, before) = (waiting[member, default: 0], healthyBefore[member, default: 0])
-            let missing = max(0, before - cluster.healthyPods[member, default: 0])
-            return count > 1 || before == 1 ? sum + min(count, missing) : sum
+            sum + missingPods(of: member, waiting: waiting[member, default: 0])
         }
     }
 
-    /// How many pods of this workload may be evicted now. A quorum must keep its majority, and a webhook must keep one
-    /// pod.
+    /// Counts how many of the workload's `waiting` pods are down already.
     ///
-    /// One eviction is always allowed if the workload has lost no healthy pods since the wave began.
-    private func maxEvictions(forWorkloadOf pod: Pod) -> Int {
-        let kept = cluster.snapshot.minHealthyPods(inWorkloadOf: pod)
-        guard kept > 0, let id = pod.workload else { return .max }
-        let away = leaving[limitKey(of: id)]?.healthy ?? 0
-        let healthy = cluster.healthyPods[id, default: 0] - away + podsWaitingForNode(of: id, on: pod.node)
-        return max(healthy - kept, healthy >= healthyBefore[id, default: 0] ? 1 : 0)
+    /// A single such pod in a larger workload is not counted. It is evicted last, so it blocks no other eviction.
+    private func missingPods(of workload: WorkloadID, waiting: Int) -> Int {
+        let before = healthyBefore[workload, default: 0]
+        let missing = max(0, before - cluster.healthyPods[workload, default: 0])
+        return waiting > 1 || before == 1 ? min(waiting, missing) : 0
     }
 
     /// Counts the pods that the PDB selects. Pods that are being evicted do not count as healthy, even if the cluster

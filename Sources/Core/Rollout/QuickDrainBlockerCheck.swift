@@ -79,7 +79,8 @@ struct QuickDrainBlockerCheck {
     /// Returns the pod's PDBs. Without a PDB, returns Evenkeel's own limit for the workload. Operator-managed PDBs are
     /// left out, because the operator might relax them during the drain.
     private func limitKeys(of pod: Pod) -> [DrainBlockerID] {
-        guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.startsFirst, pod.owner?.kind != "Job" else {
+        guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.isExemptFromBudgets, pod.owner?.kind != "Job"
+        else {
             return []
         }
         let budgets = cluster.budgets(of: pod)

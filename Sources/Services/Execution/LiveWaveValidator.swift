@@ -433,6 +433,7 @@ extension Plan {
 
     private static let externalRules: Set<Finding.Rule> = [
         .externalCordon, .externalMaintenance, .nodeNotReady, .slowShutdown, .evictionForbidden, .imageUnavailable,
+        .emptyDirectory, .localData, .otherImage,
     ]
 
     /// Returns the finding that best explains why the wave is blocked. Prefers an external cause, such as a NotReady

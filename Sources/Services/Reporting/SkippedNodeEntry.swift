@@ -37,6 +37,14 @@ extension SkippedNodeEntry {
     }
 }
 
+extension SkippedNodeEntry {
+    /// All requested work that a finished run has not done: its nodes, and then its tasks.
+    package static func undoneWork(of plan: Plan, _ events: [TimestampedRunEvent]) -> [SkippedNodeEntry] {
+        all(of: plan, events)
+            + BetweenWavesTaskExecutionHistory.all(of: plan, events, isRunning: false).map(\.summary).skippedEntries
+    }
+}
+
 extension [SkippedNodeEntry] {
     /// A text that names all skipped nodes, and gives the reasons for the first few. Nil if no node was skipped.
     package var summaryText: String? {

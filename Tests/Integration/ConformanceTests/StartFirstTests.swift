@@ -5,7 +5,6 @@ extension Conformance {
     /// Uses a single-replica Deployment that is annotated as start-first. Its PDB allows no eviction.
     @Suite(.resetsLab) struct StartFirstTests {
         private static let namespace = "random-single"
-        private static let deploymentPath = "/apis/apps/v1/namespaces/\(namespace)/deployments/solo"
         private static let pods = "/api/v1/namespaces/\(namespace)/pods"
 
         @Test func `the only pod is removed after its replacement is ready, with no gap in the endpoints`() async throws
@@ -25,7 +24,7 @@ extension Conformance {
         }
 
         @Test(arguments: [0, 300, 900, 2000])
-        func `a run that is killed during the move resumes without a second restart`(
+        func `a run that is killed during the move resumes, and leaves no pod behind`(
             milliseconds: Int
         ) async throws {
             let lab = try LabCluster.required()
@@ -44,17 +43,20 @@ extension Conformance {
             }
         }
 
-        /// - Parameter pause: the time between the rollout restart and the kill.
+        /// - Parameter pause: the time between the start of the move and the kill.
         private func killAmidMove(_ run: KillableRun, on lab: LabCluster, after pause: Duration) async throws {
             // The process is cancelled, and so killed, when this function returns.
             async let _ = run.begin(state: "state") { _ in false }
-            try await lab.until("the rollout is restarted") { try await mark(on: $0) == nil ? ["solo"] : [] }
+            try await lab.until("the pod has left its ReplicaSet") {
+                try await detachedPods(on: $0) == 0 ? ["solo"] : []
+            }
             try await ContinuousClock().sleep(for: pause)
         }
 
-        private func mark(on lab: LabCluster) async throws -> String? {
-            let template = try await lab.request("GET", Self.deploymentPath).object("spec").object("template")
-            return template.object("metadata").object("annotations").string("evenkeel.io/moved-pod")
+        private func detachedPods(on lab: LabCluster) async throws -> Int {
+            try await lab.request("GET", Self.pods).objects("items").count {
+                $0.object("metadata").object("annotations").string("evenkeel.io/detached-from") != nil
+            }
         }
 
         /// Returns the node of the only pod.
@@ -68,9 +70,10 @@ extension Conformance {
                 $0.object("spec").string("nodeName")
             }
             #expect(!places.isEmpty && !places.contains(node))
-            // Each rollout restart creates one more ReplicaSet.
+            #expect(try await detachedPods(on: lab) == 0)
+            // A change of the Deployment would have created another ReplicaSet.
             let sets = "/apis/apps/v1/namespaces/\(Self.namespace)/replicasets"
-            #expect(try await lab.request("GET", sets).objects("items").count == 2)
+            #expect(try await lab.request("GET", sets).objects("items").count == 1)
         }
 
         private func expectNoFailure(of probe: EndpointProbe) async {

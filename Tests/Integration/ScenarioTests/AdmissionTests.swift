@@ -49,7 +49,7 @@ private enum PodSecurityCases {
     /// Pod specs that `baseline` rejects, each with a word of the expected message.
     static let refused: [(spec: FakeAPIJSONValue, word: String)] = [
         (["hostNetwork": true], "hostNetwork"), (["hostPID": true], "hostPID"), (["hostIPC": true], "hostIPC"),
-        (["volumes": [["name": "v", "hostPath": ["path": "/data"]]]], "hostPath"),
+        (["volumes": [["name": "v", "hostPath": ["path": "/var/log"]]]], "hostPath"),
         (SpecBuilder.main(["securityContext": ["privileged": true]]), "privileged"),
         (
             ["initContainers": [["name": "main", "securityContext": ["capabilities": ["add": ["NET_ADMIN"]]]]]],

@@ -101,7 +101,7 @@ private enum SingleReplicaCases {
             .pod("shop/mail-x", on: "cp-1", spec: slow).pod("shop/wiki-x", on: "w-1", spec: slow)
         PlanCase("nobody is told of outages on a node that stays in service")
             .given(held).takes(["w-1"]).obstacles(only: [.pinnedPod]).on("cp-1").never(.controlPlaneQuorum)
-            .finds(times: 3) { $0.severity == .warning && $0.pod != nil }.each { $0.pod?.name == "wiki-x" }
+            .finds(times: 3) { $0.severity != .obstacle && $0.pod != nil }.each { $0.pod?.name == "wiki-x" }
             .then { $0.expect("rules", $0.findings.map(\.rule), [.slowShutdown, .singleReplica, .emptyDirectory]) }
 
         // `Recreate` means that the pod must not run twice, as with the Calico controller. The webhook finding replaces

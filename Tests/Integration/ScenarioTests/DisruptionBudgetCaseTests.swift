@@ -110,7 +110,7 @@ private enum DisruptionBudgetCases {
             .given(pinned.budget("shop/x", ["minAvailable": 1])).only("w-1").waiving(.pinnedPod, ["shop/x"])
             .takes([]).obstacles([.budgetDeadlock]).forced(["w-1"], waits, rounds: 2).isRefused()
             .given(pinned.budget("shop/x", ["minAvailable": 0])).only("w-1").waiving(.pinnedPod, ["shop/x"])
-            .takes(["w-1"]).obstacles([]).forced(["w-1"], waits).isRefused(false)
+            .takes(["w-1"]).obstacles([]).forced(["w-1"], waits, rounds: 2).isRefused(false)
     }
 }
 

@@ -177,9 +177,11 @@ private enum PodRecreationCases {
         let set = three.controller("StatefulSet", "db/x", replicas: 3)
             .pods("db/x", on: threeWorkers, of: "StatefulSet", broken: 1)
         PlanCase("a stateful set that makes pods in their order makes none after a broken one")
-            .given(set.with("x", "spec.podManagementPolicy", "OrderedReady")).defaultBudget(.count(2)).blocks(["w-3"])
+            .given(set.with("x", "spec.podManagementPolicy", "OrderedReady")).defaultBudget(.count(2))
+            .waiving(.lostMajority, ["db/x"]).blocks(["w-3"])
             .advising("wait until db/x-1 is Ready; repair it if it does not get there")
-            .given(set.with("x", "spec.podManagementPolicy", "Parallel")).defaultBudget(.count(2)).obstacles([])
+            .given(set.with("x", "spec.podManagementPolicy", "Parallel")).defaultBudget(.count(2))
+            .waiving(.lostMajority, ["db/x"]).obstacles([])
         let machines: [(state: String, lastReport: FakeAPIJSONValue, clue: String?)] = [
             ("Unknown", "2026-11-23T12:01:00Z", "kubectl delete node w-0"),
             ("True", "2026-11-23T13:00:00Z", "find out why db/x-0 does not end on w-0"),
@@ -188,7 +190,9 @@ private enum PodRecreationCases {
         for (state, lastReport, clue) in machines {
             PlanCase("a stateful set makes no pods after one that does not end: \(clue ?? "it may still end")")
                 .given(ending(on: state, lastReport: lastReport)).only("w-1", "w-2").defaultBudget(.count(2))
-                .takes(count: clue == nil ? 2 : 0).obstacles(only: clue == nil ? [] : [.evictionForbidden])
+                .waiving(.lostMajority, ["db/x"]).takes(count: clue == nil ? 2 : 0).obstacles(
+                    only: clue == nil ? [] : [.evictionForbidden]
+                )
                 .advising("…\(clue ?? "")…").forced(["w-2"], ["db/x-2": "w-3"])
                 .isRefused(clue != nil, where: { "\($0)".contains("before db/x-0 is Ready") })
         }
@@ -256,8 +260,8 @@ private enum SlowShutdownCases {
             .saying("…the drain of w-1 fails if it takes longer than 30 min")
         // A StatefulSet creates the replacement pod only after the old pod is gone. A ReplicaSet creates it at once.
         for (kind, allowed, isLong) in [("StatefulSet", 1, true), ("StatefulSet", 2, false), ("ReplicaSet", 1, false)] {
-            let pair = three.controller(kind, "game/x", replicas: 2)
-                .pods("game/x", on: ["w-1", "w-1"], of: kind, spec: SpecBuilder.grace(1200))
+            let pair = three.controller(kind, "game/x", replicas: 5)
+                .pods("game/x", on: ["w-1", "w-1", "w-2", "w-2", "w-3"], of: kind, spec: SpecBuilder.grace(1200))
             PlanCase(
                 "pods that wait for each other's end may take too long together: \(allowed) of a \(kind) at a time"
             )

@@ -36,8 +36,8 @@ private enum LonghornCases {
             .takes(count: 3).never(.unknownController)
         PlanCase("a volume with one replica may keep its node in service")
             .given(database(replicas: 1)).obstacles([])
-            .warns(.operatorBudget, times: 1).saying("…claim db/data was made with 1 replica…")
-            .given(database(replicas: 3)).obstacles([]).warns(.operatorBudget, times: 0)
+            .warns(.notChecked, times: 1).saying("…claim db/data was made with 1 replica…")
+            .given(database(replicas: 3)).obstacles([]).warns(.notChecked, times: 0)
         // If all replicas of a volume were on cordoned nodes, Longhorn would remove none of their PDBs.
         for (replicas, maxOut) in [(1, 1), (2, 1), (3, 2)] {
             PlanCase("fewer nodes are out at once than a volume has replicas: \(replicas)")
@@ -115,32 +115,33 @@ private enum KubeVirtCases {
             .given(shared).only("w-1").obstacles([]).never(.unknownController, .emptyDirectory)
             .given(tied).only("w-1").obstacles([.evictionForbidden]).never(.unknownController, .emptyDirectory)
             .forced(["w-1"], away).isRefused()
-        for mode in ["ReadWriteOnce", "ReadWriteMany"] {
-            PlanCase("a machine without a budget restarts elsewhere if others have theirs: \(mode)")
-                .given(machine(mode, grace: 180).launcher("hr", on: "w-2").guarding("hr")).only("w-1").obstacles([])
-                .moves(to: ["w-2"]).reports(.singleReplica).saying("…KubeVirt does not migrate it…")
-                .inCluster { cluster in
-                    // Capacity checks use the cluster without its PDBs.
-                    let withoutBudgets = cluster.withoutBudgets
-                    return withoutBudgets.pods.first(where: \.isVirtualMachine).map {
-                        EvictionRiskFinder(withoutBudgets).risks(of: $0).isEmpty
-                    } == true
-                }
-        }
-        PlanCase("a budget that is left over of a machine that has gone says nothing of the others")
-            .given(tied.guarding("crm")).only("w-1").obstacles([.evictionForbidden])
-            .inCluster { $0.vmPodsRestartedOnEviction.isEmpty }.forced(["w-1"], away).isRefused()
-        // The proof of a wave ignores the pods on other nodes.
-        PlanCase("the budgets of machines on other nodes count where only some nodes are looked at")
-            .given(shared.launcher("hr", on: "w-2").guarding("hr"))
-            .inCluster {
-                $0.relevantPart(forDraining: ["w-1"]).vmPodsRestartedOnEviction.map(\.name) == ["virt-launcher-erp"]
-            }
-        PlanCase("a machine that is migrated is not said to restart where all budgets are left out")
-            .given(shared.guarding("erp"))
-            .inCluster { $0.vmPodsRestartedOnEviction.isEmpty && $0.withoutBudgets.vmPodsRestartedOnEviction.isEmpty }
+        PlanCase("a machine whose instance was not read is named as not checked")
+            .given(shared).only("w-1").warns(.notChecked).saying("…evictionStrategy…")
+            .given(shared.guarding("erp")).only("w-1").never(.notChecked)
+        let (quick, quickAndTied) = (machine("ReadWriteMany", grace: 180), machine("ReadWriteOnce", grace: 180))
+        PlanCase("a machine restarts elsewhere if its instance has no strategy that migrates it")
+            .given(
+                quick.instance("erp", nil),
+                quick.instance("erp", "None"),
+                quickAndTied.instance("erp", "LiveMigrateIfPossible", isMigratable: false)
+            )
+            .only("w-1").obstacles([]).moves(to: ["w-2"]).warns(.singleReplica).saying("…does not migrate it…")
+        PlanCase("a machine that its instance migrates has no outage, and its shutdown takes no time")
+            .given(shared.instance("erp", "LiveMigrate"), shared.instance("erp", "LiveMigrateIfPossible"))
+            .only("w-1").takes(["w-1"]).never(.singleReplica, .notChecked, .slowShutdown)
+        PlanCase("a machine that must migrate and cannot stays, whatever is waived")
+            .given(shared.instance("erp", "LiveMigrate", isMigratable: false)).only("w-1")
+            .waiving(.evictionForbidden, ["shop/erp"]).obstacles([.evictionForbidden]).forced(["w-1"], away).isRefused()
         PlanCase("a drain waits for the shutdown of a machine that is not migrated")
-            .given(tied.launcher("hr", on: "w-2").guarding("hr")).only("w-1").obstacles([.slowShutdown])
+            .given(tied.instance("erp", nil)).only("w-1").obstacles([.slowShutdown])
+        let scratchDisk: FakeAPIJSONValue = [["name": "root", "containerDisk": [:]]]
+        PlanCase("a shutdown needs a waiver if it loses a disk, or if nothing starts the machine again")
+            .given(quick.instance("erp", nil).with("erp", "spec.volumes", scratchDisk))
+            .only("w-1").obstacles([.emptyDirectory])
+            .given(quick.instance("erp", "LiveMigrate").with("erp", "spec.volumes", scratchDisk))
+            .only("w-1").obstacles([])
+            .given(quick.instance("erp", nil).with("erp", "metadata.ownerReferences", nil))
+            .only("w-1").obstacles([.evictionForbidden])
 
         // The hotplug disk's pod is pinned to the node, and is owned by the virtual machine's pod.
         let attached = shared.guarding("erp")
@@ -159,6 +160,18 @@ extension TestCluster {
     fileprivate func launcher(_ machine: String, on node: String, _ spec: FakeAPIJSONValue = [:]) -> TestCluster {
         let (owner, labels) = ("VirtualMachineInstance/\(machine)", ["kubevirt.io/created-by": machine])
         return pod("shop/virt-launcher-\(machine)", on: node, of: owner, labels: labels, spec: spec)
+    }
+
+    /// Adds the VirtualMachineInstance of a VirtualMachine, with this `evictionStrategy`.
+    fileprivate func instance(_ machine: String, _ strategy: String?, isMigratable: Bool = true) -> TestCluster {
+        let condition: FakeAPIJSONValue = ["type": "LiveMigratable", "status": isMigratable ? "True" : "False"]
+        return object(
+            "VirtualMachineInstance",
+            "shop/\(machine)",
+            api: "kubevirt.io/v1",
+            metadata: SpecBuilder.owned(by: "VirtualMachine/\(machine)"),
+            ["spec": strategy.map { ["evictionStrategy": .string($0)] } ?? [:], "status": ["conditions": [condition]]]
+        )
     }
 
     /// Adds the PDB that KubeVirt, up to 1.6, creates for each virtual machine that must not simply be evicted.

@@ -107,7 +107,7 @@ private enum DataCases {
         for name in ["glusterfs", "seaweedfs-volume"] {
             PlanCase("a replaced node takes its copies with it: \(name)")
                 .given(TestCluster(workers: 3).workload("storage/\(name)", on: ["w-1", "w-2"], of: "DaemonSet"))
-                .removing("w-1").warns(.dataCopies).saying("w-1 goes for good…")
+                .removing("w-1").obstacles([.localData]).saying("w-1 goes for good…")
         }
         let data = TestCluster(workers: 3)
         for owner in ["OpenSearchCluster/logs", "ClickHouseInstallation/events"] {

@@ -217,7 +217,7 @@ private enum UnknownPodFieldCases {
         "tolerations": [
             ["key": "x", "operator": "Gt", "value": "3", "effect": "NoExecute", "tolerationSeconds": 3]
         ],
-        "volumes": [["name": "v", "hostPath": ["path": "/x"]], ["name": "i", "image": ["reference": "x"]]],
+        "volumes": [["name": "v", "hostPath": ["path": "/var/log"]], ["name": "i", "image": ["reference": "x"]]],
     ]
 
     static func web(_ spec: FakeAPIJSONValue) -> TestCluster {

@@ -343,37 +343,38 @@ private enum DataLossCases {
                 .given(mounting(["emptyDir": ["medium": .string(medium)]], at: mountPaths))
                 .reports(.emptyDirectory, times: holdsData ? 1 : 0)
         }
-        PlanCase("data in a folder of the node is named, and no second replica is advised")
+        PlanCase("data in a folder of the node blocks it, and no second replica is advised")
             .given(
                 folder("/srv/mysql", ""),
                 folder("/srv/mysql", "Directory"),
                 folder("/srv/mysql", "DirectoryOrCreate")
             )
-            .reports(.emptyDirectory, times: 1).saying("…the folder /srv/mysql of w-1…")
+            .obstacles([.localData]).on("w-1").saying("…the hostPath /srv/mysql…")
+            .given(folder("/srv/mysql", "")).waiving(.localData, ["shop/db"]).obstacles([])
             .reports(.singleReplica).advising("…would not have its data…").advising("…replicas…", false)
         for (path, type) in harmless {
-            PlanCase("nobody is warned of what is no data: \(path)").given(folder(path, type)).never(.emptyDirectory)
+            PlanCase("nobody is warned of what is no data: \(path)").given(folder(path, type)).never(.localData)
         }
         let (source, mountPaths): (FakeAPIJSONValue, [String]) = (
             ["hostPath": ["path": "/srv/mysql"]], ["/var/lib/mysql"]
         )
         PlanCase("nobody is warned where the pod only reads, or stays on its node")
             .given(mounting(source, at: mountPaths, readOnly: true), mounting(source, at: mountPaths, of: "DaemonSet"))
-            .never(.emptyDirectory)
+            .never(.localData)
             .given(mounting(source, at: mountPaths).with("db-1", "spec", adding: SpecBuilder.pinned(to: "w-1")))
-            .never(.emptyDirectory)
+            .never(.localData)
         // The host path of Rook's folder is configurable, but its daemons mount it at `/run/ceph`.
-        for (mountPath, warnings) in [("/run/ceph", 0), ("/csi/", 0), ("/running", 1)] {
+        for (mountPath, warnings) in [("/run/ceph", 0), ("/csi/", 0), ("/srv/cache", 0), ("/running", 1)] {
             PlanCase("a folder in which programs only meet holds no data: \(mountPath)")
                 .given(folder("/srv/rook/exporter", "DirectoryOrCreate", at: mountPath))
-                .reports(.emptyDirectory, times: warnings)
+                .reports(.localData, times: warnings)
         }
         let second: FakeAPIJSONValue = ["volumes": [source.and(["name": "data"])]]
-        PlanCase("a workload with several such pods is named once")
+        PlanCase("a workload with several such pods blocks each of its nodes")
             .given(
                 mounting(source, at: mountPaths).pod("shop/db-2", on: "w-2", of: "ReplicationController", spec: second)
             )
-            .reports(.emptyDirectory, times: 1)
+            .blocks(twoWorkers)
         let tied = TestCluster().each(twoWorkers) { $0.nodes([$1], labels: ["disk": $1]) }.databases(
             on: ["w-1"],
             source

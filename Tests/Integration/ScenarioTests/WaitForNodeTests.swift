@@ -38,7 +38,8 @@ private enum WaitForNodeCases {
             .takes(["w-1"]).finds { $0.severity == .warning && $0.outage != nil }
         PlanCase("a node with most members of a database stays, as these may need a majority")
             .given(pinned("StatefulSet", on: ["w-1", "w-1", "w-2"], nodes: 2)).takes(["w-2"])
-            .obstacles(only: [.pinnedPod]).advising("…PDB with maxUnavailable 2…")
+            .obstacles(only: [.pinnedPod, .lostMajority]).finds { $0.severity == .obstacle && $0.rule == .pinnedPod }
+            .advising("…PDB with maxUnavailable 2…")
             .given(pinned("ReplicaSet", on: ["w-1", "w-1", "w-2"], nodes: 2)).takes(inAnyOrder: twoWorkers)
         // PostgreSQL operators create a PDB that selects only the primary.
         let led = pinned("StatefulSet", on: twoWorkers, nodes: 3).with("db-0", "metadata.labels.role", "primary")
@@ -159,13 +160,15 @@ private enum BlockedNodeCases {
         PlanCase("without a PDB, pods with local volumes wait together only if a majority runs elsewhere")
             .given(stores(["w-1", "w-1", "w-2", "w-2", "w-3"])).waves(ofSizes: [1, 1, 1])
             .given(stores(["w-1", "w-1", "w-2", "w-3"])).takes(inAnyOrder: ["w-2", "w-3"])
-            .obstacles(only: [.volume]).saying("…Evenkeel's own limit for StatefulSet shop/db lets 1 go…")
+            .obstacles(only: [.volume, .lostMajority]).finds { $0.severity == .obstacle && $0.rule == .volume }
+            .saying("…Evenkeel's own limit for StatefulSet shop/db lets 1 go…")
             .forced(["w-1"], ["shop/db-0": "w-1", "shop/db-1": "w-1"]).isRefused()
 
         // A pod without a controller also blocks the node.
         let two = database(on: ["w-1", "w-1", "w-2"], pinned: true)
         PlanCase("pods that their PDB lets wait only one by one are told of at once, whatever else keeps the node")
-            .given(two).obstacles([.pinnedPod, .pinnedPod]).saying("…shop/db lets 1 go at once, and 2 would be away…")
+            .given(two).obstacle(saying: "…shop/db lets 1 go at once, and 2 would be away…")
+            .obstacles([.pinnedPod, .pinnedPod, .lostMajority])
             .then { outcome in
                 let all = try two.pod("shop/debug", on: "w-1", of: nil).plan(outcome.plan.request).obstacles
                 outcome.expect(

@@ -74,7 +74,7 @@ def ansible_step(cluster: Cluster, evenkeel: Evenkeel) -> str:
         )
         expect(run.poll() is None, "the run ended before Ansible did")
         run.kill()
-    with evenkeel.started("resume", "--require-all") as resume:
+    with evenkeel.started("resume") as resume:
         wait_until(
             "the resumed run waits for Ansible",
             lambda: resume.poll() is not None or "is still at work there" in log_since("resume"),

@@ -114,5 +114,5 @@ CONTENDERS = [
     Contender("rolling", "`kubectl drain`, rolling", partial(kubectl_loop, "rolling"), is_default=False),
     Contender("ansible", "Ansible with `serial`", ansible),
     Contender("evenkeel", "Evenkeel", partial(plan_and_run, ())),
-    Contender("start-first", "Evenkeel with `--start-first`", partial(plan_and_run, ("--start-first",))),
+    Contender("stop-first", "Evenkeel with `--no-start-first`", partial(plan_and_run, ("--no-start-first",))),
 ]

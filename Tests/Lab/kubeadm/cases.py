@@ -28,7 +28,7 @@ from planted import planted_defects
 from reboots import reboot_rounds
 from replacements import replace_control_plane, replace_worker
 from rollback import rollback
-from single_pod import start_first
+from single_pod import safe_defaults, start_first
 from staged_order import staged_order
 from unattended import maintain_pod, maintain_service
 from upgrades import two_minors, upgrade, upgrade_and_reboot
@@ -50,6 +50,7 @@ THREE_WORKERS = Shape(1, 3, (OLD,))
 LARGE = Shape(3, 3, (OLD, NEW))
 BARE = Shape(1, 2, (OLD,), has_workloads=False)
 SITE_NETWORK = Shape(1, 2, (OLD,), network=("--vxlan", "--dns-cache", "--nftables", "--dual-stack"))
+WITH_START_FIRST = (RIGHTS, PROJECT / "docs/rbac-start-first.yaml")
 WITHOUT_PROBE = (HERE / "rbac-without-probe.yaml",)
 
 CASES = [
@@ -61,7 +62,8 @@ CASES = [
     Case("staged-order", TINY, partial(staged_order, ETCD_WAIVER[1])),
     Case("rollback", TINY, rollback, (RIGHTS, PROJECT / "docs/rbac-way-back.yaml")),
     Case("one-node", Shape(1, 0, (OLD, NEW), has_workloads=False), partial(one_node, ETCD_WAIVER)),
-    Case("start-first", SMALL, partial(start_first, WORKERS), (RIGHTS, PROJECT / "docs/rbac-start-first.yaml")),
+    Case("safe-defaults", Shape(1, 3, (OLDEST, OLD)), safe_defaults, WITH_START_FIRST),
+    Case("start-first", SMALL, partial(start_first, WORKERS), WITH_START_FIRST),
     Case("estimates", Shape(1, 2, (OLD,)), partial(estimates, WORKERS)),
     Case("owner-health", SMALL, partial(owner_health, WORKERS), (RIGHTS, PROJECT / "docs/rbac-owner-health.yaml")),
     Case("incidents", SMALL, incidents),

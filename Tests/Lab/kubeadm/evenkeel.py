@@ -65,7 +65,7 @@ class Evenkeel:
         self.succeed("plan", *arguments, "--playbook", str(path), "--save", "plan.json")
 
     def run(self, *arguments: str) -> str:
-        return self.succeed("run", "plan.json", "--require-all", *arguments)
+        return self.succeed("run", "plan.json", *arguments)
 
     def report(self) -> Any:
         return json.loads(self.succeed("report", "--output", "json"))

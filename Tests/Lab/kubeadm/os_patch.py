@@ -8,11 +8,12 @@ from evenkeel import Evenkeel
 UPDATES = str(HERE / "updates.sh")
 
 
-def offer_kernel(cluster: Cluster, node: str) -> None:
-    """Installs a kernel package on the node, and publishes its next version."""
+def offer_kernel(cluster: Cluster, *nodes: str) -> None:
+    """Installs a kernel package on the nodes, and publishes its next version."""
     cluster.run(UPDATES, "kernel", "1")
-    # Remove the first kernel from /boot. Otherwise that kernel alone would make a reboot necessary.
-    cluster.ssh(node, "apt-get update; apt-get install --yes linux-image-lab; rm /boot/vmlinuz-99.1-lab")
+    for node in nodes:
+        # Remove the first kernel from /boot. Otherwise that kernel alone would make a reboot necessary.
+        cluster.ssh(node, "apt-get update; apt-get install --yes linux-image-lab; rm /boot/vmlinuz-99.1-lab")
     cluster.run(UPDATES, "kernel", "2")
 
 

@@ -69,7 +69,7 @@ def owner_health(workers: tuple[str, ...], cluster: Cluster, evenkeel: Evenkeel)
     playbook = cluster.logs / "pause.yaml"
     playbook.write_text("name: pause\nsteps:\n- {name: pause, run: sleep 3}\n")
     evenkeel.plan("maintenance", *workers, playbook=playbook)
-    with evenkeel.started("run", "plan.json", "--require-all") as run:
+    with evenkeel.started("run", "plan.json") as run:
         wait_until("the first worker is drained", lambda: has_logged(": drained"))
         set_health("YELLOW")
         wait_until("the run waits for the health", lambda: has_logged("CrateDB default/search shows HEALTH"))

@@ -60,7 +60,7 @@ def two_minors(cluster: Cluster, evenkeel: Evenkeel) -> str:
             expect(run.poll() is None, "the run ended before `kubeadm upgrade apply`")
             run.kill()
         expect(is_applying(), "`kubeadm upgrade apply` ended with the run")
-        evenkeel.succeed("resume", "--require-all")
+        evenkeel.succeed("resume")
     expect_versions(cluster, control_plane=NEW, kubelets=NEW)
     expect_no_failed_request(seen)
 

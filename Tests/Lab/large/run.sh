@@ -42,7 +42,7 @@ maintain_with_evenkeel() {
     run_until $((nodes * 2 / 3)) resume --state-dir first
     last=(resume --from-cluster --state-dir second)
   fi
-  timed "$EVENKEEL_PROGRAM" "${last[@]}" --require-all || fail "the run has not finished"
+  timed "$EVENKEEL_PROGRAM" "${last[@]}" || fail "the run has not finished"
 }
 
 maintain_with_kubectl() {

@@ -39,6 +39,24 @@ struct ECSPlacementRulesTests {
         #expect(PlacementExpression(text).matches(for: Self.host) == holds)
     }
 
+    @Test(arguments: [
+        ("/var/lib/mysql", false, "/srv/db"), ("/var/lib/mysql", true, nil), ("/var/log/app", false, nil),
+    ])
+    func `a task has data on its host only if it writes more than logs there`(
+        _ path: String,
+        _ isReadOnly: Bool,
+        _ expected: String?
+    ) {
+        let definition = TaskDefinition(
+            taskDefinitionArn: "arn:db",
+            containerDefinitions: [
+                .init(mountPoints: [.init(sourceVolume: "db", containerPath: path, readOnly: isReadOnly)])
+            ],
+            volumes: [.init(name: "db", host: .init(sourcePath: "/srv/db"))]
+        )
+        #expect(definition.dataOnHost == expected)
+    }
+
     @Test func `services of a capacity provider stay on its hosts`() {
         var other = Self.host
         (other.ec2InstanceId, other.capacityProviderName) = ("i-2", "spot")

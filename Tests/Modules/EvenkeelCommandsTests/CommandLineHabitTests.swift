@@ -14,7 +14,9 @@ struct CommandLineHabitTests {
         ("status -w", "status --watch"), ("version --client", "--version"),
         ("exec -l a -- ls -l node/a -o", "exec --selector a -- ls -l node/a -o"),
         ("--context a --kubeconfig=b plan service", "plan maintenance --context a --kubeconfig=b"),
-        ("drain node/a --ignore-daemonsets --delete-emptydir-data=true --dry-run=client", "drain a --dry-run"),
+        ("drain node/a --ignore-daemonsets --delete-emptydir-data=false --dry-run=client", "drain a --dry-run"),
+        ("drain a --delete-emptydir-data=true", "drain a --delete-emptydir-data"),
+        ("drain a --delete-local-data", "drain a --delete-emptydir-data"), ("run p --require-all", "run p"),
         ("drain a --ignore-daemonsets=false", "drain a --ignore-daemonsets=false"),
         ("cordon node/a node/b --config node/c", "cordon a b --config node/c"),
     ])

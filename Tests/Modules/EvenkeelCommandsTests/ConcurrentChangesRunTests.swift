@@ -120,7 +120,7 @@ extension RunFeatureTests {
                 result.prints("\(kept) (was cordoned by somebody else meanwhile")
                 #expect(await site.cordoned() == [kept])
                 #expect(site.maintainedNodes.count == 2 && !site.maintainedNodes.contains(kept))
-                try await site.run("resume --require-all", exits: 1).says("has come to its end")
+                try await site.run("resume", exits: 1).says("has come to its end")
             }
         }
 

@@ -14,18 +14,18 @@ extension EndToEndTests {
             }
         }
 
-        @Test(arguments: ["resume", "abort"])
-        func `a run gives no command for a skipped node that was deleted`(command: String) async throws {
+        @Test(arguments: [("resume", 6), ("abort", 0)])
+        func `a run gives no command for a skipped node that was deleted`(command: String, code: Int32) async throws {
             try await withSkippedNode { site in
                 await site.delete("worker-4")
-                try await site.run(command).omits("uncordon worker-4")
+                try await site.run(command, exits: code).omits("uncordon worker-4")
                 try await site.run("status", exits: nil).omits("uncordon worker-4", "stays cordoned")
             }
         }
 
         @Test func `after the run, the advised command ends the advice for a deleted node`() async throws {
             try await withSkippedNode { site in
-                try await site.run("resume").says("uncordon worker-4")
+                try await site.run("resume", exits: 6).says("uncordon worker-4")
                 await site.delete("worker-4")
                 let run = try #require(try await site.status().at("run").string)
                 try await site.run("uncordon worker-4 --owner \(run)").prints("worker-4 is no longer in the cluster")

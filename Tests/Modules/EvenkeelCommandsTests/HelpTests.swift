@@ -92,7 +92,8 @@ struct HelpTests {
                 ]
                 let pattern = try Regex("(^|[ ,/])\(NSRegularExpression.escapedPattern(for: name))([ ,/]|$)")
                     .anchorsMatchLineEndings()
-                let isThere = text.contains(pattern)
+                let isNotNeeded = NormalizedArguments(command + [name]).arguments == command
+                let isThere = text.contains(pattern) || isNotNeeded
                 #expect(isThere, "\(parts[0]) \(option)")
             }
         }

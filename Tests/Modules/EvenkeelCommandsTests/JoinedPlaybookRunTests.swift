@@ -16,7 +16,7 @@ extension EndToEndTests {
                 try writeParts(site)
                 await site.setServerVersion(Version(major: 1, minor: 35, patch: 5))
                 try await site.savePlan("upgrade --to 1.35.5 --playbook both.yaml --selector role!=bystander")
-                try await site.follow("run plan.json --verbose --require-all") { line in
+                try await site.follow("run plan.json --verbose") { line in
                     guard let node = SSHClusterFixture.workers.first(where: { line.contains("\($0): count") }) else {
                         return
                     }

@@ -274,7 +274,7 @@ extension EndToEndTests {
         @Test func `A colleague cordoned a node of the plan`() async throws {
             try await SSHClusterFixture.planned { site in
                 await site.cordon("worker-2")
-                try await site.run("run plan.json --require-all", exits: 6)
+                try await site.run("run plan.json", exits: 6)
                     .prints("left out: worker-2 (was cordoned by somebody else")
                 #expect(await site.cordoned() == ["worker-2"], "it is left as it is")
                 #expect(site.maintainedNodes == ["worker-1", "worker-3", "worker-4"])

@@ -13,7 +13,7 @@ extension EndToEndTests {
                 try await site.run("logs worker-2 -f").prints("| no mirror", "FAILED")
                 try await site.run("skip worker-2").prints("without worker-2, which stays cordoned")
                 try await site.run("status", exits: 4).prints("worker-2 was skipped").omits("FAILED")
-                try await site.run("resume --require-all", exits: 6).says("worker-2 was skipped, and stays cordoned")
+                try await site.run("resume", exits: 6).says("worker-2 was skipped, and stays cordoned")
                     .prints("finished: 3 of 4 nodes done")
                 #expect(await site.cordoned() == ["worker-2"])
             }
@@ -140,7 +140,7 @@ extension EndToEndTests {
 
         @Test func `skip ends the hanging step of one node, and the other eleven nodes finish`() async throws {
             try await withHangingNode { site in
-                try await run(on: site, exits: 0) { try await site.run("skip worker-3") }
+                try await run(on: site, exits: 6) { try await site.run("skip worker-3") }
                 #expect(site.maintainedNodes.count == 11)
                 #expect(await site.cordoned() == ["worker-3"])
                 try await site.run("status").prints("DONE", "worker-3 was skipped", "evenkeel uncordon worker-3")

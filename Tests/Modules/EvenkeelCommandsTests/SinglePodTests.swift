@@ -35,13 +35,15 @@ extension RunFeatureTests {
             }
         }
 
-        @Test(arguments: ["annotation", "settings", "flag"])
-        func `the new pod is ready before the old one stops, by annotation, settings or flag`(way: String) async throws
-        {
+        @Test(arguments: ["default", "annotation", "settings", "flag"])
+        func `the new pod is ready before the old one stops, by default, annotation, settings or flag`(
+            way: String
+        ) async throws {
             var solo = SSHClusterFixture.singlePodDeployment
             if way == "annotation" { solo.value["metadata", "annotations"] = ["evenkeel.io/move": "start-first"] }
-            // This PDB never allows an eviction.
-            let cluster = SSHClusterFixture.cluster().adding([solo, .budget("shop", "solo", maxUnavailable: 0)])
+            // Only the default needs a PDB that allows a disruption.
+            let budget = FakeAPIObject.budget("shop", "solo", maxUnavailable: way == "default" ? 1 : 0)
+            let cluster = SSHClusterFixture.cluster().adding([solo, budget])
             try await SSHClusterFixture.with(cluster: cluster) { site in
                 if way == "settings" { try site.configure("policy: {startFirst: true}") }
                 try await site.plan(way == "flag" ? "--start-first" : "")
@@ -50,9 +52,29 @@ extension RunFeatureTests {
                 #expect(workloads.first { $0.at("workload") == "shop/solo" }?.at("secondsDown").doubleOrNaN == 0)
                 let asked = await site.server.withCluster { $0.auditLog.map(\.path) }
                 #expect(!asked.contains { $0.contains("solo") && $0.contains("eviction") })
-                let deployment = await site.send("GET", "/apis/apps/v1/namespaces/shop/deployments/solo")
-                let template = deployment.at("spec.template.metadata.annotations")
-                #expect(template["evenkeel.io/moved-pod"] != nil, "it has moved")
+                #expect(asked.contains { $0.contains("/pods/solo-") }, "it has moved")
+                #expect(!asked.contains { $0.contains("/deployments/") }, "Argo CD and Flux have nothing to revert")
+            }
+        }
+
+        @Test func `by default, a PDB that allows no eviction still keeps the only pod on its node`() async throws {
+            let objects = [SSHClusterFixture.singlePodDeployment, .budget("shop", "solo", maxUnavailable: 0)]
+            try await SSHClusterFixture.with(cluster: SSHClusterFixture.cluster().adding(objects)) { site in
+                try await site.run("plan maintenance \(SSHClusterFixture.selection) --save plan.json")
+                    .says("[impossible-budget]", "add --start-first")
+                try await site.run("run plan.json", exits: 6).says("finished, but not with all nodes")
+                try await site.run("status --wait", exits: 6)
+                try await site.run("status")
+            }
+        }
+
+        @Test func `a single pod that can run only on its own node is evicted, and waits for it`() async throws {
+            let pod = FakePodTemplate(spec: ["nodeSelector": ["role": "bystander"]])
+            let cluster = SSHClusterFixture.cluster().adding([.deployment("shop", "solo", replicas: 1, pod: pod)])
+            try await SSHClusterFixture.with(cluster: cluster) { site in
+                try await site.run("drain \(SSHClusterFixture.bystander) --timeout 30s")
+                let asked = await site.server.withCluster { $0.auditLog.map(\.path) }
+                #expect(asked.contains { $0.contains("solo") && $0.contains("eviction") })
             }
         }
     }

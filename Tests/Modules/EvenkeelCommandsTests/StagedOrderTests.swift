@@ -79,7 +79,7 @@ struct StagedOrderTests {
     @Test func `a node that people at the site have skipped counts as done only with a signed skip`() async throws {
         try await withFailedNode { site in
             try await site.run("skip worker-2 --state-dir state")
-            try await site.run("resume --state-dir state")
+            try await site.run("resume --state-dir state", exits: 6)
             try await site.pollOnce()
             try await site.run(Self.deliver, exits: 1).prints("STOPPED", "--action skip --node worker-2")
             try await act("--action skip --node worker-2", at: site)

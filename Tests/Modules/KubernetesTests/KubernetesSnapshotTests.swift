@@ -63,12 +63,9 @@ struct KubernetesSnapshotTests {
 
     @Test(arguments: [
         (#""labels":{"team":"a"}"#, #""replicas":1"#, true),
-        (#""labels":{}"#, #""paused":true"#, false),
         (#""labels":{}"#, #""strategy":{"rollingUpdate":{"maxUnavailable":1}}"#, false),
-        (#""annotations":{"argocd.argoproj.io/tracking-id":"falcon"}"#, #""replicas":1"#, false),
-        (#""labels":{"argocd.argoproj.io/instance":"falcon"}"#, #""replicas":1"#, false),
-        (#""labels":{"kustomize.toolkit.fluxcd.io/name":"falcon"}"#, #""replicas":1"#, false),
-        (#""labels":{"helm.toolkit.fluxcd.io/name":"falcon"}"#, #""replicas":1"#, false),
+        (#""annotations":{"evenkeel.io/move":"stop-first"}"#, #""replicas":1"#, false),
+        (#""annotations":{"argocd.argoproj.io/tracking-id":"falcon"}"#, #""replicas":1"#, true),
     ])
     func `a snapshot keeps what forbids a start-first move`(metadata: String, spec: String, startsFirst: Bool) throws {
         let podSpec = #""nodeName":"n1","containers":[{"name":"c","image":"i"}]"#
@@ -83,7 +80,7 @@ struct KubernetesSnapshotTests {
         let anonymous = try text(taken.anonymized().snapshot)
         #expect(!anonymous.contains("falcon"))
         for path in try [original, folder.write("1.json", text(taken)), folder.write("2.json", anonymous)] {
-            let cluster = try SnapshotReader.read(paths: [path], startsFirst: true)
+            let cluster = try SnapshotReader.read(paths: [path], startFirst: .automatic)
             #expect(cluster.pods.map(\.startsFirst) == [startsFirst], "\(path)")
         }
     }

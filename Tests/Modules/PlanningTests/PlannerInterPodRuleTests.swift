@@ -66,39 +66,13 @@ import Testing
         )
     }
 
-    /// A lower PDB limit is not suggested for workflow steps that end by themselves, or for pods that wait for their
-    /// node.
-    @Test(
-        arguments: [
-            (.maxUnavailable(.percent(100)), "", true), (.minAvailable(.count(0)), "", true),
-            (.maxUnavailable(.count(1)), "", false), (.minAvailable(.count(0)), "step", true),
-            (.minAvailable(.count(0)), "step that ends", false),
-            (.maxUnavailable(.count(2)), "waits", false),
-        ] as [(DisruptionBudget.Rule, String, Bool)]
-    )
-    func `a workload is down if its budget lets all pods leave their node at once`(
-        rule: DisruptionBudget.Rule,
-        state: String,
-        isDown: Bool
-    ) {
+    @Test(arguments: [.maxUnavailable(.percent(100)), .minAvailable(.count(0))] as [DisruptionBudget.Rule])
+    func `two replicas leave their node one after the other, however loose their PDB`(rule: DisruptionBudget.Rule) {
         let plan = plan(of: 3, nodes: ["w-1"]) {
-            $0.addWorkload("web", kind: state.hasPrefix("step") ? "Workflow" : "Deployment", on: ["w-1", "w-1"]) {
-                $0.runsToCompletion = state == "step that ends"
-                if state == "waits" { $0.pin() }
-            }
+            $0.addWorkload("web", on: ["w-1", "w-1"])
             $0.addBudget("web", app: "web", rule)
         }
-        plan.check(["w-1"], isDown ? ["wide-budget -"] : [], without: isDown ? [] : [.wideBudget])
-        #expect(!state.isEmpty || plan.findings.count == (isDown ? 1 : 0), "nothing else is told")
-    }
-
-    @Test func `of two workloads under one PDB, only the one that loses all pods is reported`() {
-        plan(of: 3, nodes: ["w-1"]) {
-            $0.addWorkload("api", on: ["w-1", "w-2"])
-            $0.addWorkload("web", on: ["w-1", "w-1"])
-            $0.addBudget("all", app: "web", .maxUnavailable(.count(3)))
-            $0.budgets[0].selector = LabelSelector()
-        }.check(["w-1"], ["wide-budget -: all 2 pods of Deployment shop/web leave w-1 at once"])
+        #expect(plan.waves.map(\.rounds) == [2] && plan.findings.isEmpty)
     }
 
     /// The cache pod on w-2 is terminating, as after a scale-down, and w-3 has too little free capacity.

@@ -41,7 +41,7 @@ import Testing
         let waits = cluster.pods.map { move($0.id.name, "w-1", "w-1") }
         let verifier = PlanVerifier(cluster: cluster, policy: policy, request: request)
         let violations = verifier.violations(
-            of: Plan([Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: waits)], request, policy)
+            of: Plan([Wave(number: 1, rounds: 2, nodes: ["w-1"], moves: waits)], request, policy)
         )
         #expect(
             violations.contains(.move(shop("\(needed)-1"), .waitsNeedlessly(couldRunOn: "w-2"), wave: 1)),
@@ -83,8 +83,10 @@ import Testing
         #expect(plan.waves.count == 2)
     }
 
-    @Test func `two pods of one node wait together where their budget allows two`() {
-        plan(of: 2) { $0.addPinned("es", on: ["w-1", "w-1", "w-2"], allowed: 2) }.check(["w-1", "w-2"])
+    @Test func `two pods of one node wait together where their budget allows two, and no quorum is lost`() {
+        plan(of: 2) { $0.addPinned("es", kind: "Deployment", on: ["w-1", "w-1", "w-2"], allowed: 2) }
+            .check(["w-1", "w-2"])
+        plan(of: 2) { $0.addPinned("es", on: ["w-1", "w-1", "w-2"], allowed: 2) }.check(["w-2"], ["lost-majority w-1"])
         let finding =
             "pinned-pod w-1: shop/es-1 … shop/es lets 1 go at once, and 2 would be away as long as the node … "
             + "let the PDB shop/es allow 2, which takes their majority"

@@ -27,7 +27,7 @@ import Testing
     }
 
     private static func addUnderTwoBudgets(replicas: Int, _ builder: inout ClusterBuilder) {
-        builder.addWorkload("web", on: ["w-1"], replicas: replicas)
+        builder.addWorkload("web", on: Array(["w-1", "w-2"].prefix(replicas)))
         for name in ["a", "b"] { builder.addBudget(name, app: "web", .maxUnavailable(.count(replicas))) }
     }
 

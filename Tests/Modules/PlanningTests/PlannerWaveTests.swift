@@ -12,12 +12,15 @@ import Testing
         }
     }
 
-    @Test(arguments: [(1, 3), (2, 2), (3, 1)])
-    func `the PDB decides how many eviction rounds a wave needs`(maxUnavailable: Int, rounds: Int) {
+    @Test(arguments: [(1, 3), (2, 2), (3, 2)])
+    func `the PDB and the last healthy pod decide how many eviction rounds a wave needs`(
+        maxUnavailable: Int,
+        rounds: Int
+    ) {
         let plan = plan(web(maxUnavailable: maxUnavailable), maxOut: 3, nodes: ["w-1", "w-2", "w-3"])
         #expect(plan.waves.map(\.rounds) == [rounds])
         #expect(plan.totals.evictions == 3)
-        let reason = "3 of 3 allowed out; shop/web spends 3 of 3"
+        let reason = "3 of 3 allowed out; shop/web spends 3 of 2"
         #expect(maxUnavailable < 3 || plan.waves.map(\.reason) == [reason], "it names the tightest budget")
         #expect(plan.violations(on: web(maxUnavailable: maxUnavailable)).isEmpty)
     }

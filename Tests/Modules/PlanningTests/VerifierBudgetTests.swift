@@ -27,9 +27,9 @@ struct VerifierBudgetTests {
         (.minAvailable(.percent(41)), 5, 0, 2), (.minAvailable(.percent(100)), 5, 0, 0),
         (.maxUnavailable(.count(2)), 5, 0, 2), (.maxUnavailable(.percent(30)), 5, 0, 2),
         (.maxUnavailable(.percent(30)), 5, 1, 1), (.maxUnavailable(.count(0)), 5, 0, 0),
-        (.maxUnavailable(.count(9)), 5, 1, 4), (.maxUnavailable(.count(1)), 6, 0, 0),
+        (.maxUnavailable(.count(9)), 5, 1, 3), (.maxUnavailable(.count(1)), 6, 0, 0),
     ])
-    func `a budget allows what the disruption controller would`(
+    func `a budget allows what the disruption controller would, but not the last healthy pod`(
         rule: DisruptionBudget.Rule,
         replicas: Int,
         down: Int,
@@ -80,6 +80,6 @@ struct VerifierBudgetTests {
             builder.budgets = [budget(LabelSelector()), budget(nil), budget(LabelSelector(), in: "other"), budget(api)]
         }
         let limits = PlanVerifier.DisruptionBudgetCalculator(cluster: cluster, defaultBudget: .count(1)).limits
-        #expect(limits.map(\.allowed) == [0, 3, 0, 2])
+        #expect(limits.map(\.allowed) == [0, 3, 0, 1])
     }
 }

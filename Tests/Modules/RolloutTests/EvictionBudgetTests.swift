@@ -59,6 +59,43 @@ struct EvictionBudgetTests {
         #expect(machine.record(.cordoned(node: "a")).count == evictions)
     }
 
+    // MARK: The last healthy pod, and data
+
+    @Test(arguments: [true, false])
+    func `the last healthy pod stays until a replacement is Ready, however loose its limit`(hasPDB: Bool) {
+        var machine = StateMachineHarness(pods: .web(on: "a", "a")) { $0.defaultBudget = nil }
+            .begun { $0.budgets = hasPDB ? [budget("web", of: ["app": "web"], keeping: 0)] : [] }
+        #expect(machine.record(.cordoned(node: "a")).evictedPods == ["p"])
+        machine.record(.evicted("p"))
+        machine.pods = [.named("q", on: "a"), .named("r", on: "b", ready: false)]
+        machine.observe()
+        #expect(machine.record(.gone("p")).evictedPods.isEmpty)
+        machine.pods[1].ready = true
+        #expect(machine.observe().evictedPods == ["q"])
+    }
+
+    @Test func `members that are each a workload keep their majority under a loose PDB`() {
+        let members = ["m1", "m2", "m3"].map { WorkloadID.shop("StatefulSet", $0) }
+        let pods = zip(members, ["a", "a", "b"]).map { Pod.named($0.name, on: $1, of: $0) }
+        var machine = StateMachineHarness(pods: pods)
+        machine.workloads = members.map { Workload(id: $0, replicas: 1) }
+        machine.budgets = [budget("all", of: ["app": "web"], keeping: 1)]
+        machine.observe()
+        machine.record(.waveAdmitted(wave: 1, healthy: members.map { WorkloadHealth(workload: $0, healthy: 1) }))
+        #expect(machine.record(.cordoned(node: "a")).evictedPods == ["m1"])
+    }
+
+    @Test(arguments: [([], []), ([Waiver.agreed(.emptyDirectory, "shop/web")], ["p"])])
+    func `a pod with data that the validation has not seen stays, unless a waiver gives it up`(
+        waivers: [Waiver],
+        evicted: [String]
+    ) {
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.waivers = waivers }.begun()
+        machine.pods[0].emptyDirFolder = EmptyDirFolder(path: "/var/lib/mysql", content: .data)
+        machine.observe()
+        #expect(machine.record(.cordoned(node: "a")).evictedPods == evicted)
+    }
+
     // MARK: Operators
 
     /// The node has a primary whose PDB allows no eviction, and a pod without a PDB.

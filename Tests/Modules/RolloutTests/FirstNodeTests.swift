@@ -63,7 +63,7 @@ struct FirstNodeTests {
 
     @Test func `the node with the fewest pods goes first, unless it is slow`() {
         let evictions: [String: [RunEffect]] = [
-            "c": [.eviction(of: "r", from: "b")], "b": [.eviction(of: "p"), .eviction(of: "q")],
+            "c": [.eviction(of: "r", from: "b")], "b": [.eviction(of: "p")],
         ]
         for (slowNode, expected) in evictions {
             var machine = StateMachineHarness([["a", "b"]], pods: .web(on: "a", "a")) {

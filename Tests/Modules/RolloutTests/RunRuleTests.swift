@@ -82,7 +82,9 @@ struct RunRuleTests {
     }
 
     @Test func `a pod that waits for an eviction slot does not blame its PDB`() {
-        var machine = StateMachineHarness([["a", "b"]], pods: .web(on: "a", "b")) { $0.maxConcurrentEvictions = 1 }
+        var machine = StateMachineHarness([["a", "b"]], pods: .web(on: "a", "b") + [.named("r", on: "c")]) {
+            $0.maxConcurrentEvictions = 1
+        }
         let (id, web) = (BudgetID(namespace: "shop", name: "web"), LabelSelector(matchLabels: ["app": "web"]))
         machine.budgets = [DisruptionBudget(id: id, selector: web, rule: .maxUnavailable(.count(2)))]
         machine = machine.begun([.cordoned(node: "a"), .cordoned(node: "b"), .evicted("p")])

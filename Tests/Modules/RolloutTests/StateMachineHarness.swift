@@ -92,7 +92,8 @@ struct StateMachineHarness {
 
     /// - Parameter waiting: The number of pods that wait for their own node.
     @discardableResult mutating func admit(_ wave: Int, waiting: Int? = nil) -> [RunEffect] {
-        let health = WorkloadHealth(workload: Self.web, healthy: pods.count(where: \.isHealthy), waiting: waiting)
+        let healthy = pods.count { $0.isHealthy && $0.workload == Self.web }
+        let health = WorkloadHealth(workload: Self.web, healthy: healthy, waiting: waiting)
         return record(.waveAdmitted(wave: wave, healthy: [health]))
     }
 

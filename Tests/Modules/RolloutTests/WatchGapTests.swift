@@ -56,7 +56,7 @@ struct WatchGapTests {
     }
 
     @Test func `a slow API server gets four evictions at once, and the rest when it has recovered`() {
-        let pods: [Pod] = (1...7).map { .named("p\($0)", on: "a") }
+        let pods: [Pod] = (1...8).map { .named("p\($0)", on: "a") }
         var machine = StateMachineHarness(pods: pods) { $0.defaultBudget = nil }.begun()
         machine.handle(.serverIsSlow)
         #expect(machine.record(.cordoned(node: "a")).count == 4)

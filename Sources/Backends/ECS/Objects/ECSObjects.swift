@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// The fields of an ECS cluster that Evenkeel uses.
 struct ECSClusterDescription: Decodable, Hashable, Sendable {
     var clusterArn: String
@@ -183,6 +185,16 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
             var value: String
         }
 
+        struct MountPoint: Decodable, Hashable, Sendable {
+            var sourceVolume: String?
+            var containerPath: String?
+            var readOnly: Bool?
+
+            var holdsData: Bool {
+                readOnly != true && EmptyDirNames.isDataMount((containerPath ?? "").split(separator: "/"))
+            }
+        }
+
         var cpu: Int64?
         var memory: Int64?
         var memoryReservation: Int64?
@@ -191,6 +203,7 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
         var healthCheck: HealthCheck?
         var stopTimeout: Int?
         var resourceRequirements: [ResourceRequirement]?
+        var mountPoints: [MountPoint]?
     }
 
     struct Volume: Decodable, Hashable, Sendable {
@@ -226,6 +239,14 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
     /// The attributes that a host must have to run tasks of this task definition.
     var requiresAttributes: [ECSAttribute]?
     var volumes: [Volume]?
+
+    /// The path or name of a volume on the host in which a container keeps data.
+    var dataOnHost: String? {
+        let names = (containerDefinitions ?? []).flatMap { $0.mountPoints ?? [] }.filter(\.holdsData).map(
+            \.sourceVolume
+        )
+        return volumes?.first { $0.isOnHost && names.contains($0.name) }.flatMap { $0.host?.sourcePath ?? $0.name }
+    }
 
     /// True if each task uses one of its host's network interfaces (`awsvpc`).
     var hasOwnInterface: Bool { networkMode == "awsvpc" }

@@ -94,6 +94,7 @@ struct ECSServiceMapper {
         pod.workload = id
         pod.nodeAffinity = affinity
         pod.evictionRisks = risks
+        pod.hostFolder = service.isDaemon ? nil : definition?.dataOnHost
         pod.startsFirst = service.startsFirst
         // For some services, ECS starts the new task before it stops the old task. The drain of the host must then wait
         // until the new task runs.

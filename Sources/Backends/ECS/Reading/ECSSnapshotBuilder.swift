@@ -119,32 +119,16 @@ struct ECSSnapshotBuilder {
                 )
             )
         }
-        return notes + state.services.filter { services[$0.serviceName] != nil }.flatMap(remarks)
+        return notes + state.services.filter { services[$0.serviceName] != nil }.compactMap(remark)
     }
 
-    private func remarks(on service: ECSService) -> [SnapshotWarning] {
-        var notes: [SnapshotWarning] = []
-        let name = service.serviceName
-        if !service.isDaemon, service.desiredCount > 1, service.limits.least == 0 {
-            notes.append(
-                .remark(
-                    "\(name) lets all of its tasks stop at once (minimumHealthyPercent 0)",
-                    fix: "set it to 50 or more, so that ECS keeps some of them while a host leaves",
-                    isWarning: true
-                )
-            )
-        }
-        let definition = service.taskDefinition.flatMap { state.definitions[$0] }
-        if definition?.volumes?.contains(where: \.isOnHost) == true, !service.isDaemon {
-            notes.append(
-                .remark(
-                    "\(name) keeps data on its host: on another host it begins with what lies there",
-                    fix: "put the data on EFS, or keep the service on one host by a placement constraint",
-                    isWarning: true
-                )
-            )
-        }
-        return notes
+    private func remark(on service: ECSService) -> SnapshotWarning? {
+        guard !service.isDaemon, service.desiredCount > 1, service.limits.least == 0 else { return nil }
+        return .remark(
+            "\(service.serviceName) lets all of its tasks stop at once (minimumHealthyPercent 0)",
+            fix: "set it to 50 or more, so that ECS keeps some of them while a host leaves",
+            isWarning: true
+        )
     }
 
     /// For some instance types, Evenkeel can only estimate the limit of `awsvpc` tasks from the running tasks.

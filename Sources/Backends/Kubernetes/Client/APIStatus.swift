@@ -85,7 +85,6 @@ extension APIStatus {
     /// Some requests need an optional permission. This table names the RBAC manifest that grants it. `docs/rbac.yaml`
     /// omits these permissions, because they allow far more than Evenkeel needs.
     private static let extraRBACFiles = [
-        ("get deployments ", "docs/rbac-start-first.yaml"), ("patch deployments ", "docs/rbac-start-first.yaml"),
         ("patch pods ", "docs/rbac-start-first.yaml"), ("create pods ", "docs/rbac-way-back.yaml"),
     ]
 

@@ -30,10 +30,10 @@ extension KubernetesClient {
         if checksBalancer, let warning = await balancer?.warning(ifUnawareOf: all.nodes.map(\.name)) {
             all.notes.insert(warning)
         }
+        all.owners.startFirst = await startFirstPolicy(for: all.owners)
         let eventMapper = WatchEventMapper(all, writeGuard: lease.writeGuard, watched: watched)
         var cluster = all.cluster()
         cluster.sharedServices.hasLoadBalancer = balancer != nil
-        startFirstDeployments.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
         return ClusterSnapshotWithResourceVersions(
             cluster: cluster,
             eventMapper: eventMapper,
@@ -51,7 +51,6 @@ extension KubernetesClient {
                 group.addTask { (kind, try await self.list(kind, self.retryPolicy, keepsObjects: keepsObjects)) }
             }
             var all = KubernetesObjectCollector(keepsObjects: keepsObjects)
-            all.owners.startsFirst = startsFirst.withLock { $0 }
             all.reportedServerVersion = try await Self.serverVersion(requester)
             var versions: [WatchedResourceKind: String] = [:]
             for try await (kind, listed) in group {
@@ -69,6 +68,11 @@ extension KubernetesClient {
                 all.merge(try await list(.jobSets, retryPolicy, keepsObjects: keepsObjects).collector)
                 // The finding about a Job says so if its JobSet matters, and could not be read.
                 all.notes.remove(.notPermitted(kind: WatchedResourceKind.jobSets.plural))
+            }
+            if all.pods.contains(where: \.isVirtualMachine) {
+                all.merge(try await list(.virtualMachines, retryPolicy, keepsObjects: keepsObjects).collector)
+                // The plan says which virtual machines it could not read.
+                all.notes.remove(.notPermitted(kind: WatchedResourceKind.virtualMachines.plural))
             }
             if !all.devices.hasClaims {
                 all.notes.subtract(kinds.filter(\.isDeviceKind).map { .notPermitted(kind: $0.plural) })

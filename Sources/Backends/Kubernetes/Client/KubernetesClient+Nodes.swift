@@ -100,7 +100,6 @@ extension KubernetesClient: ClusterMaintenanceAPI {
     }
 
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
-        if let outcome = try await moveByRolloutRestart(pod, uid) { return outcome }
         let request = APITransport.Request(
             method: .POST,
             path: "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction",

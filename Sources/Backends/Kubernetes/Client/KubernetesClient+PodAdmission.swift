@@ -131,18 +131,8 @@ extension KubernetesClient: PodAdmissionAPI {
 
     /// Asks first, because a refused impersonation looks like an attack in the audit log.
     private func mayImpersonate(_ account: String) async -> Bool {
-        let attributes =
-            #"{"verb": "impersonate", "resource": "serviceaccounts", "namespace": "kube-system", "name": "\#(account)"}"#
-        let request = APITransport.Request(
-            method: .POST,
-            path: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
-            purpose: "create selfsubjectaccessreviews",
-            json: #"{"spec": {"resourceAttributes": \#(attributes)}}"#
-        )
-        let review = await tryOrLog {
-            try JSONSerialization.jsonObject(with: Data(try await transport.exchange(request).bytes)) as? [String: Any]
-        }
-        return (review?["status"] as? [String: Any])?["allowed"] as? Bool == true
+        await tryOrLog { try await isAllowed(to: "impersonate", "serviceaccounts", named: account, in: "kube-system") }
+            ?? false
     }
 
     private func dryRun(_ pod: NextPod, as user: String?) async throws -> (answer: PodAdmission, isByPolicy: Bool) {

@@ -14,13 +14,12 @@ package final class KubernetesClient: Sendable {
     let evictionVersion: String
     /// The name of the kubeconfig's context.
     package let contextName: String
-    /// True to move a Deployment's only pod by a rollout restart, where that is safe. The new pod then starts first.
-    let startsFirst: Mutex<Bool>
+    let startFirstMode: Mutex<StartFirstMode>
+    /// By namespace, and under nil for the whole cluster: whether RBAC allows a start-first move.
+    let startFirstPermissions = Mutex<[String?: Bool]>([:])
     /// Nil if no load balancer is configured.
     let balancer: LoadBalancerMembership?
     package let lease: LeaseManager
-    /// The single-pod Deployments that Evenkeel moves by a rollout restart. Updated whenever all objects are listed.
-    let startFirstDeployments = Mutex<Set<WorkloadID>>([])
     /// A cache of the UIDs of workloads for which Events were recorded.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])
     let watched = WatchedNodesAndProbePods()
@@ -48,7 +47,6 @@ package final class KubernetesClient: Sendable {
     /// - Parameters:
     ///   - rate: the limit for all servers together.
     ///   - jitter: returns numbers from 0 to 1, which vary the retry delays.
-    ///   - startsFirst: true to move a Deployment's only pod by a rollout restart, where that is safe.
     ///   - balancer: a cordoned node is taken out of it.
     /// - Throws: `ClusterAPIError`.
     package static func connect(
@@ -56,7 +54,7 @@ package final class KubernetesClient: Sendable {
         userAgent: String,
         time: any WallClock,
         rate: RequestRateLimit = .standard,
-        startsFirst: Bool = false,
+        startFirst: StartFirstMode = .off,
         balancer: (any NodeLoadBalancer)? = nil,
         serverWait: APIServerWaiter? = nil,
         jitter: @escaping @Sendable () -> Double = { Double.random(in: 0...1) },
@@ -90,7 +88,7 @@ package final class KubernetesClient: Sendable {
                 policyVersion: policyVersion,
                 evictionVersion: takesStableEvictions ? policyVersion : "policy/v1beta1",
                 contextName: try await transport.currentClient().config.context,
-                startsFirst: startsFirst,
+                startFirst: startFirst,
                 balancer: balancer.map { LoadBalancerMembership($0, time: time) }
             )
         } catch {
@@ -105,7 +103,7 @@ package final class KubernetesClient: Sendable {
         policyVersion: String,
         evictionVersion: String,
         contextName: String,
-        startsFirst: Bool,
+        startFirst: StartFirstMode,
         balancer: LoadBalancerMembership?
     ) {
         self.transport = transport
@@ -113,7 +111,7 @@ package final class KubernetesClient: Sendable {
         self.policyVersion = policyVersion
         self.evictionVersion = evictionVersion
         self.contextName = contextName
-        self.startsFirst = Mutex(startsFirst)
+        startFirstMode = Mutex(startFirst)
         self.balancer = balancer
         lease = LeaseManager(time: retryPolicy.time, recheckInterval: Self.leaseFreshness)
     }

@@ -150,7 +150,7 @@ extension WatchEventMapper.WatchedObjectCache {
             return storage.unboundClaims.map { .volume(storage.volume($0)) }
         case .lease(let lease): return changes(by: lease, gone: gone)
         case .apiHosts, .webhooks, .service, .ingress, .quota, .storageDriver, .storagePool, .recommendation,
-            .autoscaler, .jobSet:
+            .autoscaler, .jobSet, .virtualMachine:
             return []
         }
     }
@@ -165,7 +165,7 @@ extension WatchEventMapper.WatchedObjectCache {
     /// Returns the changes after a controller, such as a Deployment, has changed. Includes its pods, because their
     /// workload and replacement depend on the controller.
     private mutating func changes(by controller: WorkloadController, gone: Bool) -> [ClusterChange] {
-        let (id, workload) = (controller.workload.id, controller.workload(startingFirst: owners.startsFirst))
+        let (id, workload) = (controller.workload.id, controller.workload(under: owners.startFirst))
         let (earlier, present) = (owners.controllers[id], gone ? nil : controller)
         let own = earlier == present ? [] : pods(under: id)
         let before = own.map(withOwnerInfo)

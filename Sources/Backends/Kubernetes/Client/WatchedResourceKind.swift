@@ -70,6 +70,13 @@ struct WatchedResourceKind: Sendable, Hashable {
         isListOnly: true
     )
 
+    static let virtualMachines = WatchedResourceKind(
+        type: KubernetesObjectType(kind: VirtualMachineInstance.kind, apiVersion: "kubevirt.io/v1"),
+        plural: "virtualmachineinstances",
+        isOptional: true,
+        isListOnly: true
+    )
+
     static let ingresses = WatchedResourceKind(
         type: KubernetesObjectType(kind: "Ingress", apiVersion: "networking.k8s.io/v1"),
         plural: "ingresses",

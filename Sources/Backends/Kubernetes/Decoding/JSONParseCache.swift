@@ -54,7 +54,7 @@ final class JSONParseCache {
             let duties = ControlPlane.Components(pod, isInHostNetwork: isInHostNetwork, json: start)
             if let duties { pod.components = duties }
         }
-        let hasFolders = pod.hasEmptyDir || reading.security.hasHostPath
+        let hasFolders = pod.hasEmptyDir || !reading.ephemeralVolumes.isEmpty || reading.security.hasHostPath
         if hasFolders, pod.drainBehavior != .stays {
             let folders = NodeLocalDataVolumes(ofPodAt: start)
             if let folder = folders.emptyDirFolder(ofPodWith: pod.labels) { pod.emptyDirFolder = folder }

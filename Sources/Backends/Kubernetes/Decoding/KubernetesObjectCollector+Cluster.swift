@@ -25,6 +25,8 @@ extension KubernetesObjectCollector {
             serverVersion: all.reportedServerVersion?.release
         )
         cluster.storageTopologyKeys = all.storage.topologyLabelKeys
+        cluster.releasedVolumes = all.storage.releasedVolumes
+        cluster.virtualMachines = all.virtualMachines
         cluster.storageCapacity = all.storage.capacity(on: all.nodes, with: all.pods)
         cluster.lastHeartbeat = all.latestNodeHeartbeat
         cluster.podTimings = all.podTimings.timings

@@ -18,6 +18,7 @@ struct KubernetesObjectCollector: Sendable {
     var podSpecsAtCreation: [PartiallyParsedPodSpec] = []
     var owners = WorkloadControllerIndex()
     var budgets: [DisruptionBudget] = []
+    var virtualMachines: [PodID: VirtualMachine] = [:]
     var storage = PersistentVolumeIndex()
     /// The maximum number of attached volumes, by node and CSI driver.
     var volumeLimits: [String: [String: Int]] = [:]
@@ -178,6 +179,7 @@ struct KubernetesObjectCollector: Sendable {
             storage.driverTopologyKeys.formUnion(limits.topologyKeys)
         case .podGroup(let group): owners.put(group, gone: false)
         case .jobSet(let set): owners.jobSets[set.id] = set
+        case .virtualMachine(let instance): virtualMachines[instance.id] = instance.machine
         case .device(let object): devices.put(object, gone: false)
         case .namespace(let name, let labels, let uid):
             namespaces[name] = labels
@@ -213,6 +215,7 @@ struct KubernetesObjectCollector: Sendable {
         pods += other.pods
         podSpecsAtCreation += other.podSpecsAtCreation
         budgets += other.budgets
+        virtualMachines.merge(other.virtualMachines) { _, last in last }
         owners.merge(other.owners)
         volumeLimits.merge(other.volumeLimits) { _, last in last }
         devices.merge(other.devices)

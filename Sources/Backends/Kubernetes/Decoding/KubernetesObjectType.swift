@@ -18,7 +18,7 @@ struct KubernetesObjectType: Hashable, Sendable {
         "Service": "", "ResourceQuota": "", "ValidatingWebhookConfiguration": "admissionregistration.k8s.io",
         "MutatingWebhookConfiguration": "admissionregistration.k8s.io", "VerticalPodAutoscaler": "autoscaling.k8s.io",
         "HorizontalPodAutoscaler": "autoscaling", "DeviceTaintRule": "resource.k8s.io", "Ingress": "networking.k8s.io",
-        "JobSet": "jobset.x-k8s.io",
+        "JobSet": "jobset.x-k8s.io", "VirtualMachineInstance": "kubevirt.io",
     ]
 
     static let controllers: Set<String> = [

@@ -15,6 +15,7 @@ enum ParsedKubernetesObject {
     case device(DRAObject)
     case podGroup(PodGroup)
     case jobSet(JobSet)
+    case virtualMachine(VirtualMachineInstance)
     case storageClass(StorageClass)
     case storageDriver(CSIDriver)
     case storagePool(CSIStorageCapacity)
@@ -77,6 +78,7 @@ enum ParsedKubernetesObject {
         case "CSINode": return .volumeLimits(try CSINodeVolumeLimits(json: &cursor, shared))
         case "PodGroup": return .podGroup(try PodGroup(json: &cursor, shared))
         case JobSet.kind: return .jobSet(try JobSet(json: &cursor, shared))
+        case VirtualMachineInstance.kind: return .virtualMachine(try VirtualMachineInstance(json: &cursor, shared))
         case "ResourceClaim":
             return .device(.claim(try ResourceClaimOrTemplate(json: &cursor, shared, isTemplate: false)))
         case "ResourceClaimTemplate":
@@ -126,6 +128,7 @@ enum ParsedKubernetesObject {
         case .device(let object): object.name
         case .podGroup(let group): group.id.name
         case .jobSet(let set): set.id.name
+        case .virtualMachine(let instance): instance.id.name
         case .budget(let budget): budget.id.name
         case .controller(let controller): controller.workload.id.name
         case .claim(let claim): claim.id.name

@@ -6,15 +6,13 @@ import Support
 /// contain it.
 package enum SnapshotReader {
     /// Reads a cluster from files, folders, archives or standard input (`-`).
-    ///
-    /// - Parameter startsFirst: true to move a Deployment's only pod by a rollout restart, where that is safe.
     package static func read(
         paths: [String],
-        startsFirst: Bool = false,
+        startFirst: StartFirstMode = .off,
         standardInput: FileHandle = .standardInput
     ) throws(SnapshotError) -> Cluster {
         var all = try collect(paths, standardInput)
-        all.owners.startsFirst = startsFirst
+        all.owners.startFirst.mode = startFirst
         // Without `consume`, a second reference would make Swift copy all pods when they change.
         return (consume all).cluster()
     }

@@ -47,7 +47,7 @@ extension ClusterOptions {
                 perSecond: settings.kubernetes.requestsPerSecond,
                 burst: settings.kubernetes.burst
             ),
-            startsFirst: settings.policy.startFirst,
+            startFirst: settings.policy.startFirst,
             balancer: settings.balancesKubernetesNodes ? try await loadBalancer(settings, access: access) : nil,
             serverWait: serverWait,
             onFailover: note
@@ -156,10 +156,8 @@ func portableSnapshot(of paths: [String]) throws -> any ExportableClusterSnapsho
 
 extension Cluster {
     /// Reads snapshots in any format and merges them into one cluster.
-    ///
-    /// - Parameter startsFirst: true to start the replacement of a single-replica pod before the old pod stops.
-    init(snapshots paths: [String], startsFirst: Bool) throws {
-        self = try SnapshotReader.read(paths: paths, startsFirst: startsFirst)
+    init(snapshots paths: [String], startFirst: StartFirstMode) throws {
+        self = try SnapshotReader.read(paths: paths, startFirst: startFirst)
     }
 }
 

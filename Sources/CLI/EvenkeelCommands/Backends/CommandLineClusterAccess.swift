@@ -33,7 +33,7 @@ struct CommandLineClusterAccess: ClusterAccess {
     }
 
     func readSnapshots(_ paths: [String], _ settings: Settings) throws -> Cluster {
-        var cluster = try Cluster(snapshots: paths, startsFirst: settings.policy.startFirst)
+        var cluster = try Cluster(snapshots: paths, startFirst: settings.policy.startFirst)
         cluster.sharedServices.hasLoadBalancer = settings.balancesKubernetesNodes
         return cluster
     }

@@ -1,8 +1,10 @@
 import ArgumentParser
+import ClusterModel
 import Config
 import Execution
 import NodeAccess
 import Operations
+import Planning
 import Reporting
 import Support
 
@@ -87,12 +89,11 @@ struct DrainCommand: AsyncParsableCommand {
                 let usedOptions = options.allowed.flags.systemOptions + off.systemOptions + clusterOptions.systemOptions
                 try clusterOptions.requireEffect(of: usedOptions, settings)
             }
-            if off.isRequested { return try await drainPoweredOffNode(settings) }
-            let policy = try options.policy(
-                over: settings.policy,
-                file: clusterOptions.settingsFileName,
-                at: MonotonicWallClock().now
-            )
+            let now = MonotonicWallClock().now
+            let policy = try options.policy(over: settings.policy, file: clusterOptions.settingsFileName, at: now)
+            if off.isRequested {
+                return try await drainPoweredOffNode(settings, waivers: policy.waivers.filter { now < $0.expires })
+            }
             let drain = ManualDrain(of: node, policy, settings.timeouts, timeout: options.timeout)
             if dryRun {
                 let cluster = try await snapshot.source().read(
@@ -120,10 +121,10 @@ struct DrainCommand: AsyncParsableCommand {
     }
 
     /// Drains a node whose machine is powered off.
-    private func drainPoweredOffNode(_ settings: Settings) async throws {
+    private func drainPoweredOffNode(_ settings: Settings, waivers: [Waiver]) async throws {
         var access = try SSHAccessResolver(settings, clusterOptions)
         access.sudoPassword = try sudo.optionalPassword(orFrom: settings.ssh.sudoPasswordFile)
-        let drain = PoweredOffNodeDrainer(of: node, off.proof, deletesNode: deleteNode, access)
+        let drain = PoweredOffNodeDrainer(of: node, off.proof, deletesNode: deleteNode, waivers: waivers, access)
         try await clusterOptions.withBackend(settings) { backend in
             if dryRun { return Console.printResult(try await drain.forecast(on: backend)) }
             let limit = options.timeout ?? settings.timeouts.drain

@@ -174,5 +174,7 @@ extension RunProgressUpdate {
 
 extension Finding.Rule {
     /// True if a problem of this kind might go away by itself, such as a PDB that allows no eviction at the moment.
-    fileprivate var isTemporary: Bool { [.exhaustedBudget, .unhealthyPods, .uncountedBudget].contains(self) }
+    fileprivate var isTemporary: Bool {
+        [.exhaustedBudget, .unhealthyPods, .uncountedBudget, .brokenPod].contains(self)
+    }
 }

@@ -4,6 +4,7 @@ import Config
 import Execution
 import NodeAccess
 import Operations
+import Planning
 import Storage
 import Support
 import Synchronization
@@ -14,12 +15,22 @@ struct PoweredOffNodeDrainer: Sendable {
     private let node: String
     private let powerOffProof: NodePowerOffVerifier
     private let deletesNode: Bool
+    private let waivers: [Waiver]
     private let access: SSHAccessResolver
 
     private static let purpose = "drain"
 
-    /// - Parameter deletesNode: true to delete the Node object at the end.
-    init(of node: String, _ powerOffProof: NodePowerOffVerifier, deletesNode: Bool, _ access: SSHAccessResolver) {
+    /// - Parameters:
+    ///   - deletesNode: true to delete the Node object at the end.
+    ///   - waivers: those that have not expired.
+    init(
+        of node: String,
+        _ powerOffProof: NodePowerOffVerifier,
+        deletesNode: Bool,
+        waivers: [Waiver],
+        _ access: SSHAccessResolver
+    ) {
+        self.waivers = waivers
         (self.node, self.powerOffProof, self.deletesNode, self.access) = (node, powerOffProof, deletesNode, access)
     }
 
@@ -66,6 +77,7 @@ struct PoweredOffNodeDrainer: Sendable {
     ) async throws -> (dead: Node, proof: String, site: PodAndEtcdMemberRemover) {
         let cluster = try await backend.snapshot()
         let dead = try NodeNameValidator.check(node, option: "drain", in: cluster)
+        if deletesNode { try requireWaivers(forDataOn: dead, in: cluster) }
         let proof = try await powerOffProof.prove(dead, access)
         let control = try await PodAndEtcdMemberRemover(
             dead,
@@ -77,6 +89,19 @@ struct PoweredOffNodeDrainer: Sendable {
             access
         )
         return (dead, proof, control)
+    }
+
+    /// Some CSI drivers delete the claims of a node together with its Node object.
+    private func requireWaivers(forDataOn node: Node, in cluster: Cluster) throws {
+        let waived = Set(waivers.filter { $0.rule == .localData }.map(\.subject))
+        let lost = cluster.localData(on: node).filter { !waived.contains($0.waiverSubject) }
+        guard let first = lost.first else { return }
+        let options = lost.map { "--waive \"local-data \($0.waiverSubject) until YYYY-MM-DD: REASON\"" }
+        throw CommandError(
+            "\(first.consequence(ofRemoving: node.name)); leave out --delete-node, or give the data up with "
+                + options.joined(separator: " "),
+            code: .nothingPlanned
+        )
     }
 
     /// Executes the drain until it ends, times out or gets a signal. Meanwhile renews Evenkeel's Lease.

@@ -218,7 +218,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     /// Returns the nodes in a snapshot file, to check a node selector against them. An unreadable file is only a
     /// warning, because the remote agent checks the selector again.
     private static func nodes(inSnapshot file: String) -> [Node] {
-        do { return try Cluster(snapshots: [file], startsFirst: false).nodes } catch {
+        do { return try Cluster(snapshots: [file], startFirst: .off).nodes } catch {
             Console.printNote("evenkeel: the selector is not checked against a snapshot that cannot be read: \(error)")
             return []
         }

@@ -22,6 +22,12 @@ struct PolicyOptions<Scope: PolicyFlagsAcceptedByCommand>: ParsableArguments {
     )
     var waivers: [Waiver] = []
 
+    @Flag(
+        name: .customLong("delete-emptydir-data"),
+        help: "Evict all pods that keep data in an emptyDir, and lose that data. --waive names one workload instead."
+    )
+    var deletesEmptyDirData = false
+
     /// Returns the policy from the settings, overridden by the command-line options. Rejects a `--waive` that has
     /// expired.
     func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
@@ -32,9 +38,7 @@ struct PolicyOptions<Scope: PolicyFlagsAcceptedByCommand>: ParsableArguments {
             )
         }
         var policy = try MaintenancePolicy(flags.policy(over: settings), file: file)
-        // `--no-start-first` must also hold in a run that reads the same settings.
-        if settings.startFirst, policy.startFirst == nil { policy.startFirst = false }
-        policy.waivers += waivers
+        policy.waivers += waivers + (deletesEmptyDirData ? [.deletingEmptyDirData(from: now)] : [])
         return policy
     }
 }

@@ -115,7 +115,6 @@ extension StartResumeOrAbortCommand {
             clusterOptions: clusterOptions,
             metricsAddress: serving?.metrics,
             showsWebPage: serving?.board == true,
-            failsOnSkippedNodes: rules.requireAll,
             verbosity: verbosity.level,
             output: options.output
         )

@@ -21,9 +21,6 @@ struct RunExecutionOptions: ParsableArguments {
     )
     var untilWave: Int?
 
-    @Flag(help: "Exit with 6 if the run has finished but the plan or the run skipped nodes, and list them.")
-    var requireAll = false
-
     /// The name of the entry under `maintenance` in the settings that starts this run. Passed by `evenkeel maintain`
     /// and `evenkeel agent`.
     @Option(help: .hidden)

@@ -24,7 +24,6 @@ struct RunLauncher: Sendable {
     var metricsAddress: String?
     /// True to show the run in a browser.
     var showsWebPage = false
-    var failsOnSkippedNodes = false
     var verbosity = Verbosity.normal
     var output = OutputFormat.text
 

@@ -74,8 +74,8 @@ struct RunResultPrinter {
             if choice.plan.request.trialPhase?.kind == .back {
                 try await PodCreationDryRunCheck.runAndPrint(context.backend)
             }
-            let leftOut = SkippedNodeEntry.all(of: choice.plan, events) + tasks.skippedEntries
-            guard launch.failsOnSkippedNodes, !leftOut.isEmpty else { return }
+            let leftOut = SkippedNodeEntry.undoneWork(of: choice.plan, events)
+            if leftOut.isEmpty { return }
             let missing = tasks.skippedEntries.isEmpty ? "nodes" : "its work"
             throw CommandError("finished, but not with all \(missing); \(leftOut.summaryText ?? "")", code: .incomplete)
         }

@@ -38,7 +38,7 @@ extension StartResumeOrAbortCommand {
 
 extension RunExecutionOptions {
     var arguments: [String] {
-        windows.flatMap { ["--window", $0] } + flags.arguments + (requireAll ? ["--require-all"] : [])
+        windows.flatMap { ["--window", $0] } + flags.arguments
     }
 }
 

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Execution
 import Operations
+import Reporting
 import Rollout
 import Support
 
@@ -17,7 +18,7 @@ struct StatusCommand: AsyncParsableCommand {
               evenkeel status --wait && evenkeel report
 
             Exit codes: 0 the run is active or has ended, 4 it has stopped and can be resumed, 1 failed; with --wait \
-            or --watch also 1 if the run was aborted.
+            or --watch, 0 only if all its work is done: 6 some nodes were skipped, 4 it waits for a window, 1 it was aborted.
             """
     )
 
@@ -68,7 +69,12 @@ struct StatusCommand: AsyncParsableCommand {
             Console.printStyled((screen(status, at: now).lines + more).joined(separator: "\n"))
         }
         if status.history.isStopped { throw ExitCode(ExitStatus.halted.rawValue) }
-        if watch || wait, status.history.state == .aborted { throw ExitCode(ExitStatus.failed.rawValue) }
+        guard watch || wait else { return }
+        if status.history.awaitsWindow { throw ExitCode(ExitStatus.halted.rawValue) }
+        if status.history.state == .aborted { throw ExitCode(ExitStatus.failed.rawValue) }
+        if !SkippedNodeEntry.undoneWork(of: status.history.plan, status.history.events).isEmpty {
+            throw ExitCode(ExitStatus.incomplete.rawValue)
+        }
     }
 
     private func show(only maintenance: UnattendedMaintenanceStatus, at now: Instant) throws {

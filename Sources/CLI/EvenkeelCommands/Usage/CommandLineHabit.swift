@@ -48,11 +48,7 @@ struct CommandLineHabit: Sendable {
 
     private static let drainOptions: [Self] = [
         Self("--ignore-daemonsets", in: "drain", .notNeeded("the pods of DaemonSets always stay")),
-        Self(
-            "--delete-emptydir-data --delete-local-data",
-            in: "drain",
-            .notNeeded("pods with an emptyDir are evicted, and the loss of data is a warning")
-        ),
+        Self("--delete-emptydir-data --delete-local-data", in: "drain", .alias("--delete-emptydir-data")),
         Self(
             "--force",
             in: "drain",
@@ -73,6 +69,7 @@ struct CommandLineHabit: Sendable {
         Self("-w", .alias("--watch")),
         Self("-f --filename --plan", in: "run", .advice("name the plan without an option: `evenkeel run plan.json`")),
         Self("--playbook", in: "run", .command("plan maintenance --playbook NAME --save plan.json")),
+        Self("--require-all", .notNeeded("the exit code is 6 whenever a node was skipped")),
         Self("--dry-run", in: "run", .command("verify PLAN")),
         Self("--dry-run", in: "plan", .notNeeded("a plan changes nothing")),
         Self("--version", in: "plan upgrade", .alias("--to")),

@@ -9,6 +9,9 @@ struct NormalizedArguments {
     /// The commands whose arguments are nodes, which kubectl also takes as `node/NAME`.
     private static let nodeCommands = ["drain", "cordon", "uncordon", "skip", "undo", "logs"]
 
+    /// kubectl takes these flags with `=true` or `=false` too.
+    private static let booleanFlags = ["--delete-emptydir-data", "--delete-local-data"]
+
     /// Arguments after `--` belong to another program and stay unchanged.
     init(_ typed: [String]) {
         let own = Array(typed.prefix { $0 != "--" })
@@ -39,6 +42,10 @@ struct NormalizedArguments {
         let isDryRun = option.name == "--dry-run"
         if isDryRun, value == "none" { return [] }
         if isDryRun, value == "client" || value == "server" { value = nil }
+        if Self.booleanFlags.contains(option.name) {
+            if value == "false" { return [] }
+            if value == "true" { value = nil }
+        }
         for response in CommandLineHabit.responses(to: option.name, in: command.path) {
             switch response {
             case .alias(let name):

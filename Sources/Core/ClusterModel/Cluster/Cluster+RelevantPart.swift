@@ -21,7 +21,6 @@ extension Cluster {
         other.cachedNodeBoundServices = allNodeBoundServices
         other.cachedExceededQuotas = exceededQuotas
         other.cachedUnavailableComponents = unavailableComponents
-        other.cachedHasKubeVirtPDBs = kubeVirtCreatesPDBs
         return other
     }
 }

@@ -101,9 +101,10 @@ package struct Cluster: Hashable, Sendable {
     package var podAdmission = PodAdmission()
     /// True if the settings have a gate before each wave. Evenkeel assumes that it waits until data is in sync.
     package var hasGateBeforeWaves = false
-    /// Whether KubeVirt creates PDBs for its VMs. Only a partial copy of the cluster stores this, because it cannot
-    /// compute the answer.
-    var cachedHasKubeVirtPDBs: Bool?
+    /// KubeVirt's VirtualMachineInstances. Empty if they were not read.
+    package var virtualMachines: [PodID: VirtualMachine] = [:]
+    /// Sorted by name.
+    package var releasedVolumes: [ReleasedVolume] = []
 
     package init(
         nodes: [Node],
@@ -188,7 +189,6 @@ package struct Cluster: Hashable, Sendable {
     /// A copy without PDBs, for checks of capacity only.
     package var withoutBudgets: Cluster {
         var other = self
-        other.cachedHasKubeVirtPDBs = kubeVirtCreatesPDBs
         other.budgets = []
         return other
     }

@@ -148,6 +148,11 @@ extension WatchedClusterCache {
         }
     }
 
+    /// The workloads of the unfinished pods that the PDB selects.
+    package func workloads(under budget: DisruptionBudget) -> [WorkloadID] {
+        selections[budget.id]?.pods.keys.compactMap(\.self) ?? []
+    }
+
     /// Returns the number of pods minus the desired replicas, for the PDB's workloads. Negative if pods are missing.
     ///
     /// A PDB might select only one pod, such as a database primary. Even then, all non-terminating pods of the workload

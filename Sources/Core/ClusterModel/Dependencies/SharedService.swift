@@ -64,6 +64,14 @@ package struct DataKeepingDaemons: Hashable, Sendable {
         (self.workloads, self.driver) = (workloads, driver)
     }
 
+    /// `driver`, or else the driver of the storage system that the names of the DaemonSets show.
+    package var knownDriver: String? {
+        driver
+            ?? DataOwner.byVolumeDriver.keys.first { driver in
+                workloads.contains { KnownServerProducts.servesVolumes($0, of: driver) }
+            }
+    }
+
     package var name: String {
         guard let first = workloads.min() else { return "" }
         return workloads.count == 1 ? "\(first)" : "\(first) (+\(workloads.count - 1))"

@@ -12,8 +12,8 @@ package struct EvictionRiskFinder: Sendable {
     /// The volumes whose only storage replica is on the same node as their pod. Maps each claim to the name of its
     /// PersistentVolume.
     private let volumesWithOnlyLocalReplica: [ClaimID: String]
-    /// For each pod of a virtual machine that cannot be migrated: the claim that prevents the migration.
-    private let claimsBlockingMigration: [PodID: ClaimID]
+    /// By pod: why its virtual machine must stay.
+    private var virtualMachineRisks: [PodID: EvictionRisk] = [:]
     /// Some StatefulSets might recreate a pod with a different revision, for example during a rolling update. These are
     /// their revisions.
     private let revisions: [WorkloadID: StatefulSetRevisions]
@@ -47,13 +47,16 @@ package struct EvictionRiskFinder: Sendable {
         volumesWithOnlyLocalReplica = cluster.volumes.compactMapValues {
             $0.onlyReplica == .onPodNode ? $0.boundName : nil
         }
-        claimsBlockingMigration = cluster.claimsBlockingLiveMigration
         nodes = unpinnedLocalVolumes.isEmpty ? [] : cluster.nodes
         let revisions = cluster.workloads.compactMapValues(\.revisions)
         self.revisions = revisions
         brokenRevisions = revisions.isEmpty ? [:] : cluster.brokenRevisions(of: revisions)
+        for (id, machine) in cluster.virtualMachinesByPod {
+            virtualMachineRisks[id] = cluster.pod(id).flatMap { .evicting(machine, with: cluster.volumes(of: $0)) }
+        }
         for (webhook, servers) in cluster.webhooksJudgingOwnPods where servers.count == 1 {
-            if servers[0].isHealthy, !servers[0].startsFirst { ownWebhooks[servers[0].id] = webhook.name }
+            // By default, a move that cannot start first falls back to an eviction.
+            if servers[0].isHealthy, !servers[0].isExemptFromBudgets { ownWebhooks[servers[0].id] = webhook.name }
         }
         for index in cluster.pods.indices where !cluster.pods[index].ready || cluster.pods[index].terminating {
             let pod = cluster.pods[index]
@@ -72,9 +75,7 @@ package struct EvictionRiskFinder: Sendable {
         if !volumesWithOnlyLocalReplica.isEmpty, let volume = pod.firstClaimedVolume(in: volumesWithOnlyLocalReplica) {
             caveats.append(.onlyReplica(of: volume))
         }
-        if !claimsBlockingMigration.isEmpty, let claim = claimsBlockingMigration[pod.id] {
-            caveats.append(.unmigratableMachine(with: claim))
-        }
+        if !virtualMachineRisks.isEmpty, let risk = virtualMachineRisks[pod.id] { caveats.append(risk) }
         if !revisions.isEmpty, let risk = revisionRisk(of: pod) { caveats.append(risk) }
         if !strictNamespaces.isEmpty, let level = strictNamespaces[pod.id.namespace],
             pod.workload.map(admittedTemplates.contains) != true,
@@ -158,7 +159,7 @@ package struct EvictionRiskFinder: Sendable {
         uncountedDevices.isEmpty && blockingPods.isEmpty && unpinnedLocalVolumes.isEmpty
             && volumesWithOnlyLocalReplica.isEmpty
             && revisions.isEmpty
-            && claimsBlockingMigration.isEmpty && strictNamespaces.isEmpty && exceededQuotas.isEmpty
+            && virtualMachineRisks.isEmpty && strictNamespaces.isEmpty && exceededQuotas.isEmpty
             && unavailableWebhooks.isEmpty && ownWebhooks.isEmpty
             && unavailableComponents.isEmpty && refusedTemplates.isEmpty
     }
@@ -203,15 +204,31 @@ extension Cluster {
 }
 
 extension EvictionRisk {
-    fileprivate static func unmigratableMachine(with claim: ClaimID) -> EvictionRisk {
-        .forbidden(
-            why:
-                "KubeVirt cannot migrate its virtual machine, as the access mode of its claim \(claim) is not ReadWriteMany; it "
-                + "denies the eviction if the machine's evictionStrategy is LiveMigrate",
-            fix:
-                "stop the virtual machine for the maintenance, or move its disk to a claim with ReadWriteMany; waive it if its "
-                + "VirtualMachineInstance has no evictionStrategy: it then restarts on another node"
-        )
+    fileprivate static func evicting(_ machine: VirtualMachine, with volumes: [Volume]) -> EvictionRisk? {
+        switch machine.onEviction {
+        case .migrates: return nil
+        case .refuses(let reason):
+            return .immovable(
+                why: "its virtual machine has the evictionStrategy LiveMigrate, and cannot migrate: \(reason)",
+                fix: "stop the virtual machine for the maintenance, or remove what prevents the migration"
+            )
+        case .shutsDown:
+            if machine.hasController { return nil }
+            return .forbidden(
+                why: "KubeVirt shuts its virtual machine down, and no VirtualMachine starts it again",
+                fix: "give the VirtualMachineInstance the evictionStrategy LiveMigrate, or waive it"
+            )
+        case .unknown:
+            guard let claim = volumes.first(where: { !$0.isForManyNodes })?.claim else { return nil }
+            return .forbidden(
+                why:
+                    "KubeVirt cannot migrate its virtual machine, as the access mode of its claim \(claim) is not ReadWriteMany; it "
+                    + "denies the eviction if the machine's evictionStrategy is LiveMigrate",
+                fix:
+                    "stop the virtual machine for the maintenance, or move its disk to a claim with ReadWriteMany; waive it if its "
+                    + "VirtualMachineInstance has no evictionStrategy: it then restarts on another node"
+            )
+        }
     }
 
     fileprivate static func judgesOwnSuccessor(in webhook: String) -> EvictionRisk {

@@ -115,6 +115,8 @@ package struct DisruptionBudget: Hashable, Sendable {
         /// True if the operator live-migrates the workload. For a moment, both the old and the new node write to its
         /// volumes.
         package var migratesLive: Bool
+        /// True if the PDB's pods vote, and so need a majority.
+        package var guardsQuorum: Bool
 
         package init(
             name: String,
@@ -124,7 +126,8 @@ package struct DisruptionBudget: Hashable, Sendable {
             fix: LocalizableMessage? = nil,
             releasesWholeNodes: Bool = false,
             condition: LocalizableMessage? = nil,
-            migratesLive: Bool = false
+            migratesLive: Bool = false,
+            guardsQuorum: Bool = false
         ) {
             self.name = name
             self.actionText = actionText
@@ -134,6 +137,7 @@ package struct DisruptionBudget: Hashable, Sendable {
             self.releasesWholeNodes = releasesWholeNodes
             self.condition = condition
             self.migratesLive = migratesLive
+            self.guardsQuorum = guardsQuorum
         }
     }
 
@@ -165,7 +169,7 @@ package struct DisruptionBudget: Hashable, Sendable {
     }
 
     package func selects(_ pod: Pod) -> Bool {
-        guard let selector, pod.id.namespace == id.namespace, !pod.startsFirst else { return false }
+        guard let selector, pod.id.namespace == id.namespace, !pod.isExemptFromBudgets else { return false }
         return selector.matches(pod.labels)
     }
 }

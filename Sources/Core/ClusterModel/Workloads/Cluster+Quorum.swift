@@ -1,13 +1,12 @@
 /// Limits on evictions that apply even if the PDB allows more.
 extension Cluster {
-    /// How many pods of the workload must stay healthy, whatever its PDB allows. A workload with a quorum needs a
-    /// majority. An admission webhook needs one pod if drains depend on it.
+    /// How many pods of the workload must stay healthy, whatever its PDB allows: a majority if it might need a quorum,
+    /// and otherwise one.
     package func minHealthyPods(inWorkloadOf pod: Pod) -> Int {
-        guard let workload = pod.workload, !leaderStatefulSets.contains(defaultBudgetOwner(of: workload)) else {
-            return 0
-        }
-        if let members = quorumMemberCount(of: workload) { return members / 2 + 1 }
-        return webhooks.contains { !$0.scope.isEmpty && $0.isServed(by: pod) } ? 1 : 0
+        guard pod.mayBeReplica, !pod.startsFirst, let workload = pod.workload,
+            !leaderStatefulSets.contains(defaultBudgetOwner(of: workload))
+        else { return 0 }
+        return quorumMemberCount(of: workload).map { $0 / 2 + 1 } ?? 1
     }
 
     /// How many pods of a workload may be evicted at once. Can be fewer than the PDB allows, for example to keep a
@@ -23,6 +22,18 @@ extension Cluster {
             let members = workloads[workload]?.replicas, members > 2
         else { return nil }
         return members
+    }
+
+    /// True if the workloads under one disruption limit are the members of one system, and might need a majority. They
+    /// are three or more single-pod workloads of one kind, such as the monitors of Ceph.
+    ///
+    /// - Parameter budget: nil for Evenkeel's default limit.
+    package func formQuorum(_ members: some Collection<WorkloadID>, under budget: DisruptionBudget?) -> Bool {
+        // A PDB for a whole namespace says nothing about how its pods belong together.
+        guard let first = members.first, members.count > 2, budget?.managingOperator?.guardsQuorum != false,
+            budget?.selector?.isEmpty != true
+        else { return false }
+        return members.allSatisfy { $0.kind == first.kind && workloads[$0]?.replicas == 1 }
     }
 
     /// True if the pod has a volume that no other node can reach, so that it returns to its node after each drain.

@@ -1,22 +1,28 @@
+/// Which Deployments with one replica move their pod by starting the replacement before the old pod stops.
+package enum StartFirstMode: Hashable, Sendable {
+    /// Only those with the annotation.
+    case off
+    /// The default: all that can, if RBAC allows the move, and their PDB allows a disruption.
+    case automatic
+    /// All that can, whatever their PDB says.
+    case always
+}
+
 extension Workload {
     /// How a user can let the replacement of a Deployment's only pod start before the old pod stops.
     package enum StartFirstOption: Hashable, Sendable {
-        /// `--start-first` is enough.
+        /// Start-first is turned off, and `--start-first` turns it on.
         case flag
-        /// A GitOps tool manages the Deployment, so it needs the annotation.
-        case annotation
+        /// The user lacks the RBAC permissions for the move.
+        case permission
     }
 }
 
 extension Cluster {
     /// How the user can move this pod without an outage. Nil if that is not possible, or already set up.
     package func startFirstOption(of pod: Pod) -> Workload.StartFirstOption? {
-        guard !pod.startsFirst, pod.canOverlapWithReplacement, nodes.count > 1,
-            let workload = pod.workload.flatMap({ workloads[$0] }),
-            // An operator might revert the rollout restart.
-            workload.owner == nil
-        else { return nil }
-        return workload.startFirstOption
+        guard !pod.startsFirst, pod.canOverlapWithReplacement, nodes.count > 1 else { return nil }
+        return pod.workload.flatMap { workloads[$0]?.startFirstOption }
     }
 }
 

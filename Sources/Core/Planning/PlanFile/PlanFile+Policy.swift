@@ -37,7 +37,9 @@ struct PlanFilePolicy: Hashable, Codable {
     var steering: Bool?
     /// Whether pods are moved from full nodes to emptier ones after the last wave. A missing key means false.
     var rebalance: Bool?
+    /// Set if the user has turned start-first on or off.
     var startFirst: Bool?
+    var startFirstByDefault: Bool?
     var waivers: [WaiverEntry]?
 
     init(_ policy: MaintenancePolicy) {
@@ -53,7 +55,11 @@ struct PlanFilePolicy: Hashable, Codable {
         if policy.jobs == .never { keepsJobs = true }
         if !policy.steering { steering = false }
         if policy.rebalance { rebalance = true }
-        startFirst = policy.startFirst
+        if policy.startFirst == .automatic {
+            startFirstByDefault = true
+        } else {
+            startFirst = policy.startFirst.map { $0 == .always }
+        }
         if !policy.waivers.isEmpty { waivers = policy.waivers.map(WaiverEntry.init) }
     }
 
@@ -68,7 +74,7 @@ struct PlanFilePolicy: Hashable, Codable {
             jobs: try readJobs(),
             steering: steering ?? true,
             rebalance: rebalance ?? false,
-            startFirst: startFirst,
+            startFirst: startFirst.map { $0 ? .always : .off } ?? (startFirstByDefault == true ? .automatic : nil),
             waivers: try readWaivers()
         )
     }

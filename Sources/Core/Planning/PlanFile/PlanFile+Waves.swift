@@ -152,8 +152,10 @@ struct PlanFileFinding: Hashable, Codable {
             throw .value(at: "\(path).pods", found: "\(pods)", expected: "a number from 1 to 1000000")
         }
         let names = [node, pod].compactMap(\.self)
+        // Before `local-data`, a warning of `empty-directory` with a node was about a `hostPath`.
+        let isAboutHostPath = rule == .emptyDirectory && severity == .warning && node != nil && subject == nil
         var finding = Finding(
-            rule: rule,
+            rule: isAboutHostPath ? .localData : rule,
             severity: severity,
             node: node,
             pods: pods,

@@ -188,7 +188,9 @@ struct BlockingPDBExplainer {
         let fix = context.advice(change.text, patching: limit, change.fields)
         // A start-first move is no eviction, so the PDB can stay as it is.
         guard limit.expected == 1, limit.firstUnready == nil, let pod = representativePod(of: limit),
-            context.cluster.startFirstOption(of: context.indexed.pod(pod)) == .flag, context.canScheduleReplica(of: pod)
+            context.indexed.pod(pod).startsFirstByDefault
+                || context.cluster.startFirstOption(of: context.indexed.pod(pod)) == .flag,
+            context.canScheduleReplica(of: pod)
         else { return fix }
         return "if it can run twice, add --start-first, which needs no eviction; or \(fix)"
     }

@@ -12,25 +12,12 @@ extension PreflightContext {
     /// a warning if the workload would then lose its quorum.
     func fixToAllow(podsDown pods: Int, under limit: PDBOrDefaultBudget, _ workload: WorkloadID?) -> LocalizableMessage
     {
-        let members = votingMemberCount(under: limit) ?? workload.flatMap { cluster.quorumMemberCount(of: $0) } ?? 0
+        let members = limit.quorum?.members ?? workload.flatMap { cluster.quorumMemberCount(of: $0) } ?? 0
         let change = budgetChange(pods, under: limit, workload)
         if 2 * (members - pods) <= members && members > 0 {
             return advice(change + ", which takes their majority for that time", patching: limit, nil)
         }
         return advice(change, patching: limit, fieldsToAllow(podsDown: pods, under: limit))
-    }
-
-    /// The number of pods under this limit, if they might need a majority. They are the replicas of one workload such
-    /// as a StatefulSet, or single-pod workloads of one kind such as the monitors of Ceph.
-    func votingMemberCount(under limit: PDBOrDefaultBudget) -> Int? {
-        let workloads = limit.podCountByWorkload
-        guard let first = workloads.keys.first, limit.managingOperator == nil else { return nil }
-        if workloads.count == 1 { return cluster.quorumMemberCount(of: first) }
-        // A PDB for a whole namespace says nothing about how its pods belong together.
-        let selectsNamespace = limit.budget.flatMap { cluster.budget($0) }?.selector?.isEmpty == true
-        let areMembers = workloads.keys.allSatisfy { $0.kind == first.kind && cluster.workloads[$0]?.replicas == 1 }
-        let count = max(workloads.count, limit.expected)
-        return areMembers && !selectsNamespace && count > 2 ? count : nil
     }
 
     /// Tells the user how to let `pods` pods be down at once. A Kubernetes workload without a PDB should get one,

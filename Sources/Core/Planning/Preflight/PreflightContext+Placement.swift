@@ -109,6 +109,11 @@ extension PreflightContext {
                 ": it answers a webhook that must be asked before it can start again",
                 "except its own namespace from the webhook"
             )
+        case .runsEvenkeel:
+            return (
+                ": it runs Evenkeel, which must go on to uncordon that node",
+                "give it a volume that other nodes can attach, or maintain this node from outside the cluster"
+            )
         case .migratesLive:
             return (
                 ": KubeVirt lets the virtual machine leave only by a migration",

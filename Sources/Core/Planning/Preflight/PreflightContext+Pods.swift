@@ -40,8 +40,13 @@ extension PreflightContext {
         if singlePods.isEmpty { return [] }
         var groups: [Int: [MultiWorkloadApplicationID: Int]] = [:]
         for pod in cluster.pods.indices where indexed.flags[pod].contains(.singleReplica) {
-            guard let group = MultiWorkloadApplicationID(cluster.pods[pod], in: cluster) else { continue }
-            ledger.forEachLimit(of: pod) { if keepsOneMember($0) { groups[$0, default: [:]][group, default: 0] += 1 } }
+            ledger.forEachLimit(of: pod) { limit in
+                let budget = ledger.limits[limit].budget.flatMap(cluster.budget)
+                guard keepsOneMember(limit),
+                    let group = MultiWorkloadApplicationID(cluster.pods[pod], under: budget, in: cluster)
+                else { return }
+                groups[limit, default: [:]][group, default: 0] += 1
+            }
         }
         return Set(
             singlePods.filter { _, pod in
@@ -78,12 +83,13 @@ private struct MultiWorkloadApplicationID: Hashable {
 
     private static let nameLabels = ["app", "k8s-app", "app.kubernetes.io/name", "app.kubernetes.io/component"]
 
-    /// Creates the key for a pod. The pod's workload must have an owner, or be in `Cluster.serviceGroups`. Otherwise
-    /// returns nil.
-    init?(_ pod: Pod, in cluster: Cluster) {
+    /// Creates the key for a pod. Its PDB or its workload must have an owner, or the workload must be in
+    /// `Cluster.serviceGroups`. Otherwise returns nil.
+    init?(_ pod: Pod, under budget: DisruptionBudget?, in cluster: Cluster) {
         guard let id = pod.workload else { return nil }
         kind = id.kind
-        manager = cluster.workloads[id]?.owner
+        // Some operators give each member an owner of its own, and only the PDB belongs to the whole system.
+        manager = budget?.owner.flatMap { $0.isInstaller ? nil : $0 } ?? cluster.workloads[id]?.owner
         serviceGroup = cluster.serviceGroups[id]?.first
         names = Self.nameLabels.map { pod.labels[$0] }
         if manager == nil, serviceGroup == nil { return nil }

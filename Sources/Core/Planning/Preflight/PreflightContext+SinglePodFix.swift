@@ -4,20 +4,19 @@ extension PreflightContext {
     /// Suggests how to avoid the outage of a workload's only pod. Start-first is the first advice where it is possible.
     func singlePodFix(for pod: Pod) -> LocalizableMessage {
         guard let id = pod.workload else { return Self.acceptOutage }
-        if keepsOwnData(pod) {
+        if cluster.keepsOwnData(pod) {
             return "accept the outage, and choose a quiet time for it: a second replica would not have its data"
         }
         guard let option = cluster.startFirstOption(of: pod) else {
             return addReplicaFix(for: pod, of: id, "accept the outage; if it can run twice, add a replica first")
                 ?? Self.acceptOutage
         }
-        let annotation = "\(Workload.moveAnnotation): \(Workload.startFirst)"
         let startFirst: LocalizableMessage =
             switch option {
             case .flag: "if it can run twice, add --start-first, so that its new pod starts before the old one stops"
-            case .annotation:
-                "if it can run twice, annotate it in Git with \(annotation), so that its new pod starts before the "
-                    + "old one stops"
+            case .permission:
+                "allow Evenkeel to patch and delete pods (docs/rbac-start-first.yaml), so that its new pod starts "
+                    + "before the old one stops"
             }
         return addReplicaFix(for: pod, of: id, "\(startFirst); or add a replica") ?? startFirst
     }
@@ -32,13 +31,7 @@ extension PreflightContext {
         }
         // A request could reach either replica. An operator might know how to fill a new one.
         let hasUnsharedData = workload?.owner == nil && (id.kind == "StatefulSet" || pod.hasEmptyDir)
-        return hasUnsharedData || keepsOwnData(pod) ? "a second replica would not have its data" : nil
-    }
-
-    /// An ephemeral volume does not count, because its data is lost with the pod in any case. Replicas can share a
-    /// `ReadWriteMany` volume.
-    private func keepsOwnData(_ pod: Pod) -> Bool {
-        cluster.volumes(of: pod).contains { $0.binding != .waitsForPod && !$0.isForManyNodes } || pod.hostFolder != nil
+        return hasUnsharedData || cluster.keepsOwnData(pod) ? "a second replica would not have its data" : nil
     }
 
     private static let acceptOutage: LocalizableMessage = "accept the outage, and choose a quiet time for it"

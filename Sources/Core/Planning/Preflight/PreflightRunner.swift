@@ -37,6 +37,7 @@ struct PreflightRunner {
         run(PlaybookHostRequirementsCheck(context: context, machineFindings: machineFindings, earlier: report))
         run(ControlPlaneQuorumCheck(context: context, nodes: nodes))
         run(DeletedVolumeCheck(context: context, nodes: nodes))
+        run(DataLossCheck(context: context, nodes: nodes))
         run(ImagePullCheck(context: context, nodes: nodes))
         run(BarePodCheck(context: context, nodes: nodes))
         run(DoNotEvictCheck(context: context, nodes: nodes))
@@ -52,6 +53,7 @@ struct PreflightRunner {
         run(UnusedPDBCheck(context: context))
         run(OperatorManagedPDBCheck(context: context, nodes: nodes))
         run(UnschedulablePodCheck(context: context, nodes: nodes))
+        run(ReplicaMinimumCheck(context: context, earlier: report))
         run(JobBackoffLimitCheck(context: context, nodes: nodes))
         // This check must be the last one, because it needs all blocking findings about control-plane nodes.
         run(APIServerUpgradeOrderCheck(context: context, earlier: report))
@@ -67,7 +69,6 @@ struct PreflightRunner {
         run(ImageAvailabilityCheck(context: context, drainOrder: drainOrder), from: .everything)
         run(CPUArchitectureCheck(context: context, drainOrder: drainOrder), from: .everything)
         run(SharedReadWriteOnceVolumeCheck(context: context, drainOrder: drainOrder), from: .everything)
-        run(HostPathDataCheck(context: context, drainOrder: drainOrder), from: .everything)
         run(UndrainableNodeCheck(context: context, search: search, earlier: report))
         if detail < .everything { return }
 
@@ -92,7 +93,6 @@ struct PreflightRunner {
         run(NodeIPDependencyCheck(context: context, nodes: drained, earlierFindings: report.findings))
         run(ServingDaemonSetCheck(context: context, nodes: drained))
         run(PreemptionCheck(context: context, draft: search.draft, task: search.end.task))
-        run(WorkloadOutageCheck(context: context, draft: search.draft))
         run(EvictionsExceedJobBackoffCheck(context: context, draft: search.draft))
         run(JobTimeoutCheck(context: context, nodes: drained))
         // This check must be the last one. It reports the waivers (accepted findings) that none of the other checks has

@@ -18,9 +18,10 @@ struct RebalanceCandidates {
         isMovable = cluster.pods.enumerated().map { index, pod in
             guard let id = pod.workload, let replicas = cluster.workloads[id]?.replicas, id.hasInterchangeablePods,
                 healthy[id, default: 0] >= replicas, pod.isSafeToMove, riskFinder.risks(of: pod).isEmpty,
+                cluster.dataLosses(onEvicting: pod).isEmpty,
                 pod.node.map({ !heldNodes.contains($0) }) == true
             else { return false }
-            if pod.startsFirst, replicas == 1 { return true }
+            if pod.isExemptFromBudgets, replicas == 1 { return true }
             var isAllowed = replicas > 1 && ledger.overlappingBudgets[index] == nil
             ledger.forEachLimit(of: index) { limit in
                 if ledger.allowed[limit] < 1 || ledger.perNodeLimits.contains(limit) { isAllowed = false }

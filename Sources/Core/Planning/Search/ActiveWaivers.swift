@@ -79,6 +79,8 @@ extension ActiveWaivers {
     private static func relatedRules(of rule: Finding.Rule) -> [Finding.Rule] {
         if rule == .oneNodeBudget { return oneNodeRules }
         if budgetRules.contains(rule) { return budgetRules }
+        // A user who overrides the PDB of a workload with one healthy pod has accepted its outage.
+        if rule == .brokenPod { return [.brokenPod] + budgetRules }
         if placementRules.contains(rule) { return placementRules }
         if externalRules.contains(rule) { return externalRules }
         if rule == .machineUnknown { return [.machineUnknown, .machineCheck] }

@@ -53,6 +53,10 @@ struct PDBOrDefaultBudget {
     /// workload. Only set for workloads without a PDB.
     var toleratedUnhealthyPod: Int?
 
+    /// Set if the limit's pods might need a majority.
+    var quorum: QuorumMembers?
+    var isQuorumWaived = false
+
     /// The value of `allowed` before the user overrode this limit. Nil if the user did not override it.
     var allowedWithoutWaiver: Int?
     /// The name that the user writes to override this limit: the `NAMESPACE/NAME` of the PDB or workload.
@@ -124,6 +128,18 @@ extension PDBOrDefaultBudget {
         if operatorBlocker != nil { return }
         claimBlockingMigration = manager.migratesLive ? Self.claimBlockingMigration(of: pods, in: cluster) : nil
         if claimBlockingMigration == nil { delegate(to: manager) }
+    }
+
+    /// The limit's pods, if they might need a majority. They are the replicas of one workload such as a StatefulSet, or
+    /// single-pod workloads.
+    func findQuorum(in cluster: Cluster) -> QuorumMembers? {
+        let workloads = podCountByWorkload.keys
+        guard let first = workloads.first, managingOperator == nil else { return nil }
+        let members =
+            workloads.count == 1
+            ? cluster.quorumMemberCount(of: first)
+            : cluster.formQuorum(workloads, under: budget.flatMap(cluster.budget)) ? workloads.count : nil
+        return members.map { QuorumMembers(name: name, healthy: healthy, members: $0) }
     }
 
     private static func claimBlockingMigration(of pods: [Int], in cluster: Cluster) -> ClaimID? {

@@ -57,6 +57,12 @@ struct PDBOrDefaultBudgetTable {
             limits[limit].allowedWithoutWaiver = limits[limit].allowed
             limits[limit].allowed = max(1, limits[limit].allowed)
         }
+        for index in limits.indices {
+            guard let quorum = limits[index].findQuorum(in: cluster) else { continue }
+            let workloads = limits[index].podCountByWorkload.keys.map { "\($0.namespace)/\($0.name)" }
+            limits[index].quorum = quorum
+            limits[index].isQuorumWaived = waivers.waives(.lostMajority, workloads + [limits[index].waiverSubject])
+        }
         allowed = limits.map(\.allowed)
         perNodeLimits = Set(limits.indices.filter { limits[$0].managingOperator != nil })
         let letsJobsEnd = waivers.policy.jobs.waitsForJobs

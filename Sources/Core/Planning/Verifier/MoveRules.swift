@@ -14,7 +14,7 @@ extension PlanVerifier.WaveReplay {
             {
                 problems.append(.twoBudgets(budgets))
             }
-            problems += riskViolations(of: index)
+            problems += riskViolations(of: index) + lossViolations(of: index)
             if verifier.cluster.pods[index].isEvictionForbidden, !acceptsForbiddenEviction(index) {
                 problems.append(.doNotEvict)
             }

@@ -33,7 +33,7 @@ extension PlanVerifier.WaveReplay {
         if node.ready, !isBeingDrained(node), let pod = podsOnNode[index].first(where: isStuck) {
             found.append(.stuckPod(self.pod(pod).id))
         }
-        return found + (externalViolation(of: node).map { [$0] } ?? [])
+        return found + localDataViolations(of: node) + (externalViolation(of: node).map { [$0] } ?? [])
     }
 
     /// Reports a node that another user or tool has cordoned or is maintaining, unless the user has accepted that.

@@ -36,6 +36,7 @@ package struct PlanVerifier: Sendable {
     /// By node: the Pending pods that have it as their `nominatedNodeName`.
     let nominatedPods: [Int: [Int]]
     let podsThatCannotWait: [PodID: ReasonPodCannotWait]
+    let degradedReplicas: [WorkloadID: DegradedReplicas]
     let riskFinder: EvictionRiskFinder
     let images: ImagePlatformDetector
     let imageRisks: ImagePullRiskFinder
@@ -77,6 +78,7 @@ package struct PlanVerifier: Sendable {
         volumeDrivers = Set(cluster.volumeLimits.values.flatMap(\.keys))
         nominatedPods = Self.findNominatedPods(in: cluster, nodeIndices)
         podsThatCannotWait = cluster.podsThatCannotWait
+        degradedReplicas = cluster.degradedReplicas
         riskFinder = EvictionRiskFinder(cluster)
         images = ImagePlatformDetector(cluster)
         imageRisks = ImagePullRiskFinder(cluster)

@@ -38,6 +38,7 @@ extension PlanViolation.NodeViolation: CustomStringConvertible {
         case .replacementNotReady: "is to take the replaced node's place and is not Ready"
         case .replacementCordoned: "is to take the replaced node's place and is cordoned"
         case .replacementTaintEvicts(let pod): "is to take the replaced node's taints, which would drive off \(pod)"
+        case .takesData(let data): "must stay: \(data.consequence(ofRemoving: "it"))"
         case .belowTargetVersion(let version, let wanted): "is left at \(version), the campaign wants \(wanted)"
         }
     }
@@ -116,6 +117,9 @@ extension PlanViolation.PodMoveViolation: CustomStringConvertible {
         case .doNotEvict: "is not to be evicted, by its annotation"
         case .imageUnavailable(let image): "must stay: no other node can get its image \(image)"
         case .losesVolume(let claim): "must stay: the volume of its claim \(claim) is being deleted"
+        case .losesData(let loss): "must stay: \(loss.consequence(for: "it"))"
+        case .losesQuorum: "must stay: too few members would be healthy for a quorum"
+        case .lastHealthyReplica: "must stay: it is the only healthy replica"
         case .batchPod: "is the work of a Job or the like, which is never to be evicted"
         case .exceedsBackoffLimit(let limit):
             "would end its Job for good, as one failure more than its backoffLimit of \(limit)"

@@ -40,6 +40,8 @@ package enum PlanViolation: Hashable, Sendable {
         /// A pod on the replacement node does not tolerate a taint that is copied from the old node. Kubernetes would
         /// evict the pod without respecting PDBs.
         case replacementTaintEvicts(PodID)
+        /// The node leaves for good with this data.
+        case takesData(NodeLocalData)
         /// The node's last wave does not upgrade it to the target version.
         case belowTargetVersion(at: Version, wanted: Version)
     }
@@ -108,6 +110,11 @@ package enum PlanViolation: Hashable, Sendable {
         /// The pod's PVC, or the PersistentVolume of that PVC, is being deleted. The data would be lost after the
         /// eviction.
         case losesVolume(ClaimID)
+        case losesData(DataLoss)
+        /// Too few of the pod's replicas would stay healthy for a quorum.
+        case losesQuorum
+        /// All other replicas of the pod are unhealthy.
+        case lastHealthyReplica
         /// The pod is the last healthy one of its workload, and no other node can get this image.
         case imageUnavailable(String)
         /// The pod is a batch pod, such as a Job's pod, and the policy forbids evicting batch pods.

@@ -35,6 +35,7 @@ extension PlanVerifier.WaveReplay {
             accepted.map { ($0, podBlocked(by: $0, among: leaving, moves.waiting)) }
             + waiting.map { ($0, conflictingEviction(with: $0, among: leaving, moves.waiting)) }
         return returnCapacityViolations(moves, wave: wave.number)
+            + quorumViolations(amongWaiting: moves.waiting, wave: wave.number)
             + others.flatMap { pod, other -> [PlanViolation] in
                 let conflict = other.map {
                     PlanViolation.move(self.pod(pod).id, .waitsDuringEviction(self.pod($0).id), wave: wave.number)

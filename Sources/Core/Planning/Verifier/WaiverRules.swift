@@ -32,7 +32,7 @@ struct UnexpiredPolicyWaivers: Sendable {
             ? limit.allowed : max(limit.allowed, 1)
     }
 
-    private static let budgetRules: Set<Finding.Rule> = [
+    static let budgetRules: Set<Finding.Rule> = [
         .impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget,
     ]
     /// The kinds of findings that say that a pod fits on no other node.

@@ -51,7 +51,9 @@ extension RunStateMachine {
 
     /// A pod that serves must not be traded for one that stays Pending. But an undo needs an empty node, as a step does.
     private func mayGoBack(_ pod: Pod, undoes: Bool, _ cluster: WatchedClusterCache) -> Bool {
-        guard pod.isEvictable, pod.owner != nil, !pod.toleratesCordon, !staysWithNode(pod) else { return false }
+        guard pod.isEvictable, pod.owner != nil, !pod.toleratesCordon, !staysWithNode(pod),
+            unwaivedDataLoss(onEvicting: pod, cluster) == nil
+        else { return false }
         if pod.isWithoutNetwork { return true }
         guard !pod.isBatch, pod.doNotEvictAnnotation == nil, pod.hold == nil,
             siblingWithoutImage(of: pod, cluster) == nil

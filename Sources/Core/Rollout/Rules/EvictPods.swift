@@ -12,13 +12,18 @@ struct EvictPods: NodeRule {
             !$0.terminating && (volumes == nil || $0.drainBehavior != .leavesWithNode)
         }
         let free = run.podsFreeOfSharedServices(running, progress, cluster, &node.wave.serverPods)
-        let movable = free.filter { run.siblingWithoutImage(of: $0, cluster) == nil }
+        let movable = free.filter {
+            run.siblingWithoutImage(of: $0, cluster) == nil && run.unwaivedDataLoss(onEvicting: $0, cluster) == nil
+        }
+        let loss = free.lazy.compactMap { run.unwaivedDataLoss(onEvicting: $0, cluster)?.consequence(for: "\($0.id)") }
+            .first
         let (effects, limit) = evictions(of: movable, on: node, in: run, cluster)
         let service = free.isEmpty ? run.sharedServiceWaitText(on: node.name, progress, &node.wave.serverPods) : nil
         let request = oldestRequest(on: node)
         let reason =
-            request?.reason ?? service ?? limit ?? volumes ?? node.podsToLeave.first.map { "\($0.id) is ending" }
-        let cause = service ?? operatorText(among: running, cluster) ?? node.remainingPodsText
+            request?.reason ?? service ?? limit ?? loss ?? volumes
+            ?? node.podsToLeave.first.map { "\($0.id) is ending" }
+        let cause = service ?? loss ?? operatorText(among: running, cluster) ?? node.remainingPodsText
         var wait = run.drainWait(of: node, for: reason ?? "its last pods", onTimeout: cause)
         wait.since = request?.since ?? wait.since
         if let pull = run.waitForFailedPull(on: node, cluster) {
@@ -61,10 +66,16 @@ struct EvictPods: NodeRule {
         _ cluster: WatchedClusterCache
     ) -> (effects: [RunEffect], reason: LocalizableMessage?) {
         let (progress, wave) = (node.progress, node.wave)
-        let due = pods.filter { pod in
+        var due = pods.filter { pod in
             if let retryAt = progress.retryAt[pod.uid], retryAt > run.now { return false }
             return progress.leaving[pod.uid] == nil && !run.isAwaitedJob(pod, progress)
         }.sorted { EvictionSortKey($0) < EvictionSortKey($1) }
+        // A pod that waits for its node goes last, because its workload keeps the last healthy pod while it is Pending.
+        let tied = Set(
+            due.filter { $0.workload.flatMap { run.recorded.waitingForNode[$0] } == 1 }
+                .filter(cluster.snapshot.isTiedToNodeByVolume).map(\.uid)
+        )
+        if !tied.isEmpty { due = due.filter { !tied.contains($0.uid) } + due.filter { tied.contains($0.uid) } }
         guard let first = due.first else { return ([], jobText(among: pods, progress, in: run)) }
         var tracker = wave.budgetTracker.take() ?? run.makeBudgetTracker(cluster)
         defer { wave.budgetTracker = tracker }
@@ -168,7 +179,9 @@ struct EvictPods: NodeRule {
         {
             return "\(pod.id): too few pods of \(Cluster.name(ofGroup: members)) are healthy"
         }
-        if let budget = cluster.budgets(of: pod).first { return "\(pod.id): PDB \(budget.id) allows no eviction now" }
+        if let budget = cluster.budgets(of: pod).first, cluster.count(under: budget).allowed(by: budget) <= 0 {
+            return "\(pod.id): PDB \(budget.id) allows no eviction now"
+        }
         return pod.workload.map { "\(pod.id): too few pods of \($0) are healthy" }
     }
 }

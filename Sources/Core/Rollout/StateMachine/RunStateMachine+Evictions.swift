@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Planning
 
 /// The limits on evictions: Jobs, disruption budgets, and the number of pods that leave at once.
@@ -31,6 +31,20 @@ extension RunStateMachine {
     /// Returns the deadline for the drain's wait for Job pods to finish. Nil if the user's policy sets no deadline.
     func jobDeadline(for progress: NodeProgress) -> Instant? {
         if case .wait(let limit) = spec.jobs { progress.phaseStartedAt + limit } else { nil }
+    }
+
+    /// The data that the pod's eviction would lose without a waiver. The pod might have arrived after the validation of
+    /// its wave.
+    func unwaivedDataLoss(onEvicting pod: Pod, _ cluster: WatchedClusterCache) -> DataLoss? {
+        cluster.snapshot.dataLosses(onEvicting: pod).first {
+            !$0.isWaived(for: pod, by: spec.waivers.filter { now < $0.expires })
+        }
+    }
+
+    /// True if the run moves the pod by starting its replacement first. A pod that must wait for its own node is evicted.
+    package func startsReplacementFirst(of id: PodID, uid: String) -> Bool {
+        guard let pod = cluster?.pod(id), pod.uid == uid, pod.startsFirst, pod.isHealthy else { return false }
+        return pod.workload.flatMap { recorded.waitingForNode[$0] } ?? 0 == 0
     }
 
     /// True while an eviction request has no answer.

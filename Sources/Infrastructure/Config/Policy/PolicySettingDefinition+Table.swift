@@ -1,3 +1,5 @@
+import ClusterModel
+
 extension PolicySettingDefinition {
     /// All policy options, in the order of the help. To add an option, add a property to ``PolicySettings`` and a row
     /// here.
@@ -90,13 +92,13 @@ extension PolicySettingDefinition {
         PolicySettingDefinition(
             "startFirst",
             \.startFirst,
-            .toggle,
-            only: (.kubernetes, unless: false),
+            .startFirst,
+            only: (.kubernetes, unless: .off),
             Flag(
                 "start-first",
                 of: [.plan, .drain],
-                "Start the new pod of a Deployment with one replica before the old pod stops, so that it has no outage."
-                    + " It needs the rights in docs/rbac-start-first.yaml."
+                "Start the replacement of a Deployment's only pod before that pod stops. This is the default where RBAC "
+                    + "and the PDB allow it; --start-first also moves a pod whose PDB allows no eviction."
             )
         ),
         PolicySettingDefinition("pullImages", \.pullImages, .toggle),

@@ -96,8 +96,7 @@ package struct PolicySettings: Hashable, Sendable {
     package var taintsWaitingNodes = true
     /// If true, pods are moved from full nodes to emptier ones after the last node is maintained.
     package var rebalance = false
-    /// If true, the replacement of a single-replica pod starts before the old pod stops, where that is safe.
-    package var startFirst = false
+    package var startFirst = StartFirstMode.automatic
     /// If true, other nodes pull the images of a workload's last healthy pod before its node is drained.
     package var pullImages = true
     /// If true, a run compares connections to pods and from pods before and after the maintenance.

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// A value on the command line is invalid. The option's name is printed before the description.
 package struct InvalidOptionValueError: Error, CustomStringConvertible {
     package var description: String
@@ -39,6 +41,14 @@ extension PolicyValueParser {
 
 extension PolicyValueParser<Bool> {
     static let toggle = Self(.toggle, read: { $0.boolean() }, typed: { $0 == "true" })
+}
+
+extension PolicyValueParser<StartFirstMode> {
+    static let startFirst = Self(
+        .toggle,
+        read: { $0.boolean().map { $0 ? .always : .off } },
+        typed: { $0 == "true" ? .always : .off }
+    )
 }
 
 extension PolicyValueParser<Duration> {

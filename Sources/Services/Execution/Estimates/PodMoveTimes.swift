@@ -28,7 +28,7 @@ struct PodMoveTimes {
     private static let assumedStop = 2.0
     /// The kubelet reports an ended or a ready container about one second later.
     private static let reportDelay = 1.0
-    /// Start-first waits for a rollout, and for the old pod to leave its Services.
+    /// Start-first waits for the old pod to leave its Services.
     private static let handover = 5.0
 
     init(in cluster: Cluster) {
@@ -66,8 +66,7 @@ struct PodMoveTimes {
             // A successor with the same name or the same volume starts only after the old pod has ended.
             let round = pod.owner?.kind == "StatefulSet" || !pod.claims.isEmpty ? stop + start : start
             let lastEviction = Double(max(0, rounds - 1)) * round
-            let startsFirst = pod.startsFirst || policy.startFirst == true && cluster.startFirstOption(of: pod) == .flag
-            times.drain = max(times.drain, lastEviction + stop + (startsFirst ? start + Self.handover : 0))
+            times.drain = max(times.drain, lastEviction + stop + (pod.startsFirst ? start + Self.handover : 0))
             times.untilReady = max(times.untilReady, lastEviction + round)
             times.possibleDelay = max(times.possibleDelay, possibleDelay(of: pod, policy))
         }

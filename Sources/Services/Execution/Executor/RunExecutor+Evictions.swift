@@ -14,6 +14,7 @@ extension RunExecutor {
         if let reason = try await switchPrimary(pod, uid) {
             return refusal(of: pod, uid, on: node, reason)
         }
+        if try await beginStartFirstMove(of: pod, uid) { return [admitted] }
         return outcome(of: try await control.evict(pod: pod, uid: uid), node, pod, uid, ifAdmitted: admitted)
     }
 

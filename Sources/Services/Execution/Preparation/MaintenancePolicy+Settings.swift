@@ -18,7 +18,7 @@ extension MaintenancePolicy {
             jobs: settings.jobs.policy,
             steering: settings.taintsWaitingNodes,
             rebalance: settings.rebalance,
-            startFirst: settings.startFirst ? true : nil,
+            startFirst: settings.startFirst,
             waivers: try settings.waivers.enumerated().map { try $1.waiver(at: $0, of: file) }
         )
     }
@@ -29,7 +29,8 @@ extension Settings {
     /// counts.
     package func following(_ planPolicy: MaintenancePolicy) -> Settings {
         var settings = self
-        settings.policy.startFirst = planPolicy.startFirst ?? policy.startFirst
+        // A plan without a choice was made when start-first was off by default.
+        settings.policy.startFirst = planPolicy.startFirst ?? (policy.startFirst == .always ? .always : .off)
         return settings
     }
 }

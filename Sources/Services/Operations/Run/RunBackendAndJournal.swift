@@ -64,17 +64,27 @@ package struct RunBackendAndJournal {
 
     /// Moves single pods as the plan says, whatever the settings say now. Reads the cluster again if they differ.
     ///
-    /// - Throws: if a new run lacks the right for such a move. It would otherwise fail after a cordon.
+    /// - Throws: if a new run lacks the permission for a move that the user has asked for. It would otherwise fail after a
+    ///   cordon.
     mutating func followStartFirst(of run: NewOrResumedRun, over settings: Settings) async throws {
         guard let moves = backend.startFirstMoves else { return }
-        if let isOn = run.plan.policy.startFirst, isOn != settings.policy.startFirst {
-            moves.setStartsFirstByDefault(isOn)
+        let mode = settings.following(run.plan.policy).policy.startFirst
+        if mode != settings.policy.startFirst {
+            moves.setStartFirstMode(mode)
             cluster = try await backend.snapshot()
         }
         guard run.isNew else { return }
         let nodes = Set(run.plan.waves.flatMap(\.nodes))
-        let moved = cluster.pods.first { $0.startsFirst && $0.node.map(nodes.contains) == true }
-        if let workload = moved?.workload { try await moves.requireRightToMove(workload) }
+        let pods = cluster.pods.filter { $0.node.map(nodes.contains) == true }
+        let fix = "allow Evenkeel to patch and delete pods: apply docs/rbac-start-first.yaml"
+        for pod in pods where pod.isExemptFromBudgets {
+            if await !moves.mayMovePods(in: pod.id.namespace) {
+                throw UserError("the replacement of \(pod.id) cannot start first; \(fix)")
+            }
+        }
+        if let pod = pods.first(where: { cluster.startFirstOption(of: $0) == .permission }) {
+            context.note("single pods such as \(pod.id) are down while they move; to avoid that, \(fix)")
+        }
     }
 
     /// Selects the run that the command acts on. Call this only while holding the journal's lock.

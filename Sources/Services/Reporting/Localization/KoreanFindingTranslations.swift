@@ -6,7 +6,7 @@ enum KoreanFindingTranslations {
         KoreanChangeRequestTranslations.translations,
         schedulingAdvice, KoreanAdviceTranslations.translations,
         budgetAdvice, sharedServices,
-        podAdvice, nodeAdvice, connectors, machines, images, comparisons,
+        podAdvice, nodeAdvice, connectors, machines, images, comparisons, losses,
     ].reduce(into: [:]) { all, part in all.merge(part) { $1 } }
 
     /// The Korean texts for nouns with a number, such as a number of pods.
@@ -43,8 +43,6 @@ enum KoreanFindingTranslations {
         "will be away until their own nodes are back": "원래 노드가 복귀할 때까지 실행되지 않습니다",
         "will be down until its node is back": "노드가 복귀할 때까지 중단됩니다",
         "will be down until their nodes are back": "노드가 복귀할 때까지 중단됩니다",
-        "may start without the data on its node": "노드에 둔 데이터 없이 시작할 수 있습니다",
-        "may start without the data on their nodes": "노드에 둔 데이터 없이 시작할 수 있습니다",
         "cannot be kept on a single node": "노드가 한 대뿐이어서 지킬 수 없습니다",
         "never allows an eviction": "축출을 전혀 허용하지 않습니다",
         "never allow an eviction": "축출을 전혀 허용하지 않습니다", "allows no eviction now": "지금은 축출을 허용하지 않습니다",
@@ -130,8 +128,6 @@ enum KoreanFindingTranslations {
     private static let budgets: [String: String] = [
         "… has … of … …s healthy, as … is not Ready: its healthy ones leave one at a time all the same":
             "$1: 정상 $4 수가 $3개 중 $2개입니다. $5 항목이 Ready가 아니지만, 정상인 것은 그래도 하나씩 내보냅니다",
-        "… made with 1 replica: Longhorn does not lift its PDB on a node that has the only replica of a volume":
-            "$1: 레플리카 1개로 만들어졌습니다. 볼륨의 유일한 레플리카가 있는 노드에서는 Longhorn이 PDB를 해제하지 않습니다",
         "the volume of claim … was": "$1 클레임의 볼륨", "… volumes, such as that of claim …, were": "볼륨 $1개(예: $2 클레임의 볼륨)",
         "budget … allows no eviction, and belongs to …, which ……": "PDB $1: 축출을 허용하지 않지만 $2에서 관리합니다. $3$4",
         "; but no pod of … is in the cluster": ". 그런데 클러스터에 $1 파드가 없습니다",
@@ -164,13 +160,6 @@ enum KoreanFindingTranslations {
             "둘 이상의 PDB($1)가 같은 파드를 선택합니다: $2$3. API 서버는 이런 파드의 축출을 거부합니다",
         "… may wait for … by a waiver, but … lets only … go at once: its other pods there could not leave before … is back":
             "$1: 예외 승인에 따라 $2 노드를 기다릴 수 있지만, $3 한도가 한 번에 $4개입니다. 그 노드의 나머지 파드는 $5 노드가 복귀하기 전에 나갈 수 없습니다",
-        "only … of … members of … stay healthy in one wave…: if they vote, as those of etcd do, their majority is lost meanwhile":
-            "$3: 한 웨이브에서 멤버 $2개 중 $1개만 정상으로 남습니다$4. etcd처럼 투표하는 멤버라면 그동안 과반수를 잃습니다",
-        ", as nothing limits how many leave at once": " (한 번에 나가는 수에 제한이 없음)",
-        ", as the budget of … is waived": " ($1 PDB를 무시하도록 승인됨)",
-        "… all … …s of … leave … at once: it is down until new ones are Ready":
-            "$4: $3 $2개가 모두 한꺼번에 나가고($5), 새로 만든 것이 Ready가 될 때까지 중단됩니다. 원인: $1",
-        "… lets": "$1 설정에서 허용함", "no … counts …, which lets": "$2에 적용되는 $1 없음",
     ]
 
     /// Findings about pods and the effects of their eviction.
@@ -203,8 +192,6 @@ enum KoreanFindingTranslations {
             "$1: 옮기는 동안 중단됩니다. KubeVirt가 마이그레이션하지 않고 다른 곳에서 다시 시작합니다",
         "… runs on … alone, and is down as long as that machine is": "$1: $2 노드에서만 실행되므로 그 머신이 꺼져 있는 동안 중단됩니다",
         "… of … … data in …: it is deleted with the …": "$2: $1의 데이터가 $4에 있습니다. $5 삭제 시 함께 삭제됩니다",
-        "… keeps data in the folder … of …: the next pod may start on another node, without that data":
-            "$1: $3 노드의 $2 폴더에 데이터를 둡니다. 다음 파드는 이 데이터 없이 다른 노드에서 시작할 수 있습니다",
         "… comes back sealed, unless auto-unseal is set up: a new pod is not Ready until somebody unseals it":
             "$1: 자동 봉인 해제를 설정하지 않았다면 봉인된 채로 돌아옵니다. 누군가 봉인을 해제할 때까지 새 파드는 Ready가 되지 않습니다",
         "… …, which must not fail: …, ……": "$2: $1. 반드시 응답해야 하는 웹훅이므로, $3 $4$5", "… alone answers": "$1 파드만 응답합니다",
@@ -906,10 +893,6 @@ enum KoreanFindingTranslations {
         "nothing, if it is for …, which has 0 replicas; otherwise …": "레플리카가 0개인 $1에 쓰는 PDB라면 할 일이 없습니다. 그렇지 않으면 $2",
         "change the selectors so that only one of … selects these pods, or delete the others":
             "이 파드를 하나만 선택하도록 셀렉터를 바꾸거나($1), 나머지를 삭제하세요",
-        "make all members healthy first, and keep them on different nodes, unless they need no majority":
-            "과반수가 필요한 멤버라면, 먼저 모두 정상으로 만들고 서로 다른 노드에 두세요",
-        "…, or accept the outage": "$1. 또는 중단을 감수하세요", "plan with a default budget of 1": "기본 PDB를 1로 하여 계획하세요",
-        "lower the default budget to 1": "기본 PDB를 1로 낮추세요", "… in …": "$1 ($2에서)",
     ]
 
     /// The Korean texts of the advice for problems with pods, Jobs and webhooks.
@@ -978,10 +961,10 @@ enum KoreanFindingTranslations {
         "accept the outage, and choose a quiet time for it: a second replica would not have its data":
             "중단을 감수하고 사용이 적은 시간대를 고르세요. 레플리카를 하나 더 두어도 데이터를 함께 쓰지 못합니다",
         "accept the outage, and choose a quiet time for it": "중단을 감수하고 사용이 적은 시간대를 고르세요",
+        "allow Evenkeel to patch and delete pods (docs/rbac-start-first.yaml), so that its new pod starts before the old one stops":
+            "기존 파드가 멈추기 전에 새 파드가 시작되도록 Evenkeel에 파드 patch 및 delete 권한을 부여하세요(docs/rbac-start-first.yaml)",
         "if it can run twice, add --start-first, so that its new pod starts before the old one stops":
             "두 개로 실행할 수 있다면 --start-first를 추가하여 기존 파드가 멈추기 전에 새 파드를 시작하세요",
-        "if it can run twice, annotate it in Git with …, so that its new pod starts before the old one stops":
-            "두 개로 실행할 수 있다면 Git에서 $1 어노테이션을 추가하여 기존 파드가 멈추기 전에 새 파드를 시작하세요",
         "…; or add a replica": "$1. 또는 레플리카를 추가하세요",
         "let the run read its health (docs/rbac-owner-health.yaml), or wait for it with a gate in the settings: …":
             "실행 중에 상태를 읽을 수 있게 하거나(docs/rbac-owner-health.yaml), 설정의 게이트로 기다리세요: $1",
@@ -998,11 +981,6 @@ enum KoreanFindingTranslations {
         "use --jobs wait:DURATION, or raise its limit: …": "--jobs wait:DURATION을 쓰거나, 한도를 높이세요: $1",
         "use --jobs wait:DURATION; in later Jobs, let the first rule of podFailurePolicy ignore DisruptionTarget":
             "--jobs wait:DURATION을 쓰세요. 앞으로 만들 Job에서는 podFailurePolicy의 첫 규칙이 DisruptionTarget을 무시하게 하세요",
-        """
-        move the data to a persistent volume, or tie the pod to its node with a nodeSelector; nothing to do if all nodes share \
-        the folder
-        """:
-            "데이터를 퍼시스턴트 볼륨으로 옮기거나, nodeSelector로 파드를 노드에 고정하세요. 모든 노드가 폴더를 공유한다면 할 일이 없습니다",
         "have the unseal keys ready, and unseal each new pod: …": "봉인 해제 키를 준비해 두고, 새 파드마다 봉인을 해제하세요: $1",
         "keep them together with a required podAffinity (topologyKey kubernetes.io/hostname)":
             "required podAffinity(topologyKey kubernetes.io/hostname)로 같은 노드에 두세요",

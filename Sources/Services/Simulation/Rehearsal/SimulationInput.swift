@@ -64,7 +64,9 @@ package struct SimulationInput: Sendable {
         let images = ImagePlatformDetector(cluster)
         // Count all pods that each PDB selects. This includes DaemonSet pods, although they are never evicted.
         var selected = Array(repeating: 0, count: cluster.budgets.count)
-        let budgetsAndTemplates = zip(Self.budgets(in: cluster), cluster.templateNumbers)
+        let budgetsOfPods = Self.budgets(in: cluster)
+        let systems = Self.systems(in: cluster, budgetsOfPods)
+        let budgetsAndTemplates = zip(budgetsOfPods, cluster.templateNumbers)
         for (pod, (selecting, row)) in zip(cluster.pods, budgetsAndTemplates) where !pod.isFinished {
             guard let node = pod.node.flatMap({ nodeNumbers[$0] }) else { continue }
             for budget in selecting { selected[budget] += 1 }
@@ -78,9 +80,10 @@ package struct SimulationInput: Sendable {
                 for column in needs.indices { capacity[node][column] -= needs[column] }
                 continue
             }
-            let name = pod.workload.map { "\($0)" } ?? "\(pod.id)"
+            let system = selecting.first.flatMap { systems[$0] }
+            let name = system.map { "PDB \($0)" } ?? pod.workload.map { "\($0)" } ?? "\(pod.id)"
             let number = workloads[name] ?? replicas.count
-            if number == replicas.count { addWorkload(of: pod) }
+            if number == replicas.count { addWorkload(of: pod, named: system) }
             workloads[name] = number
             replicas[number] += 1
             let rules = PodPlacementConstraints(of: pod, needing: images.requirements(of: pod), in: cluster)
@@ -122,6 +125,21 @@ package struct SimulationInput: Sendable {
         return cluster.mapByTemplate { pod in budgets.indices.filter { budgets[$0].selects(pod) } }
     }
 
+    /// Finds the PDBs that an operator has made for single-pod workloads. Together, these count as one workload.
+    ///
+    /// - Returns: the name of each PDB, by its index.
+    private static func systems(in cluster: Cluster, _ budgetsOfPods: [[Int]]) -> [Int: String] {
+        var members: [Int: Set<WorkloadID>] = [:]
+        for (pod, budgets) in zip(cluster.pods, budgetsOfPods) {
+            guard let budget = budgets.first, cluster.budgets[budget].owner?.isInstaller == false else { continue }
+            if let workload = pod.workload { members[budget, default: []].insert(workload) }
+        }
+        return members.reduce(into: [:]) { systems, entry in
+            let budget = cluster.budgets[entry.key]
+            if cluster.formQuorum(entry.value, under: budget) { systems[entry.key] = "\(budget.id)" }
+        }
+    }
+
     package func node(_ name: String) -> Int? { nodeNumbers[name] }
 
     /// Returns how many pods the pod's PDB allows to be unavailable at once. Nil without a PDB.
@@ -131,12 +149,14 @@ package struct SimulationInput: Sendable {
     /// workloads.
     func startsFirst(_ pod: Int) -> Bool {
         if pods[pod].isVirtualMachine { return !restartingMachines.contains(pods[pod].id) }
-        if let budget = budgetIndex[pod] { return budgets[budget].migratesLive }
-        return pods[pod].startsFirst && (replicas[workload[pod]] == 1 || pods[pod].waitsForReplacement)
+        if let budget = budgetIndex[pod], budgets[budget].migratesLive { return true }
+        guard pods[pod].startsFirst else { return false }
+        let hasOtherNode = allowedNodeMasks[maskIndex[pod]].count { $0 } > 1
+        return pods[pod].waitsForReplacement || replicas[workload[pod]] == 1 && hasOtherNode
     }
 
-    private mutating func addWorkload(of pod: Pod) {
-        workloadNames.append(pod.workload.map { "\($0.namespace)/\($0.name)" } ?? "\(pod.id)")
+    private mutating func addWorkload(of pod: Pod, named name: String? = nil) {
+        workloadNames.append(name ?? pod.workload.map { "\($0.namespace)/\($0.name)" } ?? "\(pod.id)")
         replicas.append(0)
     }
 

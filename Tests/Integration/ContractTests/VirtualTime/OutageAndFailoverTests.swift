@@ -79,7 +79,7 @@ struct OutageAndFailoverTests {
         let file = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).json")
         defer { try? FileManager.default.removeItem(at: file) }
         try Data(lists.joined(separator: "\n").utf8).write(to: file)
-        return try SnapshotReader.read(paths: [file.path()], startsFirst: true)
+        return try SnapshotReader.read(paths: [file.path()], startFirst: .always)
     }
 
     @Test func `no single-replica workload has an outage, and each database fails over at most once`() throws {

@@ -10,9 +10,10 @@ struct TaskMoveStrategyTests {
         _ type: String,
         _ source: String,
         readOnly: Bool = false,
-        driver: String = ""
+        driver: String = "",
+        at target: String = "/data"
     ) -> JSONValue {
-        var mount = JSONValue.object(["Type": .string(type), "Source": .string(source), "Target": .string("/data")])
+        var mount = JSONValue.object(["Type": .string(type), "Source": .string(source), "Target": .string(target)])
         if readOnly { mount["ReadOnly"] = .bool(true) }
         if !driver.isEmpty { mount["VolumeOptions"]["DriverConfig"]["Name"] = .string(driver) }
         return mount
@@ -93,27 +94,43 @@ struct TaskMoveStrategyTests {
         #expect(fitting.map(\.name) == [pod.node])
     }
 
-    /// The snapshot warnings about the service `web` with a bind mount of `source`, and with these labels and
-    /// constraints.
-    private func warnings(_ source: String, _ labels: [String: String], _ constraints: [String] = []) throws -> [String]
-    {
+    /// The cluster in which the service `web` has this mount, and these labels and constraints.
+    private func cluster(
+        _ mount: JSONValue,
+        _ labels: [String: String] = [:],
+        _ constraints: [String] = []
+    ) throws -> Cluster {
         let state = try RecordedSwarm.state().changing("web") { spec in
             for (label, value) in labels { spec["Labels"][label] = .string(value) }
-            spec["TaskTemplate"]["ContainerSpec"]["Mounts"] = .array([Self.mount("bind", source)])
+            spec["TaskTemplate"]["ContainerSpec"]["Mounts"] = .array([mount])
             spec["TaskTemplate"]["Placement"]["Constraints"] = .array(constraints.map { .string($0) })
         }
-        return SwarmSnapshotBuilder(state).cluster().notes.map { "\($0)" }.filter { $0.contains("web") }
+        return SwarmSnapshotBuilder(state).cluster()
     }
 
-    @Test func `the plan warns if a service leaves a folder of its host behind`() throws {
-        let warning = "web keeps data in /srv/pg of its host"
-        #expect(try warnings("/srv/pg", [:]).contains { $0.contains(warning) })
-        // There is no warning if a label sets the strategy, the task cannot move, or the mount has no data.
+    private func lossesOfWeb(in cluster: Cluster) throws -> [DataLoss] {
+        let pod = try #require(cluster.pods.first { $0.workload?.name == "web" && $0.node == "m2" })
+        return cluster.dataLosses(onEvicting: pod)
+    }
+
+    @Test(arguments: [
+        (mount("bind", "/srv/pg"), [DataLoss.hostPath("/srv/pg")]),
+        (mount("bind", "/srv/nginx.conf", at: "/etc/nginx/nginx.conf"), []),
+        (mount("bind", "/var/run/docker.sock"), []),
+        (mount("volume", "", at: "/var/lib/postgresql/data"), [.emptyDir("/var/lib/postgresql/data")]),
+        (mount("volume", "", at: "/var/cache/nginx"), []),
+    ])
+    func `a move loses the data in a bind mount or an anonymous volume`(_ mount: JSONValue, _ losses: [DataLoss]) throws
+    {
+        #expect(try lossesOfWeb(in: cluster(mount)) == losses)
+    }
+
+    @Test func `a bind mount loses nothing if a label decides the move, or the task cannot move`() throws {
+        let mount = Self.mount("bind", "/srv/pg")
         for label in ["stay", "stop-first"] {
-            #expect(try !warnings("/srv/pg", [TaskMoveStrategy.label: label]).contains { $0.contains(warning) })
+            #expect(try lossesOfWeb(in: cluster(mount, [TaskMoveStrategy.label: label])).isEmpty)
         }
-        #expect(try !warnings("/srv/pg", [:], ["node.hostname==m2"]).contains { $0.contains(warning) })
-        #expect(try !warnings("/var/run/docker.sock", [:]).contains { $0.contains("keeps data") })
+        #expect(try lossesOfWeb(in: cluster(mount, [:], ["node.hostname==m2"])).isEmpty)
     }
 
     @Test(arguments: [
@@ -121,7 +138,7 @@ struct TaskMoveStrategyTests {
         (SwarmServiceMapper.budgetLabel, "zero", true), (SwarmServiceMapper.budgetLabel, "25%", false),
     ])
     func `a label whose value is not understood is named`(_ label: String, _ value: String, _ isNamed: Bool) throws {
-        let remarks = try warnings("/srv/pg", [label: value])
+        let remarks = try cluster(Self.mount("bind", "/srv/pg"), [label: value]).notes.map { "\($0)" }
         #expect(remarks.contains { $0.contains("\(label)=\(value) of web is not understood") } == isNamed, "\(remarks)")
     }
 

@@ -51,7 +51,7 @@ struct SiteKindTests {
 
         func cluster() async throws -> Cluster {
             try await ScratchFolder.with {
-                try Cluster(snapshots: [try $0.write(json, to: "cluster.json")], startsFirst: false)
+                try Cluster(snapshots: [try $0.write(json, to: "cluster.json")], startFirst: .off)
             }
         }
     }

@@ -79,7 +79,7 @@ struct PlanTextRendererTests {
         let inputs = ["FORCE": "yes", "PROXY": "http://kim:word@proxy"]
         plan.playbook = PlaybookStoredInPlan(file: "reboot.yaml", text: "", inputs: inputs)
         #expect(!Self.text(plan).contains("Start-first:"))
-        plan.policy.startFirst = true
+        plan.policy.startFirst = .always
         var notes = PlanNotes()
         notes.measuredNodes = 0
         let text = PlanTextRenderer(

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// How the tasks of a service are moved off a host.
 enum TaskMoveStrategy: String, CaseIterable, Hashable, Sendable {
     /// The new task is running and healthy before the old task is stopped.
@@ -35,8 +37,15 @@ struct SwarmMount: Hashable, Sendable {
     /// True for a writable named local volume. On another host, the task would get a new, empty volume of that name.
     var isLocalData: Bool { type == "volume" && isWritable && !source.isEmpty && !isRemote }
 
-    /// The data of an anonymous volume is lost with the task.
-    var isAnonymousVolume: Bool { type == "volume" && source.isEmpty }
+    var targetParts: [Substring] { json["Target"].text.split(separator: "/") }
+
+    /// Set for an anonymous volume that is no scratch directory. Its data is lost with the task.
+    var anonymousFolder: EmptyDirFolder? {
+        guard type == "volume", source.isEmpty, isWritable else { return nil }
+        let (target, parts) = (json["Target"].text, targetParts)
+        if EmptyDirNames.isDatabaseFolder(parts) { return EmptyDirFolder(path: target, content: .data) }
+        return EmptyDirNames.isScratch(parts, volume: "") ? nil : EmptyDirFolder(path: target, content: .probablyData)
+    }
 
     /// True for a writable bind mount. Evenkeel cannot tell whether its folder is local or on a shared file system.
     var isWritableBindMount: Bool { type == "bind" && isShared }

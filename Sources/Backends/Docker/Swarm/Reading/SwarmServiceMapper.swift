@@ -89,10 +89,19 @@ struct SwarmServiceMapper {
         return service.mounts.contains(where: \.mayLeaveDataBehind) ? affinity : [Self.pinned(node)]
     }
 
+    /// The directory of the host whose data a move leaves behind. With the label `evenkeel.move`, the user has decided that.
+    private var boundDataFolder: String? {
+        guard service.isReplicated, moveStrategy != .stay,
+            service.labels[TaskMoveStrategy.label].flatMap(TaskMoveStrategy.init(rawValue:)) == nil
+        else { return nil }
+        return service.mounts.first { $0.isWritableBindMount && EmptyDirNames.isDataMount($0.targetParts) }?.source
+    }
+
     func pod(_ task: SwarmTask, on node: String?, claims: [String]) -> Pod {
         // Name the pod as `docker ps` names the container, but shorter. The task ID is needed, because an old and a new
         // task can briefly have the same slot (replica number).
         let number = task.slot > 0 ? "\(task.slot)" : node ?? "0"
+        let folder = service.mounts.compactMap(\.anonymousFolder).first
         var pod = Pod(
             id: PodID(namespace: qualifiedName.namespace, name: "\(qualifiedName.name).\(number).\(task.id.prefix(8))"),
             uid: task.id,
@@ -105,10 +114,12 @@ struct SwarmServiceMapper {
             owner: OwnerReference(kind: service.kind, name: qualifiedName.name, uid: service.id),
             workload: service.workload,
             nodeAffinity: affinity(on: node),
-            hasEmptyDir: service.mounts.contains(where: \.isAnonymousVolume),
+            hasEmptyDir: folder != nil,
             hostPorts: service.hostPorts,
             claims: claims
         )
+        pod.emptyDirFolder = folder
+        pod.hostFolder = boundDataFolder
         pod.evictionRisks = risks
         pod.startsFirst = moveStrategy == .startFirst
         let grace = service.template["ContainerSpec"]["StopGracePeriod"].intValue

@@ -20,10 +20,7 @@ struct SwarmWarnings {
         }
         warnAboutHealthChecks(of: moving, state)
         warnAboutRollbacks(of: moving)
-        for service in state.services.sorted(by: { $0.name < $1.name }) {
-            warnAboutLabels(of: service)
-            if placement.allowsSeveralHosts(service) { warnAboutBindMount(of: service) }
-        }
+        for service in state.services.sorted(by: { $0.name < $1.name }) { warnAboutLabels(of: service) }
     }
 
     /// Formats services for a message: `web`, or `web and 2 other services`.
@@ -86,24 +83,6 @@ struct SwarmWarnings {
             .remark(
                 "the label \(label)=\(value) of \(service.name) is not understood, and changes nothing",
                 fix: "on \(service.name), set it to \(known)",
-                isWarning: true
-            )
-        )
-    }
-
-    /// Warns that a bind mount's data stays behind if the task moves, unless the user has set `evenkeel.move`.
-    private mutating func warnAboutBindMount(of service: SwarmService) {
-        guard service.isReplicated,
-            service.labels[TaskMoveStrategy.label].flatMap(TaskMoveStrategy.init(rawValue:)) == nil,
-            TaskMoveStrategy(of: service) != .stay,
-            let folder = service.mounts.first(where: \.isWritableBindMount)?.source
-        else { return }
-        notes.append(
-            .remark(
-                "\(service.name) keeps data in \(folder) of its host: on another host it begins with what lies there",
-                fix:
-                    "label \(service.name) with \(TaskMoveStrategy.label)=stay, or with \(TaskMoveStrategy.label)=stop-first if all hosts "
-                    + "share that folder",
                 isWarning: true
             )
         )

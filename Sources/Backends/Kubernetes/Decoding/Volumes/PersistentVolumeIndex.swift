@@ -14,6 +14,11 @@ struct PersistentVolumeIndex: Sendable {
 
     var all: [Volume] { claims.values.map(volume) }
 
+    var releasedVolumes: [ReleasedVolume] {
+        volumes.values.filter(\.isReleased).sorted { $0.name < $1.name }
+            .map { ReleasedVolume(name: $0.name, nodeAffinity: $0.nodeAffinity, isLocal: $0.isLocal) }
+    }
+
     /// The node labels that restrict where volumes are accessible. They come from CSI drivers, PersistentVolumes and
     /// StorageClasses.
     var topologyLabelKeys: Set<String> {

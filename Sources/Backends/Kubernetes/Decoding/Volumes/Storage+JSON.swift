@@ -75,6 +75,8 @@ struct PersistentVolume: Hashable {
     /// The volume's in-tree type, if a Kubernetes release removes the support for this type. Nil otherwise.
     var removedType: String?
     var isTerminating = false
+    /// True if the volume's claim was deleted, and its data still exists.
+    var isReleased = false
     var onlyReplica: Volume.UnreplicatedDataLocation?
     /// The number of replicas of a Longhorn volume.
     var replicas: Int?
@@ -85,6 +87,7 @@ struct PersistentVolume: Hashable {
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
             case "spec": try readSpec(&cursor)
+            case "status": try cursor.object(at: "phase") { isReleased = try $0.text() == "Released" }
             default: try cursor.skip()
             }
         }

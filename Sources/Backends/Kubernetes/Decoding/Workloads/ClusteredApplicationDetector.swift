@@ -86,7 +86,7 @@ struct ClusteredApplicationDetector {
         var counted: Set<Int> = []
         for index in pods.sorted() {
             let pod = cluster.pods[index]
-            if pod.startsFirst || !cluster.budgets(of: pod).isEmpty { continue }
+            if pod.isExemptFromBudgets || !cluster.budgets(of: pod).isEmpty { continue }
             let claims = cluster.volumes(of: pod).filter(\.attachesToOneNode).map(\.claim)
             if held.isDisjoint(with: claims) { counted.insert(index) }
             held.formUnion(claims)

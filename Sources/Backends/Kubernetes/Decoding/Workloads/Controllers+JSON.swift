@@ -38,9 +38,7 @@ struct WorkloadController: Hashable {
         let canStartFirst = state.startsNewPodFirst && wanted == 1
         let moveMode = head.annotations[Workload.moveAnnotation]
         workload.startsFirst = canStartFirst && moveMode == Workload.startFirst
-        if canStartFirst, moveMode == nil {
-            workload.startFirstOption = Self.isManagedByGitOps(head) ? .annotation : .flag
-        }
+        if canStartFirst, moveMode == nil { workload.startFirstOption = .flag }
         workload.usesRecreateStrategy = state.hasRecreateStrategy
         workload.failure = state.replicaFailure
         workload.isOrdered = state.isOrdered
@@ -81,29 +79,16 @@ struct WorkloadController: Hashable {
     private static func annotations(of kind: String) -> ObjectMetadata.AnnotationFilter {
         switch kind {
         case "DaemonSet": .one(KuredLock.annotation)
-        case "Deployment": .only([Workload.moveAnnotation] + syncAnnotations)
+        case "Deployment": .one(Workload.moveAnnotation)
         default: .none
         }
     }
 
-    /// True if Argo CD or Flux manages the object. Argo CD reverts changes that are not in Git, so it would undo a
-    /// rollout restart by Evenkeel (argo-cd#28769, argo-helm#3654). Flux can be configured to do the same.
-    private static func isManagedByGitOps(_ head: ObjectMetadata) -> Bool {
-        syncAnnotations.contains { head.annotations[$0] != nil } || syncLabels.contains { head.labels[$0] != nil }
-    }
-
-    static let syncAnnotations = ["argocd.argoproj.io/tracking-id"]
-    static let syncLabels = [
-        "argocd.argoproj.io/instance", "kustomize.toolkit.fluxcd.io/name", "helm.toolkit.fluxcd.io/name",
-    ]
-
-    /// Returns the workload.
-    ///
-    /// - Parameter byDefault: true to start the replacement pod before the old pod stops, where possible. An annotation
-    ///   overrides this.
-    func workload(startingFirst byDefault: Bool) -> Workload {
+    func workload(under policy: StartFirstPolicy) -> Workload {
+        guard workload.startFirstOption == .flag, policy.mode != .off else { return workload }
         var workload = workload
-        if byDefault, workload.startFirstOption == .flag { workload.startsFirst = true }
+        workload.startsFirst = policy.mode == .always || policy.isPermitted(in: workload.id.namespace)
+        workload.startFirstOption = workload.startsFirst ? nil : .permission
         return workload
     }
 

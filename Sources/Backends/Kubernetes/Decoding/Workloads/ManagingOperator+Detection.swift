@@ -107,7 +107,8 @@ extension DisruptionBudget.ManagingOperator {
             return Self(
                 name: "Rook",
                 actionText: "lets a monitor of Ceph go while the others are in quorum",
-                condition: "all monitors of Ceph are in quorum"
+                condition: "all monitors of Ceph are in quorum",
+                guardsQuorum: true
             )
         }
         let isOfFailureDomain = selector.matchLabels.keys.contains { $0.hasPrefix("topology-location-") }

@@ -17,7 +17,7 @@ enum OperatorManagedWorkloadGroups {
             let pod = cluster.pods[row.lowerBound]
             guard let id = pod.workload, let workload = cluster.workloads[id], let owner = workload.owner,
                 !owner.isInstaller, let role = role(of: pod, in: workload),
-                !pod.startsFirst, cluster.budgets(of: pod).isEmpty
+                !pod.isExemptFromBudgets, cluster.budgets(of: pod).isEmpty
             else { continue }
             groups[GroupKey(namespace: id.namespace, owner: owner, role: role), default: []].insert(id)
         }

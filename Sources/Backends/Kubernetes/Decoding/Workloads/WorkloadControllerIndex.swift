@@ -13,14 +13,12 @@ struct WorkloadControllerIndex: Sendable {
     private var independentPodGroups: Set<PodID> = []
     /// True if the cluster can resize pods in place, which is the default from Kubernetes 1.33.
     var resizesPods = true
-
-    /// True to move a Deployment's only pod by a rollout restart, where that is safe. The new pod then starts first.
-    var startsFirst = false
+    var startFirst = StartFirstPolicy()
 
     /// The workloads of all top-level controllers.
     var workloads: [Workload] {
         controllers.values.filter { topLevelController(of: $0.workload.id) == $0.workload.id }
-            .map { $0.workload(startingFirst: startsFirst) }
+            .map { $0.workload(under: startFirst) }
             + replicaSetsByRollout.map { Workload(id: $0.key, parts: $0.value.values) }
     }
 
@@ -154,7 +152,19 @@ struct WorkloadControllerIndex: Sendable {
             let name = String(owner.name.dropLast(hash.count + 1))
             pod.workload = WorkloadID(kind: "Deployment", namespace: pod.id.namespace, name: name)
         }
-        let starts = pod.workload.flatMap { controllers[$0]?.workload(startingFirst: startsFirst).startsFirst } ?? false
-        pod.startsFirst = starts && pod.canOverlapWithReplacement
+        if let controller = pod.workload.flatMap({ controllers[$0] }) { decideStartFirst(of: &pod, controller) }
+    }
+
+    private func decideStartFirst(of pod: inout Pod, _ controller: WorkloadController) {
+        guard !pod.startsFirst, controller.workload(under: startFirst).startsFirst, pod.canOverlapWithReplacement else {
+            return
+        }
+        let isByDefault = startFirst.mode == .automatic && !controller.workload.startsFirst
+        // Two pods might write to a directory that the nodes share. And the old pod counts in a topology spread, so it
+        // might keep its replacement from the only zone that has room.
+        let isRisky =
+            pod.hostFolder != nil || pod.topologySpread.contains { $0.topologyKey != "kubernetes.io/hostname" }
+        if isByDefault, isRisky { return }
+        (pod.startsFirst, pod.startsFirstByDefault) = (true, isByDefault)
     }
 }

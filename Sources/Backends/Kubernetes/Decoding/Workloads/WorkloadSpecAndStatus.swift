@@ -15,16 +15,15 @@ struct WorkloadSpecAndStatus {
     private var job = JobFailureRules()
     private(set) var hasRecreateStrategy = false
     private var hasSurge = true
-    private var isPaused = false
 
     init(_ kind: String) {
         self.kind = kind
         isOrdered = kind == "StatefulSet"
     }
 
-    /// True if a rollout of this Deployment starts the new pod before it stops its only old pod. False for a paused
-    /// Deployment, which creates no pod.
-    var startsNewPodFirst: Bool { kind == "Deployment" && hasSurge && !hasRecreateStrategy && !isPaused }
+    /// True if a rollout of this Deployment starts the new pod before it stops its only old pod. Its program
+    /// then tolerates a second copy, and the new pod becomes Ready beside the old one.
+    var startsNewPodFirst: Bool { kind == "Deployment" && hasSurge && !hasRecreateStrategy }
 
     /// Set if an evicted pod would get no replacement, or the replacement would return to the same node.
     var evictionRisk: EvictionRisk? {
@@ -55,7 +54,6 @@ struct WorkloadSpecAndStatus {
                     try metadata.object(at: "labels") { scaledToZeroLabels = try $0.map() }
                 }
             case "strategy" where kind == "Deployment": try readStrategy(&cursor)
-            case "paused" where kind == "Deployment": isPaused = try cursor.boolean()
             case "podManagementPolicy": isOrdered = try cursor.text() != "Parallel" && isOrdered
             case "updateStrategy" where kind == "StatefulSet": try revisions.readStrategy(&cursor)
             case _ where kind == "Job" && job.readsSpec(key): try job.readSpec(key, &cursor)

@@ -33,6 +33,5 @@ enum AnnotationAllowlist {
     /// For these annotations, planning checks only whether they exist. So a snapshot stores them with an empty value.
     private static let presenceOnlyKeys: Set<String> = Set(
         [Pod.mirrorAnnotation, Node.scaleDownAnnotation, PersistentVolumeClaim.boundAnnotation]
-            + WorkloadController.syncAnnotations
     )
 }

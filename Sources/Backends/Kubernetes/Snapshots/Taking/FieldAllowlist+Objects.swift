@@ -45,15 +45,6 @@ extension FieldAllowlist {
         ["spec": .object(controllerSpec.merging(["template": labelsOnlyTemplate]) { $1 })]
     ) { $1 }
 
-    private static let deployment = idleController.merging(
-        ["metadata": .object(head.merging(["labels": gitOpsLabels]) { $1 })]
-    ) { $1 }
-
-    /// Kept because Evenkeel does not restart a Deployment that Argo CD or Flux manages.
-    private static let gitOpsLabels = FieldAllowlist.object(
-        Dictionary(uniqueKeysWithValues: WorkloadController.syncLabels.map { ($0, FieldAllowlist.name) })
-    )
-
     /// For a workload that has no pods now, the snapshot keeps only the labels of the pod template. The labels show
     /// which PDBs select the workload.
     private static let labelsOnlyTemplate = FieldAllowlist.object(["metadata": .object(["labels": .labels])])
@@ -62,6 +53,15 @@ extension FieldAllowlist {
         "metadata": plainHead, "status": .object(["restarts": .verbatim, "restartsCountTowardsMax": .verbatim]),
         "spec": .object(["failurePolicy": .object(["maxRestarts": .verbatim, "rules": .list(jobSetRule)])]),
     ]
+
+    private static let virtualMachine: [String: FieldAllowlist] = {
+        let kinds = VirtualMachineInstance.ephemeralDisks + VirtualMachineInstance.persistentDisks
+        let disk = Dictionary(uniqueKeysWithValues: kinds.map { ($0, FieldAllowlist.presence) } + [("name", .name)])
+        return [
+            "metadata": plainHead, "spec": .object(["evictionStrategy": .verbatim, "volumes": .list(.object(disk))]),
+            "status": .object(["conditions": .conditions]),
+        ]
+    }()
 
     private static let jobSetRule = FieldAllowlist.object([
         "action": .verbatim, "onJobFailureReasons": .verbatim, "targetReplicatedJobs": .list(.name),
@@ -75,7 +75,6 @@ extension FieldAllowlist {
         "strategy": .object([
             "type": .verbatim, "rollingUpdate": .object(["maxSurge": .verbatim, "maxUnavailable": .verbatim]),
         ]),
-        "paused": .verbatim,
         "backoffLimit": .verbatim, "backoffLimitPerIndex": .verbatim, "maxFailedIndexes": .verbatim,
         "podFailurePolicy": .object(["rules": .list(failureRule)]),
     ]
@@ -98,7 +97,7 @@ extension FieldAllowlist {
         "Node": ["metadata": nodeMetadata, "spec": nodeSpec, "status": nodeStatus],
         // The snapshot needs no pod templates of DaemonSets and Deployments. DaemonSet pods never move, and a
         // Deployment's ReplicaSets have their own templates.
-        "DaemonSet": idleController, "Deployment": deployment,
+        "DaemonSet": idleController, "Deployment": idleController,
         "PodDisruptionBudget": budget,
         "PersistentVolumeClaim": claim, "PersistentVolume": volume,
         "StorageClass": [
@@ -156,7 +155,7 @@ extension FieldAllowlist {
             ]),
         ],
         "PodGroup": ["metadata": plainHead, "spec": .object(["disruptionMode": .verbatim])],
-        "JobSet": jobSet,
+        "JobSet": jobSet, VirtualMachineInstance.kind: virtualMachine,
         "ResourceClaim": deviceClaim,
         "ResourceClaimTemplate": ["metadata": plainHead, "spec": .object(["spec": deviceRequests])],
         "ResourceSlice": ["metadata": plainHead, "spec": deviceSlice],
@@ -274,7 +273,7 @@ extension FieldAllowlist {
         for kind in kinds { spec[kind] = .presence }
         spec["nfs"] = .object(["server": .name])
         spec["iscsi"] = .object(["targetPortal": .name])
-        return ["metadata": labelledHead, "spec": .object(spec)]
+        return ["metadata": labelledHead, "spec": .object(spec), "status": .object(["phase": .verbatim])]
     }()
 
     private static let volumeDriver = FieldAllowlist.object([

@@ -229,6 +229,7 @@ extension FilteredJSONWriter {
     ]
     private static let conditions: Set<String> = JobFailureRules.terminalConditions.union([
         "Ready", "PodResizePending", "DisruptionAllowed", "ReplicaFailure", EtcdMemberProblem.condition,
+        VirtualMachineInstance.migratableCondition,
     ])
     private static let condition: [String: FieldAllowlist] = [
         "type": .verbatim, "status": .verbatim, "reason": .verbatim, "lastTransitionTime": .verbatim,

@@ -223,7 +223,9 @@ struct ChangeRequestDocument {
 extension FindingsWithSameCause {
     /// True if a workload or the API is down, cannot be reached, or loses data.
     fileprivate var isNoticedByUsers: Bool {
-        let rules: [Finding.Rule] = [.controlPlaneQuorum, .entryPoint, .lostMajority, .sealedVault, .preemption]
-        return findings.contains { $0.isOutage || $0.isAboutHostPathData || rules.contains($0.rule) }
+        let rules: [Finding.Rule] = [
+            .controlPlaneQuorum, .entryPoint, .lostMajority, .sealedVault, .preemption, .localData,
+        ]
+        return findings.contains { $0.isOutage || rules.contains($0.rule) }
     }
 }

@@ -58,7 +58,7 @@ struct FindingsWithSameCause {
 
     private var commonHeadline: FindingHeadline {
         if first.outage != nil { return .outage }
-        return first.isAboutHostPathData ? .dataLeftBehind : FindingHeadline.of(first.rule, first.severity)
+        return FindingHeadline.of(first.rule, first.severity)
     }
 
     /// Returns each affected object with its nodes: `shop/debug-ben on w-2`, `shop/web on 190 nodes`.

@@ -84,10 +84,10 @@ struct PlanTextRenderer {
     }
 
     private var startFirstLines: [String] {
-        guard plan.policy.startFirst == true, !plan.waves.isEmpty else { return [] }
+        guard plan.policy.startFirst == .always, !plan.waves.isEmpty else { return [] }
         let text =
-            "Start-first: where possible, a single pod moves by a restart of its Deployment. "
-            + "The run checks this right before the first cordon."
+            "Start-first: where possible, a single pod stops only when its replacement is Ready. "
+            + "The run checks its RBAC permissions before the first cordon."
         return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
     }
 

@@ -115,7 +115,7 @@ struct PlanWarningsRenderer {
         if group.first.isSharedServiceOutage { return .max }
         if group.usesFirstMessage { return 1 }
         let rules: [Finding.Rule] = [
-            .emptyDirectory, .singleWebhookPod, .lostMajority, .dataCopies, .entryPoint, .imageUnavailable,
+            .emptyDirectory, .localData, .singleWebhookPod, .lostMajority, .dataCopies, .entryPoint, .imageUnavailable,
         ]
         return rules.contains(group.first.rule) ? Self.maxImportantFindings : Self.maxDetailedFindings
     }

@@ -65,7 +65,7 @@ extension Finding {
     /// Findings with the greatest impact on users have the lowest rank.
     fileprivate var impactRank: Int {
         if let index = Rule.sharedServiceOutages.firstIndex(of: rule) { return index - 20 }
-        if outage != nil || isAboutHostPathData { return 0 }
+        if outage != nil || rule == .localData { return 0 }
         if isWaitingForNode { return severity == .warning ? 3 : 6 }
         switch rule {
         case .imageUnavailable: return -4
@@ -84,7 +84,7 @@ extension Finding {
     fileprivate var warningGroupKey: FindingsWithSameCause.GroupingKey {
         // The pods that wait for their node are one group. The reasons differ, but the effect is the same.
         let groupRule = isWaitingForNode ? .pinnedPod : rule
-        let subject: LocalizableMessage = outage != nil ? "outage" : isAboutHostPathData ? "data" : ungroupedMessage
+        let subject: LocalizableMessage = outage != nil ? "outage" : ungroupedMessage
         // Each finding about a Kubernetes version has its own advice, so only those with equal advice are one group.
         let fix = rule == .versionNote ? advice : ""
         return FindingsWithSameCause.GroupingKey(rule: groupRule, severity: severity, fix: fix, subject: subject)

@@ -60,10 +60,17 @@ extension WaveSearchState {
             if let home = indexed.pod(pod).workload.flatMap({ workloads[$0] }), home != nodeOfPod[pod] { return false }
         }
         return evictions.allSatisfy { limit, count in
-            count <= ledger.allowedOnNode(limit) || ledger.perNodeLimits.contains(limit)
+            if count > 1, losesQuorum(under: limit, without: waiting) { return false }
+            return count <= ledger.allowedOnNode(limit) || ledger.perNodeLimits.contains(limit)
                 || ledger.limits[limit].toleratesNodeOutage
                 || waiting.contains { limits(of: $0) == [limit] && isLastEviction($0, among: pods) }
         }
+    }
+
+    private func losesQuorum(under limit: Int, without waiting: [Int]) -> Bool {
+        guard let quorum = ledger.limits[limit].quorum, !ledger.limits[limit].isQuorumWaived else { return false }
+        let down = waiting.count { indexed.pod($0).isHealthy && limits(of: $0).contains(limit) }
+        return down > 1 && quorum.isLost(without: down)
     }
 
     /// Whether all `pods` can be evicted, although some of them then stay Pending. A Pending pod uses up its PDB, which

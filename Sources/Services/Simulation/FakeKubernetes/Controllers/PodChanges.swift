@@ -16,7 +16,8 @@ extension FakeKubernetes {
             pods.set(FakePodState(change.key, change.object, rules: before?.uid == uid ? before?.rules : nil))
         }
         let current = pods[change.key]
-        wakeOwner(of: change)
+        wake(change.object.controller, in: change.key.namespace)
+        if before?.owner != change.object.controller { wake(before?.owner, in: change.key.namespace) }
         scheduleBudgetReconcile(change.key.namespace, before?.labels, current?.labels)
         wakeScheduler(before: before, current: current)
         wakeKubelet(before: before, current: current)
@@ -27,9 +28,9 @@ extension FakeKubernetes {
         }
     }
 
-    private mutating func wakeOwner(of change: FakeStoreChange) {
-        guard let owner = change.object.controller, let kind = ResourceKind(rawValue: owner.kind) else { return }
-        reconcile(kind, ObjectKey(namespace: change.key.namespace, name: owner.name))
+    private mutating func wake(_ owner: OwnerReference?, in namespace: String) {
+        guard let owner, let kind = ResourceKind(rawValue: owner.kind) else { return }
+        reconcile(kind, ObjectKey(namespace: namespace, name: owner.name))
     }
 
     /// Schedules a reconcile of the first PDB that selects the changed pod. The real disruption controller also

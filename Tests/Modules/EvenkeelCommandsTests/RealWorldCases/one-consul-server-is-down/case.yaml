@@ -7,6 +7,11 @@ runs:
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --waive 'spent-budget mesh/consul until 2099-01-01:
       tonight' --waive 'spent-budget shop/web until 2099-01-01: tonight' --output json
-    blocked: []
-    findings: ["lost-majority mesh/consul"]
+    blocked: ["w-1", "w-2"]
+    says: ["only 1 of 3 members of StatefulSet mesh/consul"]
     noFindings: ["lost-majority shop/web"]
+  - run: >-
+      evenkeel plan maintenance --snapshot cluster.json.gz --waive 'spent-budget mesh/consul until 2099-01-01:
+      tonight' --waive 'spent-budget shop/web until 2099-01-01: tonight' --waive 'lost-majority mesh/consul until
+      2099-01-01: tonight' --output json
+    blocked: []

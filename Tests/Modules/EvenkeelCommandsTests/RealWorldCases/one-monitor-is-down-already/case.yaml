@@ -15,6 +15,10 @@ runs:
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --selector '!node-role.kubernetes.io/control-plane' --waive
       'spent-budget rook-ceph/rook-ceph-mon-pdb until 2099-01-01: tonight' --output json
+    blocked: ["w-1", "w-2"]
+    says: ["only 1 of 3 members of rook-ceph/rook-ceph-mon-pdb"]
+  - run: >-
+      evenkeel plan maintenance --snapshot cluster.json.gz --selector '!node-role.kubernetes.io/control-plane' --waive
+      'spent-budget rook-ceph/rook-ceph-mon-pdb until 2099-01-01: tonight' --waive 'lost-majority
+      rook-ceph/rook-ceph-mon-pdb until 2099-01-01: tonight' --output json
     blocked: []
-    findings: ["lost-majority rook-ceph/rook-ceph-mon-pdb"]
-    says: ["only 1 of 3 members"]

@@ -4,8 +4,6 @@ runs:
     planned: [attic, cellar, shed]
     blocked: []
     warnings:
-      - dns-outage kube-system/coredns
-      - ingress-outage kube-system/traefik
       - volume home/vaultwarden
       - volume home/photos
       - volume home/home-assistant

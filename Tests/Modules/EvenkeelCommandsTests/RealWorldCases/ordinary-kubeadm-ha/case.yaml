@@ -3,14 +3,9 @@ runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     blocked: []
     warnings:
-      - single-replica shop/admin
-      - single-replica shop/session-cache
-      - single-replica argocd/argocd-server
       - single-replica monitoring/grafana
       - single-replica monitoring/alertmanager-main
       - single-replica monitoring/prometheus-main
       - single-replica logs/loki
-      - lone-webhook cert-manager/cert-manager-webhook
-      - lone-webhook cnpg-system/cnpg-controller-manager
   - run: evenkeel plan upgrade --to 1.35.1 --snapshot cluster.json.gz --output json
     blocked: []

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Reports the workloads whose `emptyDir` data is lost in a drain.
+/// Notes the workloads with an `emptyDir` that is not known to hold data. `DataLossCheck` reports those that do.
 struct EmptyDirCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
@@ -10,7 +10,8 @@ struct EmptyDirCheck: PreflightCheck {
         var podsByWorkload: [WorkloadID: [Int]] = [:]
         for node in nodes {
             for pod in context.indexed.evictablePods[node] where context.indexed.flags[pod].contains(.emptyDirectory) {
-                if let workload = context.indexed.pod(pod).workload {
+                let value = context.indexed.pod(pod)
+                if let workload = value.workload, !cluster.dataLosses(onEvicting: value).contains(where: \.isEmptyDir) {
                     podsByWorkload[workload, default: []].append(pod)
                 }
             }
@@ -25,7 +26,7 @@ struct EmptyDirCheck: PreflightCheck {
     private func finding(for workload: WorkloadID, _ pod: Pod, count: Int) -> Finding {
         var finding = Finding(
             rule: .emptyDirectory,
-            severity: losesData(pod, of: workload) ? .warning : .note,
+            severity: .note,
             pod: pod.id,
             workload: workload,
             message:
@@ -39,19 +40,8 @@ struct EmptyDirCheck: PreflightCheck {
         finding.advice = "give that folder a PersistentVolumeClaim, or save what you need from it first"
         return finding
     }
+}
 
-    private func losesData(_ pod: Pod, of workload: WorkloadID) -> Bool {
-        guard let folder = pod.emptyDirFolder else {
-            // The mounts are unknown. Each rolling update of a Deployment deletes the volume too.
-            return workload.kind != "Deployment" && pod.claims.isEmpty
-        }
-        // The finding `job-running` already says that such a pod starts from the beginning.
-        if pod.isBatch { return false }
-        switch folder.content {
-        case .data: return true
-        // Replicas that can replace each other have no data of their own.
-        case .probablyData: return !workload.hasInterchangeablePods || (cluster.workloads[workload]?.replicas ?? 1) < 2
-        case .unknown: return workload.kind == "StatefulSet" && pod.claims.isEmpty
-        }
-    }
+extension DataLoss {
+    fileprivate var isEmptyDir: Bool { rule == .emptyDirectory }
 }

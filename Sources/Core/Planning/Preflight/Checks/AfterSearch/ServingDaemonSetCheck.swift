@@ -12,6 +12,8 @@ struct ServingDaemonSetCheck: PreflightCheck {
         for daemons in services.dataKeepers {
             let (all, drained) = nodeNames(of: daemons.workloads)
             if !context.request.letsPodsWait, let node = drained.first {
+                // `DataLossCheck` blocks the node for the other systems.
+                guard daemons.knownDriver.flatMap({ DataOwner.byVolumeDriver[$0] }) != nil else { continue }
                 result.add(lostCopiesWarning(of: "\(daemons.name)", on: node))
             } else if drained.count > 1, !showsHealth(daemons) {
                 // After the only node of a maintenance, no other node leaves too early.
@@ -38,21 +40,14 @@ struct ServingDaemonSetCheck: PreflightCheck {
         return (all, nodes.map(nodeName).filter(all.contains).sorted())
     }
 
-    private func driver(of daemons: DataKeepingDaemons) -> String? {
-        daemons.driver
-            ?? DataOwner.byVolumeDriver.keys.first { driver in
-                daemons.workloads.contains { KnownServerProducts.servesVolumes($0, of: driver) }
-            }
-    }
-
     /// True if the run can read by itself when the copies are in sync.
     private func showsHealth(_ daemons: DataKeepingDaemons) -> Bool {
-        driver(of: daemons).flatMap { DataOwner.byVolumeDriver[$0] }.map(cluster.ownersWithReadableHealth.contains)
+        daemons.knownDriver.flatMap { DataOwner.byVolumeDriver[$0] }.map(cluster.ownersWithReadableHealth.contains)
             == true
     }
 
     private func copiesWarning(_ daemons: DataKeepingDaemons, nodeCount: Int) -> Finding {
-        let gate = RecoveryGateText.text(name: "copies in sync", command: Self.syncCommand(for: driver(of: daemons)))
+        let gate = RecoveryGateText.text(name: "copies in sync", command: Self.syncCommand(for: daemons.knownDriver))
         return Finding(
             rule: .dataCopies,
             severity: cluster.hasGateBeforeWaves ? .note : .warning,

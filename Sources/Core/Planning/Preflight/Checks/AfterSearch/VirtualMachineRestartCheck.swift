@@ -1,34 +1,53 @@
 import ClusterModel
 
-/// Warns about virtual machines that KubeVirt restarts on another node, because it cannot live-migrate them.
+/// Warns about the virtual machines that an eviction shuts down, or might shut down.
 struct VirtualMachineRestartCheck: PreflightCheck {
     let context: PreflightContext
     let nodes: [Int]
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let restarting = cluster.vmPodsRestartedOnEviction
-        if restarting.isEmpty { return result }
+        let machines = cluster.virtualMachinesByPod
+        if machines.isEmpty { return result }
+        var unknown: [PodID] = []
         for node in nodes {
-            for index in context.indexed.evictablePods[node] where restarting.contains(cluster.pods[index].id) {
-                let pod = cluster.pods[index]
-                let subject: LocalizableMessage = pod.workload.map { "\($0)" } ?? "\(pod.id)"
-                result.add(
-                    Finding(
-                        rule: .singleReplica,
-                        severity: .warning,
-                        node: nodeName(node),
-                        pod: pod.id,
-                        workload: pod.workload,
-                        message:
-                            "\(subject) is down while it moves: KubeVirt does not migrate it, but restarts it elsewhere",
-                        fix:
-                            "accept the outage, if its runStrategy is Always or RerunOnFailure: otherwise it stays off; or give it "
-                            + "disks with ReadWriteMany and the evictionStrategy LiveMigrateIfPossible"
-                    )
-                )
+            for pod in context.indexed.evictablePods[node].map({ cluster.pods[$0] }) {
+                switch machines[pod.id]?.onEviction {
+                case .shutsDown: result.add(shutdownWarning(for: pod, on: node))
+                case .unknown: unknown.append(pod.id)
+                case .migrates, .refuses, nil: continue
+                }
             }
         }
+        if let first = unknown.min() {
+            result.add(
+                Finding(
+                    rule: .notChecked,
+                    severity: .warning,
+                    pod: first,
+                    pods: unknown.count,
+                    message:
+                        "the evictionStrategy of \(unknown.count, "virtual machine"), such as that in \(first), was not read: "
+                        + "without one, an eviction shuts a machine down",
+                    fix: "allow Evenkeel to list virtualmachineinstances (docs/rbac.yaml), or add them to the snapshot"
+                )
+            )
+        }
         return result
+    }
+
+    private func shutdownWarning(for pod: Pod, on node: Int) -> Finding {
+        let subject: LocalizableMessage = pod.workload.map { "\($0)" } ?? "\(pod.id)"
+        return Finding(
+            rule: .singleReplica,
+            severity: .warning,
+            node: nodeName(node),
+            pod: pod.id,
+            workload: pod.workload,
+            message: "\(subject) is down while it moves: KubeVirt does not migrate it, but restarts it elsewhere",
+            fix:
+                "accept the outage, if its runStrategy is Always or RerunOnFailure: otherwise it stays off; or give it "
+                + "disks with ReadWriteMany and the evictionStrategy LiveMigrateIfPossible"
+        )
     }
 }

@@ -59,7 +59,7 @@ struct DisruptionBudgetCheck: PreflightCheck {
 
     /// True if the healthy pods under this limit are a majority, and one pod fewer is none.
     private func isLastMajority(_ limit: PDBOrDefaultBudget) -> Bool {
-        context.votingMemberCount(under: limit).map { limit.healthy == $0 / 2 + 1 } ?? false
+        limit.quorum.map { $0.healthy == $0.members / 2 + 1 } ?? false
     }
 
     /// Returns, for each node, the evicted pods that get no replacement on another node. Their PDBs still limit these

@@ -42,8 +42,7 @@ struct OperatorManagedPDBCheck: PreflightCheck {
         return result
     }
 
-    /// Warns that Longhorn might block a drain. Longhorn does not remove its PDB from a node that has the only replica
-    /// of a volume. Evenkeel cannot tell which nodes those are.
+    /// Whether Longhorn blocks a drain depends on its drain policy, and on where the replicas are. Evenkeel reads neither.
     private func longhornWarning() -> Finding? {
         let claims = cluster.volumes.values.filter { $0.onlyReplica == .anywhere }.map(\.claim)
         guard let first = claims.min(), !nodes.isEmpty else { return nil }
@@ -52,10 +51,9 @@ struct OperatorManagedPDBCheck: PreflightCheck {
             ? "the volume of claim \(first) was"
             : "\(claims.count) volumes, such as that of claim \(first), were"
         return Finding(
-            rule: .operatorBudget,
+            rule: .notChecked,
             severity: .warning,
-            message:
-                "\(subject) made with 1 replica: Longhorn does not lift its PDB on a node that has the only replica of a volume",
+            message: "\(subject) made with 1 replica: whether Longhorn allows the drain of its node was not checked",
             fix:
                 "nothing, if Longhorn has more replicas by now; otherwise set its node-drain-policy to "
                 + "block-for-eviction-if-contains-last-replica, which moves them first"

@@ -20,6 +20,8 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
             {
                 for risk in risks.risks(of: context.indexed.pod(pod))
                 where context.waivers.policy.jobs.considers(risk, of: context.indexed.pod(pod)) {
+                    // `DataLossCheck` reports another image of a pod with data.
+                    if case .otherImage = risk, cluster.keepsOwnData(context.indexed.pod(pod)) { continue }
                     pods[risk, default: []].append(pod)
                     podsByNode[risk, default: [:]][node, default: []].append(pod)
                 }
