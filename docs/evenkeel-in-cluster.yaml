@@ -6,6 +6,11 @@
 #   kubectl -n evenkeel create secret generic evenkeel-ssh --from-file=id_ed25519 --from-file=known_hosts
 #   kubectl apply -f docs/rbac.yaml -f docs/evenkeel-in-cluster.yaml
 #
+# So that single pods move without an outage, read the warning in rbac-start-first.yaml, and then:
+#
+#   kubectl apply -f docs/rbac-start-first.yaml
+#   kubectl create clusterrolebinding evenkeel-in-cluster-start-first --clusterrole evenkeel-start-first --serviceaccount evenkeel:evenkeel
+#
 # In evenkeel.yaml, name the key and the known hosts:  ssh: {identity: /etc/ssh-key/id_ed25519, knownHosts: /etc/ssh-key/known_hosts}
 apiVersion: v1
 kind: ServiceAccount
@@ -46,6 +51,30 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: evenkeel}
 subjects: [{kind: ServiceAccount, name: evenkeel, namespace: evenkeel}]
 ---
+# The records of runs, from which reports are made. The pod moves, so the volume must be attachable from every node that may run
+# it. If your default StorageClass has local volumes, set `storageClassName`.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: evenkeel-state
+  namespace: evenkeel
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 5Gi}}
+---
+# The metrics name nodes and workloads, and need no login. Only the namespace `monitoring` may read them: name yours.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: evenkeel
+  namespace: evenkeel
+spec:
+  podSelector: {matchLabels: {app: evenkeel}}
+  policyTypes: [Ingress]
+  ingress:
+  - from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+    ports: [{port: metrics}]
+---
 # When this pod is evicted, its replacement pod continues the run from the state that is stored in the cluster.
 apiVersion: apps/v1
 kind: Deployment
@@ -57,7 +86,8 @@ spec:
   strategy: {type: Recreate}
   selector: {matchLabels: {app: evenkeel}}
   template:
-    metadata: {labels: {app: evenkeel}}
+    # With the second label, no plan lets this pod wait for its own node: nothing would uncordon that node.
+    metadata: {labels: {app: evenkeel, evenkeel.io/runner: "true"}}
     spec:
       serviceAccountName: evenkeel
       # With the settings of the container, this meets the Pod Security level `restricted`.
@@ -85,5 +115,4 @@ spec:
       volumes:
       - {name: settings, configMap: {name: evenkeel}}
       - {name: ssh, secret: {secretName: evenkeel-ssh, defaultMode: 0440}}
-      # Reports need a volume that outlives the pod.
-      - {name: state, emptyDir: {}}
+      - {name: state, persistentVolumeClaim: {claimName: evenkeel-state}}

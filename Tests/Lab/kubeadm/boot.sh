@@ -8,6 +8,9 @@ mkdir -p "$dir"/{upper,work,root,var/{containerd,kubelet,etcd}}
 mount -t overlay overlay -o "lowerdir=$system,upperdir=$dir/upper,workdir=$dir/work" "$dir/root"
 cd "$dir/root"
 for each in containerd kubelet etcd; do mkdir -p "var/lib/$each"; mount --bind "$dir/var/$each" "var/lib/$each"; done
+# All machines see this directory, as they would see a share of a file server.
+mkdir -p "$dir/../../shared" srv/shared
+mount --bind "$dir/../../shared" srv/shared
 mount -t tmpfs -o mode=755 tmpfs run
 mount -t tmpfs -o mode=755 tmpfs dev
 for each in null:1:3 zero:1:5 full:1:7 random:1:8 urandom:1:9 tty:5:0 kmsg:1:3 console:1:3; do

@@ -13,6 +13,7 @@ from cluster import HERE, LAB, PROJECT, CaseError, Cluster, lab_folder, wait_unt
 from evenkeel import Evenkeel
 
 MANIFEST = PROJECT / "docs/evenkeel-in-cluster.yaml"
+SHARED_STATE = "/srv/shared/evenkeel-state"
 HOOKS = r"""
 hooks:
   - on: [started, blocked, halted, windowEnded]
@@ -141,6 +142,11 @@ class Pod(Installation):
         shutil.copytree(PROJECT / "docs", self.folder / "docs")
         for name in ("id_ed25519", "known_hosts"):
             shutil.copy(cluster.folder / name, self.folder)
+        # `fsGroup` does not apply to a hostPath.
+        cluster.ssh(cluster.workers[0], f"install --directory --owner 10001 --group 10001 {SHARED_STATE}")
+        spec = {"capacity": {"storage": "5Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": SHARED_STATE}}
+        volume = {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "evenkeel-state"}, "spec": spec}
+        cluster.kubectl("apply", "--filename", "-", stdin=json.dumps(volume))
 
     def kubectl(self, *arguments: str) -> str:
         return self.cluster.run("kubectl", "--namespace", "evenkeel", *arguments)
