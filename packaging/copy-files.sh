@@ -19,7 +19,7 @@ install -D -m 0755 -t "$prefix/bin" "$dist/evenkeel" "$here"/kubectl-evenkeel "$
 install_playbooks "$prefix"
 install_notices "$prefix"
 copy_folder "$here/monitoring" "$prefix/share/evenkeel/monitoring"
-install -D -m 0644 -t "$prefix/share/doc/evenkeel" "$project/README.md" "$project"/docs/*.yaml
+install -D -m 0644 -t "$prefix/share/doc/evenkeel" "$project"/{README,CHANGELOG}.md "$project"/docs/*.yaml
 # The program's messages name pages of the manual, and a closed site has no other copy of them.
 copy_folder "$project/docs" "$prefix/share/doc/evenkeel/docs"
 copy_folder "$dist/man" "$prefix/share/man/man1"

@@ -6,7 +6,10 @@ import Testing
 struct InstallTests {
     private static func withProject(_ body: (ScratchFolder) async throws -> Void) async throws {
         try await ScratchFolder.with { scratch in
-            let parts = ["scripts", "packaging", "playbooks", "docs", "README.md", "Package.swift", ".gitattributes"]
+            let parts = [
+                "scripts", "packaging", "playbooks", "docs", "README.md", "CHANGELOG.md", "Package.swift",
+                ".gitattributes",
+            ]
             let paths = parts.map { "'\(Project.file($0).path)'" }.joined(separator: " ")
             try await scratch.shell(
                 """
