@@ -120,7 +120,10 @@ let package = Package(
         module("Infrastructure/Config", ["BuiltInPlaybooks", "ClusterModel", "Support", yams]),
         module("Infrastructure/LibCrypto", ["CLibCrypto", "CLibCryptoInit"]),
         module("Infrastructure/HTTP", ["CLibCryptoInit", "CLibCurl", logging, systemPackage]),
-        module("Infrastructure/SSH", ["CLibSSH2", "CUnixSockets", "LibCrypto", deque, logging, nioCore, nioPosix]),
+        module(
+            "Infrastructure/SSH",
+            ["CLibSSH2", "CUnixSockets", "ClusterModel", "LibCrypto", deque, logging, nioCore, nioPosix]
+        ),
 
         module("Backends/BackendAPI", ["ClusterModel", "Support"]),
         module(

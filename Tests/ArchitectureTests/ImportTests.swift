@@ -25,7 +25,7 @@ struct ImportTests {
         ("Infrastructure/Config", ["ClusterModel", "Support", "BuiltInPlaybooks"]),
         ("Infrastructure/LibCrypto", []),
         ("Infrastructure/HTTP", []),
-        ("Infrastructure/SSH", ["LibCrypto"]),
+        ("Infrastructure/SSH", ["ClusterModel", "LibCrypto"]),
         ("Backends/BackendAPI", common),
         ("Backends/Kubernetes", common + ["BackendAPI", "KubernetesReleases", "HTTP", "LibCrypto"]),
         ("Backends/Docker", common + ["BackendAPI", "HTTP"]),

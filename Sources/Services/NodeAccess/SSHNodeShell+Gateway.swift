@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 package import Execution
 package import SSH
@@ -65,7 +66,7 @@ extension SSHNodeShell {
 
     private static func readScript(_ paths: [String]) -> String {
         """
-        set -- \(paths.map(RemoteScriptRenderer.quoted).joined(separator: " "))
+        set -- \(paths.map(ShellQuoting.singleQuoted).joined(separator: " "))
         found=
         for file; do
             if test -f "$file" && test -r "$file"; then

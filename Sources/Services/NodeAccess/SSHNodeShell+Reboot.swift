@@ -176,7 +176,7 @@ extension SSHNodeShell {
     /// Reads the node's boot ID and machine ID over SSH. Uses the same files from which the kubelet fills `bootID` and
     /// `machineID` in the Node status.
     package func identity(of node: NodeSSHTarget) async throws -> MachineIdentity {
-        let files = [options.bootIDFile, Options.linuxMachineIDFile].map(RemoteScriptRenderer.quoted)
+        let files = [options.bootIDFile, Options.linuxMachineIDFile].map(ShellQuoting.singleQuoted)
         let shell = (command: "sh -s \(files.joined(separator: " "))", preamble: "")
         let script = #"for file; do echo "$(cat "$file" 2>/dev/null)"; done"#
         let answer = try await reconnectingOnce(node) { connection in

@@ -1,3 +1,4 @@
+import ClusterModel
 package import Config
 package import Execution
 package import SSH
@@ -106,8 +107,8 @@ extension SSHNodeShell {
     private func makeSpareFolder(for file: LocalFileToUpload, _ work: PlaybookStepExecution) async throws -> Bool {
         let script = """
             \(Self.ownFolderFunction)
-            rm -f \(RemoteScriptRenderer.quoted("\(options.stagingFolder)/\(work.node.node)/.\(file.sha256)")).*.part || :
-            own_folder \(RemoteScriptRenderer.quoted(Self.spareStagingFolder(on: work.node)))
+            rm -f \(ShellQuoting.singleQuoted("\(options.stagingFolder)/\(work.node.node)/.\(file.sha256)")).*.part || :
+            own_folder \(ShellQuoting.singleQuoted(Self.spareStagingFolder(on: work.node)))
             """
         return try await query(script, purpose: "make a folder", on: work.node).exitCode == 0
     }

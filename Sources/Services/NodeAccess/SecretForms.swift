@@ -31,11 +31,15 @@ enum SecretForms {
 
     /// The forms of `set -x` in bash and BusyBox, of `printf %q`, of `export -p`, and of YAML in single quotes.
     private static func shellForms(of text: String) -> [String] {
-        func escaping(_ special: String) -> String { text.map { special.contains($0) ? "\\\($0)" : "\($0)" }.joined() }
+        func escaping(_ special: String) -> String {
+            text.unicodeScalars.map { special.unicodeScalars.contains($0) ? "\\\($0)" : "\($0)" }.joined()
+        }
         let dollarQuoted = text.unicodeScalars.map { $0 == "'" ? #"\'"# : shortEscapes[$0] ?? String($0) }.joined()
         let octal = dollarQuoted.utf8.map { $0 < 0x80 ? String(Unicode.Scalar($0)) : "\\\(String($0, radix: 8))" }
             .joined()
-        return [#"'\''"#, #"'"'"'"#, "''"].map { text.replacing("'", with: $0) }
+        let betweenApostrophes = text.unicodeScalars.split(separator: "'", omittingEmptySubsequences: false)
+            .map { String($0) }
+        return [#"'\''"#, #"'"'"'"#, "''"].map { betweenApostrophes.joined(separator: $0) }
             + [dollarQuoted, octal, escaping(#" !"$&'()*,;<>?[\]^`{|}"#), escaping(#""$\`"#)]
     }
 

@@ -68,10 +68,8 @@ package actor AWSCredentialProvider {
         if let id = profile["aws_access_key_id"], let secret = profile["aws_secret_access_key"], !profile.needsLogin {
             return AWSCredentials(keyID: id, secret: secret, sessionToken: profile["aws_session_token"])
         }
-        // Escape the profile's name for the shell. Evenkeel runs the AWS CLI for credentials that it cannot read
-        // itself, such as SSO.
-        let name = profile.name.replacing("'", with: "'\\''")
-        let export = "\(Self.export) --profile '\(name)'"
+        // Evenkeel runs the AWS CLI for credentials that it cannot read itself, such as SSO.
+        let export = "\(Self.export) --profile \(ShellQuoting.singleQuoted(profile.name))"
         guard let command = profile["credential_process"] ?? (profile.needsLogin ? export : nil) else { return nil }
         let fix = profile.needsLogin ? "is the AWS CLI installed, and have you logged in?" : "run it by hand to see why"
         return try await credentials(by: command, of: "the AWS profile \(profile.name)", fix: fix)

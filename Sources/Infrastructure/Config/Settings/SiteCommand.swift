@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// A command from the site's settings about one node: `nodeCommands`, `resetCommand`, or a command of `balancer`.
 ///
 /// It runs as the script of a step, so it has the same timeout, exit codes and masking of secrets.
@@ -21,7 +23,7 @@ package struct SiteCommand: Hashable, Sendable {
     /// names, so the script changes to its own folder first.
     package func step(on location: PlaybookStep.ExecutionHost = .operator) -> PlaybookStep {
         let command = ScriptInterpreter(of: script).command(running: script)
-        let run = folder.map { "cd \(RemoteScriptRenderer.quoted($0))\nexec \(command)" } ?? script
+        let run = folder.map { "cd \(ShellQuoting.singleQuoted($0))\nexec \(command)" } ?? script
         return PlaybookStep(name: name, run: run, timeout: timeout, become: false, location: location)
     }
 

@@ -13,8 +13,6 @@ enum LocalShellCommand {
         return own.isEmpty ? "/bin/sh" : own
     }
 
-    static func quoted(_ word: String) -> String { "'\(word.replacing("'", with: #"'\''"#))'" }
-
     /// Runs the command and waits for it. True if it exits with 0.
     static func succeeds(_ command: String) -> Bool {
         let devNull = open("/dev/null", O_RDWR | O_CLOEXEC)

@@ -1,3 +1,4 @@
+import ClusterModel
 import NIOCore
 
 /// Runs scripts one after another in one remote `sh`, whatever the login shell is. A NUL byte ends each reply, because
@@ -23,7 +24,7 @@ final class RemoteShell {
         let (output, arrivals) = AsyncThrowingStream<ByteBuffer, any Error>.makeStream()
         self.output = output
         input = try await RemoteShellStdinWriter(on: connection, arrivals)
-        let values = variables.map { "\($0)='\($1.unicodeScalars.map { $0 == "'" ? #"'\''"# : "\($0)" }.joined())'" }
+        let values = variables.map { "\($0)=\(ShellQuoting.singleQuoted($1))" }
         // Ask the shell for a first reply (`printf '\0'`). Reading that reply also discards any output of the user's
         // shell startup files.
         await input.write("\(values.joined(separator: " ")); export LC_ALL=C; umask go-w; printf '\\0'\n")

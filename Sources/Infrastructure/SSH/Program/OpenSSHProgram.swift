@@ -1,3 +1,5 @@
+import ClusterModel
+
 #if canImport(FoundationEssentials)
 import FoundationEssentials
 #else
@@ -31,7 +33,7 @@ package struct OpenSSHProgram: Sendable, Hashable {
         return version.isEmpty ? nil : String(version)
     }
 
-    private var quotedPath: String { LocalShellCommand.quoted(path) }
+    private var quotedPath: String { ShellQuoting.singleQuoted(path) }
 
     /// The shell command that starts `ssh` as a ControlMaster. Its standard input and output must be connected to the
     /// server.
@@ -67,7 +69,7 @@ package struct OpenSSHProgram: Sendable, Hashable {
         words += ["-l", endpoint.user, "-p", "\(endpoint.port)", "-N", "-T", "--"]
         words.append(endpoint.configuration.name ?? endpoint.host)
         let start = asks ? "env \(SSHAskpass.variables(socket: files.agentSocket)) " : ""
-        return start + words.map(LocalShellCommand.quoted).joined(separator: " ")
+        return start + words.map(ShellQuoting.singleQuoted).joined(separator: " ")
     }
 
     private static func value(_ text: String) -> String { "\"\(text.replacing("\"", with: "\\\""))\"" }

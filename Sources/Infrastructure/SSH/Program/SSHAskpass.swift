@@ -1,3 +1,4 @@
+import ClusterModel
 import Foundation
 import NIOCore
 import NIOPosix
@@ -25,7 +26,7 @@ package enum SSHAskpass {
     private static let socketVariable = "EVENKEEL_ASKPASS_SOCKET"
 
     static func variables(socket: String) -> String {
-        let program = LocalShellCommand.quoted(Bundle.main.executablePath ?? CommandLine.arguments[0])
+        let program = ShellQuoting.singleQuoted(Bundle.main.executablePath ?? CommandLine.arguments[0])
         return "SSH_ASKPASS=\(program) SSH_ASKPASS_REQUIRE=force \(socketVariable)=\(socket)"
     }
 
@@ -53,7 +54,7 @@ package enum SSHAskpass {
         guard let program = POSIXCalls.environmentVariable("SSH_ASKPASS"),
             ["force", "prefer"].contains(POSIXCalls.environmentVariable("SSH_ASKPASS_REQUIRE"))
         else { return nil }
-        return { LocalShellCommand.firstLine(of: [program, $0].map(LocalShellCommand.quoted).joined(separator: " ")) }
+        return { LocalShellCommand.firstLine(of: [program, $0].map(ShellQuoting.singleQuoted).joined(separator: " ")) }
     }
 }
 

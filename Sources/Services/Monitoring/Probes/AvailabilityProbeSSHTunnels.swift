@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 package import Execution
 import Foundation
@@ -56,7 +57,7 @@ package actor AvailabilityProbeSSHTunnels {
                 return .good
             case .command(let script):
                 // The command of a probe is written for the user's login shell.
-                let text = #""${SHELL:-sh}" -c \#(RemoteScriptRenderer.quoted(script))"#
+                let text = #""${SHELL:-sh}" -c \#(ShellQuoting.singleQuoted(script))"#
                 let answer = try await shell.send(text, purpose: "probe", to: target, timeout: probe.timeout)
                 return answer.exitCode.map { DefaultWorkloadProber.Outcome(exitCode: $0) } ?? .missed
             case .prometheus, .api: return .missed

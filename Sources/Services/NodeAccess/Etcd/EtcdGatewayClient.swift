@@ -1,4 +1,5 @@
 import BuiltInPlaybooks
+import ClusterModel
 import Config
 package import Execution
 import Support
@@ -104,7 +105,9 @@ package enum EtcdGatewayClient {
         """#
     }
 
-    private static func shellQuoted(_ texts: [String]) -> String { texts.map { "'\($0)'" }.joined(separator: " ") }
+    private static func shellQuoted(_ texts: [String]) -> String {
+        texts.map(ShellQuoting.singleQuoted).joined(separator: " ")
+    }
 }
 
 extension EtcdGatewayClient.MembershipChange {

@@ -141,7 +141,7 @@ extension SSHNodeShell {
         let checksSystem = isMain && location == .node && !job.requires.systems.isEmpty
         if programs.isEmpty, !checksSystem { return }
         let tests = programs.enumerated().map { index, names in
-            names.map { "command -v \(RemoteScriptRenderer.quoted($0)) >/dev/null || " }.joined()
+            names.map { "command -v \(ShellQuoting.singleQuoted($0)) >/dev/null || " }.joined()
                 + "echo 'missing \(index)'"
         }
         let system = #"if [ -r /etc/os-release ]; then . /etc/os-release; fi; echo "system ${PRETTY_NAME-}""#

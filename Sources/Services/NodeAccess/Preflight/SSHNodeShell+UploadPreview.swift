@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 import Execution
 import SSH
@@ -58,12 +59,12 @@ extension SSHNodeShell {
     private func makeLinkFolder(_ links: [String: [String]], on node: NodeSSHTarget) async throws -> String {
         let make = #"""
             \#(Self.ownFolderFunction)
-            staging=\#(RemoteScriptRenderer.quoted(options.stagingFolder))
+            staging=\#(ShellQuoting.singleQuoted(options.stagingFolder))
             case $staging in
             /*) ;;
             *)
                 if mkdir -p "$staging" && mktemp -d "$PWD/$staging/preflight.XXXXXX"; then exit 0; fi 2>/dev/null
-                staging=\#(RemoteScriptRenderer.quoted(Self.spareStagingFolder(on: node)))
+                staging=\#(ShellQuoting.singleQuoted(Self.spareStagingFolder(on: node)))
                 ;;
             esac
             own_folder "$staging" || { echo "$staging is no folder of the login user"; exit 1; }
@@ -72,14 +73,14 @@ extension SSHNodeShell {
         let printed = try await output(of: PlaybookStep(name: "make a folder", run: make, become: false), on: node)
         let folder = String(printed.split(whereSeparator: \.isNewline).last ?? "")
         let function = #"""
-            view=\#(RemoteScriptRenderer.quoted(folder))
+            view=\#(ShellQuoting.singleQuoted(folder))
             add() {
                 mkdir -p "$view${1%/*}"
                 if [ ! -f "$2" ] && [ -O "${3%/*}" ] && [ ! -L "${3%/*}" ]; then set -- "$1" "$3"; fi
                 if [ -f "$2" ]; then ln -sf "$(readlink -f "$2")" "$view$1"; else ln -sf "$1" "$view$1"; fi
             }
             """#
-        let lines = links.map { "add " + ([$0.key] + $0.value).map(RemoteScriptRenderer.quoted).joined(separator: " ") }
+        let lines = links.map { "add " + ([$0.key] + $0.value).map(ShellQuoting.singleQuoted).joined(separator: " ") }
         try await run(lines.sorted(), after: function, named: "link the files", on: node)
         return folder
     }
@@ -89,10 +90,10 @@ extension SSHNodeShell {
         // Remove the staging folders only if they are empty. `rmdir` fails for a folder that still has uploaded files,
         // and that failure is ignored.
         let empty = ["\(options.stagingFolder)/\(job.target.node)", options.stagingFolder].map(
-            RemoteScriptRenderer.quoted
+            ShellQuoting.singleQuoted
         )
         let folders = "rmdir \(empty.joined(separator: " ")) 2>/dev/null || :"
-        let lines = paths.map { "rm -rf \(RemoteScriptRenderer.quoted($0))" } + [folders]
+        let lines = paths.map { "rm -rf \(ShellQuoting.singleQuoted($0))" } + [folders]
         try await run(lines, after: "", named: "remove the files", on: job.target)
     }
 

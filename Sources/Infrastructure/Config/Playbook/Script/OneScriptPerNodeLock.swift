@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// A lock that lets only one Evenkeel script run on a node at a time.
 ///
 /// The lock is a file on the node, because a script can outlive its SSH connection and the Evenkeel process. It uses
@@ -12,7 +14,7 @@ package struct OneScriptPerNodeLock: Hashable, Sendable {
     /// - Parameter folders: absolute paths of folders for the lock file. Empty means the default folders.
     package init(node: String, folders: [String] = []) {
         let usualFolders = [#""${HOME:-/run}/.evenkeel-locks""#, "/run/evenkeel-locks"]
-        folderWords = folders.isEmpty ? usualFolders : folders.map(RemoteScriptRenderer.quoted)
+        folderWords = folders.isEmpty ? usualFolders : folders.map(ShellQuoting.singleQuoted)
         let isPlain = { (byte: UInt8) in
             (byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7A || (byte >= 0x30 && byte <= 0x39) || byte == 0x2D
                 || byte == 0x2E

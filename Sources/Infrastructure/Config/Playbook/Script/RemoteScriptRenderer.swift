@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// Builds the shell text that runs one playbook script on a node. A ``ScriptMark`` encloses the text when it is sent.
 package enum RemoteScriptRenderer {
     /// The maximum size of a script or a variable. Linux refuses an argument or variable of 128 KiB or more
@@ -65,7 +67,7 @@ package enum RemoteScriptRenderer {
             guard ScriptEnvironmentVariables.isIdentifier(name) else { throw .badName(name) }
             guard value.utf8.count <= maxTextBytes else { throw .tooLong("variable \(name)", bytes: value.utf8.count) }
             guard !value.utf8.contains(0) else { throw .containsNUL("variable \(name)") }
-            lines.append("export \(name)=\(quoted(value))")
+            lines.append("export \(name)=\(ShellQuoting.singleQuoted(value))")
         }
         guard script.utf8.count <= maxTextBytes else { throw .tooLong("script", bytes: script.utf8.count) }
         guard !script.utf8.contains(0) else { throw .containsNUL("script") }
@@ -144,11 +146,6 @@ package enum RemoteScriptRenderer {
         + ScriptFencingToken.RejectionReason.allCases.map { rejection in
             "\(rejection)) \(ScriptMark.command(printing: .refused, rejection.rawValue)); echo \(rejection.exitCode) >&3 ;;"
         } + ["esac", #"if [ -z "$_evenkeel_refusal" ]; then"#]
-
-    /// Quotes a text as one literal shell word.
-    package static func quoted(_ text: String) -> String {
-        "'" + text.split(separator: "'", omittingEmptySubsequences: false).joined(separator: #"'\''"#) + "'"
-    }
 
     private static func wholeSeconds(_ duration: Duration) -> Int64 {
         let (seconds, fraction) = duration.components

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// A fencing token. The node uses it to reject outdated and repeated scripts.
 ///
 /// Each takeover of a run increases the token, and the node rejects smaller ones. The Lease alone is not enough: an old
@@ -54,7 +56,7 @@ package struct ScriptFencingToken: Hashable, Sendable {
     ///
     /// Run them only while holding the node's script lock.
     var checkLines: [String] {
-        let own = stepID.map { RemoteScriptRenderer.quoted($0.filter { !$0.isWhitespace }) } ?? ""
+        let own = stepID.map { ShellQuoting.singleQuoted($0.filter { !$0.isWhitespace }) } ?? ""
         return [
             "_evenkeel_own=\(own) _evenkeel_seen= _evenkeel_work= _evenkeel_end=",
             #"{ read -r _evenkeel_seen _evenkeel_work _evenkeel_end <"$_evenkeel_lock.last"; } 2>/dev/null || :"#,

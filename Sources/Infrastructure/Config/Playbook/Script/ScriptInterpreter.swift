@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// The program that runs a script: the one that its first line names after `#!`, else `sh`.
 package struct ScriptInterpreter: Hashable, Sendable {
     private let programAndOptions: [String]
@@ -33,10 +35,10 @@ package struct ScriptInterpreter: Hashable, Sendable {
     func command(running script: String) -> String {
         let program =
             programAndOptions == ["sh"]
-            ? "sh" : programAndOptions.map(RemoteScriptRenderer.quoted).joined(separator: " ")
-        if isShell { return "\(program) -ec \(RemoteScriptRenderer.quoted(script))" }
+            ? "sh" : programAndOptions.map(ShellQuoting.singleQuoted).joined(separator: " ")
+        if isShell { return "\(program) -ec \(ShellQuoting.singleQuoted(script))" }
         return
-            #"sh -c 'printf %s "$0" | "$@" /dev/fd/3 3<&0 </dev/null' \#(RemoteScriptRenderer.quoted(script)) \#(program)"#
+            #"sh -c 'printf %s "$0" | "$@" /dev/fd/3 3<&0 </dev/null' \#(ShellQuoting.singleQuoted(script)) \#(program)"#
     }
 
     private static func baseName(_ path: String) -> String { path.split(separator: "/").last.map(String.init) ?? path }
