@@ -25,7 +25,7 @@ package struct WorkOrderBundle: Sendable {
         let unwritable = UserError("\(path): cannot be written: name another --file")
         guard let localPath = UserSpecifiedOutputFile(path).resolvedPath else { throw unwritable }
         let draft = localPath + ".part"
-        guard FileManager.default.createFile(atPath: draft, contents: nil),
+        guard FileManager.default.createFile(atPath: draft, contents: nil, attributes: [.posixPermissions: 0o600]),
             let output = FileHandle(forWritingAtPath: draft)
         else { throw unwritable }
         defer { tryOrLog { try FileManager.default.removeItem(atPath: draft) } }

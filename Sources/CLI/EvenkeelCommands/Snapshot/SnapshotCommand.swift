@@ -65,7 +65,7 @@ struct SnapshotCommand: AsyncParsableCommand {
                 let (other, names) = try taken.anonymized()
                 let now = MonotonicWallClock().now
                 (taken, taken.anonymizedAt) = (other, now)
-                try key?.write(Data(AnonymizedNameMap(names, anonymizedAt: now).text.utf8), isSecret: true)
+                try key?.write(Data(AnonymizedNameMap(names, anonymizedAt: now).text.utf8))
             }
             let data = try taken.file(serverVersion: version)
             try file.write(data)

@@ -28,22 +28,10 @@ struct SnapshotOutputFile: Sendable {
         }
     }
 
-    /// Writes the data to the file.
-    ///
-    /// - Parameter isSecret: if true, only the file's owner may read the file.
-    func write(_ data: Data, isSecret: Bool = false) throws {
+    func write(_ data: Data) throws {
         do {
             if isStandardOutput {
                 _ = try FileDescriptor.standardOutput.writeAll(data)
-            } else if isSecret, let resolvedPath = UserSpecifiedOutputFile(path).resolvedPath {
-                tryOrLog { try FileManager.default.removeItem(atPath: resolvedPath) }
-                let file = try FileDescriptor.open(
-                    FilePath(resolvedPath),
-                    .writeOnly,
-                    options: [.create, .exclusiveCreate],
-                    permissions: .ownerReadWrite
-                )
-                _ = try file.closeAfter { try file.writeAll(data) }
             } else {
                 try UserSpecifiedOutputFile(path).write(data)
             }
