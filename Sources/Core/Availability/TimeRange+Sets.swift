@@ -24,7 +24,7 @@ extension [TimeRange] {
 
 extension TimeRange {
     /// Records further than this from a period are not read for its report, so that its cost does not grow with the
-    /// history. It equals the default retention of `evenkeel watch`.
+    /// history.
     private static let reach: Duration = .seconds(400 * 86_400)
 
     /// The time whose records can still change a report on this period.

@@ -13,8 +13,6 @@ struct AgentHealthMonitor {
 
     private static let checkInterval = Duration.seconds(5)
     private static let retryInterval = Duration.seconds(30)
-    /// The agent must not delete what an `evenkeel watch` with a long `--retention` has recorded.
-    private static let retention = Duration.seconds(10 * 366 * 86_400)
 
     func watch() async throws {
         while true {
@@ -35,7 +33,6 @@ struct AgentHealthMonitor {
             clusterOptions: clusterOptions,
             settings: settings,
             journal: try StateFolder.journalPath(state: agent.program.stateFolder, cluster: cluster),
-            retention: Self.retention,
             isAgent: true
         )
         let locks = recording.locks

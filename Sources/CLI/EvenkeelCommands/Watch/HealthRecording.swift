@@ -15,7 +15,8 @@ struct HealthRecording {
     let clusterOptions: ClusterOptions
     let settings: Settings
     let journal: String
-    let retention: Duration
+    /// Nil keeps all observations.
+    var retention: Duration?
     var isQuiet = false
     var isAgent = false
 

@@ -39,9 +39,12 @@ struct WatchCommand: AsyncParsableCommand {
 
     @Option(
         name: .customLong("retention"),
-        help: ArgumentHelp("How far back observations are kept: 400d or 12h.", valueName: "time")
+        help: ArgumentHelp(
+            "Delete observations that are older than this, for example 400d; by default all are kept.",
+            valueName: "time"
+        )
     )
-    var keep = "400d"
+    var retention: String?
 
     @Option(
         name: .customLong("metrics-listen"),
@@ -55,7 +58,7 @@ struct WatchCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let retention = try ReportPeriodOptions.parseDuration(keep)
+            let retention = try self.retention.map { try ReportPeriodOptions.parseDuration($0) }
             let server = try metrics.map(PrometheusMetricsEndpoint.init)
             let settings = try clusterOptions.settings()
             try await clusterOptions.withBackend(settings) { backend in
