@@ -14,15 +14,16 @@ import Testing
 struct ErrorBudgetGateTests {
     private static let now = Instant(milliseconds: 1_795_413_600_000)
 
-    /// Records a run that began 30 minutes ago and saw `shop/web` down for `seconds`. Returns why the gate is closed,
+    /// Records a run that began `observed` seconds ago and saw `shop/web` down for `seconds`. Returns why the gate is closed,
     /// or nil.
     private static func obstacle(
         down seconds: Int,
         below limit: Double = HealthGateSettings.defaultMaxBurnRate,
-        workload: String = "shop/web"
+        workload: String = "shop/web",
+        observed: Int = 3500
     ) async throws -> String? {
         try await ScratchFolder.with { scratch in
-            let (begun, healthy) = (now + .seconds(-1800), [(0, 3), (600, 0), (600 + seconds, 3)])
+            let (begun, healthy) = (now + .seconds(-observed), [(1, 3), (600, 0), (600 + seconds, 3)])
             let journal = try await SmallShopSnapshot.record("r-1", at: begun, healthy: healthy, in: scratch)
             try await journal.record(.resumed, run: "r-1", at: begun)
             let objective = SLOSettings(workload: GlobPattern(workload), availability: 0.9995)
@@ -49,6 +50,11 @@ struct ErrorBudgetGateTests {
     @Test func `a burn rate below the limit leaves the gate open`() async throws {
         #expect(try await Self.obstacle(down: 20) == nil)
         #expect(try await Self.obstacle(down: 20, below: 5) != nil)
+    }
+
+    @Test func `the gate stays closed while most of its time has no data`() async throws {
+        let reason = try await Self.obstacle(down: 0, observed: 910)
+        #expect(reason?.hasPrefix("the objective shop/web has data for only 25 % of the last 1 h") == true)
     }
 
     @Test func `a workload that was never observed closes the gate`() async throws {

@@ -33,7 +33,7 @@ package struct ErrorBudgetChecker: BurnRateChecker {
         guard let burn = try await loadHistory(over: length).recentBurnRate(of: objective, over: length) else {
             return "nobody has seen a workload of the objective \(name) in the last \(DurationSyntax.format(length))"
         }
-        return burn.warningIfAtLeast(limit)
+        return burn.warningIfAtLeast(limit) ?? burn.lackOfData
     }
 
     /// Loads the availability history of the period that ends now and lasts `length`. Reads only the runs that might

@@ -14,9 +14,18 @@ package struct RecentBurnRate: Hashable, Sendable {
     package var allowed: Duration
     /// The workloads that had downtime.
     package var workloads: [WorkloadID]
+    /// The share of the interval for which the workloads have data.
+    package var coverage: Double
 
     /// The burn rate. At a rate of 1, the error budget is used up exactly at the end of the objective's rolling period.
     package var rate: Double { spent / allowed }
+
+    /// Nil if enough of the interval was observed to trust a low rate.
+    package var lackOfData: String? {
+        if MinimumMonitoredTimeCheck.isEnough(coverage) { return nil }
+        return "the objective \(name) has data for only \(Int(coverage * 100)) % of the last "
+            + "\(ReportNumberFormatter.duration(length.seconds)), and needs 90 %: run `evenkeel watch`, or shorten `over`"
+    }
 
     /// Returns a message that the error budget is being spent too fast. Nil if the burn rate is below `limit`.
     package func warningIfAtLeast(_ limit: Double) -> String? {
@@ -41,17 +50,16 @@ extension AvailabilityHistory {
         let matching = feltWorkloads(in: window, recordedOutages(), where: named.matches)
         if matching.isEmpty { return nil }
         let objective = named.objective
-        let spent = matching.map { workload in
-            let tally = workload.countedTime(in: window, appliesExclusions: false).tally
-            return (id: workload.id, time: ErrorBudget(objective, tally, over: length).spent)
-        }
+        let times = matching.map { $0.countedTime(in: window, appliesExclusions: false) }
+        let spent = zip(matching, times).map { (id: $0.id, time: ErrorBudget(objective, $1.tally, over: length).spent) }
         return RecentBurnRate(
             name: named.name,
             availability: objective.availability,
             length: length,
             spent: spent.reduce(.zero) { $0 + $1.time },
             allowed: length * (1 - objective.availability) * matching.count,
-            workloads: spent.filter { $0.time > .zero }.map(\.id)
+            workloads: spent.filter { $0.time > .zero }.map(\.id),
+            coverage: times.reduce(CountedTime(), +).coverage ?? 0
         )
     }
 }
