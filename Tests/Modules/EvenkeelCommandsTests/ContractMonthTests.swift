@@ -106,7 +106,7 @@ extension EndToEndTests {
                 for (path, value) in shown {
                     #expect(abs(value - expected[path, default: .nan]) <= (value > 1 ? 0.0011 : 1e-9), "\(path)")
                 }
-                try await site.run(Self.month).prints(
+                try await site.run("\(Self.month) --all-workloads").prints(
                     "target MISSED for shop/*, Payments",
                     "99.433 % up",
                     "NO OBJECTIVE"
@@ -116,7 +116,7 @@ extension EndToEndTests {
 
         @Test func `the older keys, columns and metrics still count pods, and all workloads`() async throws {
             try await withMonth { site in
-                let json = try await site.run("\(Self.month) -o json").json
+                let json = try await site.run("\(Self.month) -o json --all-workloads").json
                 #expect(json.at("objectives.kept") == [true, false, true])
                 #expect(json.at("overall.measured.secondsDown") == 35_689)
                 try await site.run("\(Self.month) -o csv --table objectives").prints(
@@ -131,14 +131,22 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `each --workload counts, and a wrong one among them is named`() async throws {
+        @Test func `each --workload counts, and a wrong one among them is refused`() async throws {
             try await withMonth { site in
-                try await site.run(
-                    "\(Self.month) --workload 'shop/*' --workload 'payments/*' --workload data/pg --workload data/postgres"
-                )
-                .prints("5 incidents", "target MISSED for shop/*, Payments").says(
+                let line = "\(Self.month) --workload 'shop/*' --workload 'payments/*' --workload data/postgres"
+                try await site.run(line).prints("5 incidents", "target MISSED for shop/*, Payments")
+                try await site.run("\(line) --workload data/pg", exits: 64).complains(
                     "--workload data/pg: no such workload"
                 )
+            }
+        }
+
+        @Test func `no format of a customer's report names a workload without an objective`() async throws {
+            try await withMonth { site in
+                for format in ["text", "json", "csv", "csv --table outages", "html", "markdown", "openmetrics"] {
+                    try await site.run("\(Self.month) -o \(format)").prints("shop").omits("metrics-server")
+                    try await site.run("\(Self.month) -o \(format) --all-workloads").prints("metrics-server")
+                }
             }
         }
 

@@ -39,6 +39,9 @@ struct ReportCommand: AsyncParsableCommand {
     )
     var workloads: [String] = []
 
+    @Flag(help: "Include all workloads. By default, a report with `report.customer` has only those with an objective.")
+    var allWorkloads = false
+
     @Option(name: .customLong("node"), help: "Only this node. May be given several times.")
     var nodes: [String] = []
 
@@ -68,6 +71,9 @@ struct ReportCommand: AsyncParsableCommand {
         }
         if evidence, !workloads.isEmpty || table ?? .evidence != .evidence || output == .openmetrics || noAppendix {
             throw ValidationError("--evidence: remove --workload, --table, --no-appendix and --output openmetrics")
+        }
+        if allWorkloads, !workloads.isEmpty {
+            throw ValidationError("--all-workloads and --workload: give one of them")
         }
         if let table, output != .csv { throw ValidationError("--table \(table.rawValue) needs --output csv") }
         if !workloads.isEmpty, !nodes.isEmpty { throw ValidationError("--workload and --node: give one of them") }
@@ -104,6 +110,7 @@ struct ReportCommand: AsyncParsableCommand {
         var operation = PeriodReportOperation(source.location, settings, period: requested, zone: zone)
         (operation.runID, operation.workloads, operation.nodes) = (runID, workloads, nodes)
         operation.hasEvidence = evidence || table == .evidence
+        operation.isForCustomer = !allWorkloads
         operation.prometheus = try prometheus.historyReader(settings)
         return try await operation.run(in: context)
     }

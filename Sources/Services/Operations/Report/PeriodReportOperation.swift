@@ -18,6 +18,9 @@ package struct PeriodReportOperation: Sendable {
     package var workloads: [String] = []
     package var nodes: [String] = []
     package var hasEvidence = false
+    /// True to show only the customer's workloads, if the settings name a customer. They are those of `workloads`, or
+    /// else those that have an objective.
+    package var isForCustomer = false
     package var prometheus = PrometheusHistoryReader()
 
     package init(_ location: JournalLocation, _ settings: Settings, period: ReportPeriod?, zone: TimeZone) {
@@ -42,6 +45,19 @@ package struct PeriodReportOperation: Sendable {
         )
         var report = history.report(on: chosen, after: period.map(\.previous), about: scope, objectives: objectives)
         if hasEvidence { report.evidence = history.evidence(in: chosen, about: scope) }
+        if isForCustomer, settings.report.customer != nil, nodes.isEmpty, !(objectives.isEmpty && workloads.isEmpty) {
+            if workloads.isEmpty {
+                let contracted = ReportScope.split(by: objectives).contracted
+                let own = history.report(
+                    on: chosen,
+                    after: period.map(\.previous),
+                    about: contracted,
+                    objectives: objectives
+                )
+                report = CustomerReportFilter.completing(own, from: report)
+            }
+            CustomerReportFilter(for: report).apply(to: &report)
+        }
         let shown = report.workloads.map(\.workload) + report.probes.map(\.workload)
         let absentWorkloads = workloads.filter { pattern in !shown.contains { GlobPattern(pattern).matches($0) } }
         let absentNodes = nodes.filter { name in
@@ -58,8 +74,7 @@ package struct PeriodReportOperation: Sendable {
         let names = ReportFilterValidator(in: [history, all], upTo: now)
         let problems =
             absentNodes.compactMap(names.problem(ofNode:)) + absentWorkloads.compactMap(names.problem(ofWorkload:))
-        if problems.count == nodes.count + workloads.count { throw UserError(problems[0], isUsageError: true) }
-        for problem in problems { context.note("warning: \(problem)") }
+        if let problem = problems.first { throw UserError(problem, isUsageError: true) }
         return report
     }
 

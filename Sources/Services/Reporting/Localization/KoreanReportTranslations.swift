@@ -67,6 +67,7 @@ enum KoreanReportTranslations {
         "A note says that the contract does not count the outage.": "계약에 따라 산정에서 제외한다고 담당자가 기록한 중단입니다.",
         "Prepared by": "작성", "Accepted by": "확인", "Date": "일자",
         // The appendix.
+        "not shown, because it names another workload": "다른 워크로드의 이름이 있어 표시하지 않습니다",
         "Appendix for engineers": "부록: 기술 상세", "What was down": "중단 상세", "What was done": "작업 상세",
         "What the figures mean": "지표 정의", "Length of the incidents": "중단 시간 비교", "planned or excluded": "계획 또는 산정 제외",
         "Made by … from its own records. All figures are also in this file as JSON.":
