@@ -33,7 +33,7 @@ balancer:                         # the load balancer in front of the Kubernetes
   out: touch /etc/lb/out/$HOST    # stops new connections to the host
   idle: "! ss -Htn | grep -q $HOST"                     # succeeds when the host has no connections left
   in: rm -f /etc/lb/out/$HOST     # sends traffic to the host again
-  haproxy: /run/haproxy/admin.sock                      # in place of the three commands, for HAProxy
+  haproxy:                        # in place of the three commands: a socket such as /run/haproxy/admin.sock
   servers: [web/$HOST]            # with haproxy: the servers, each BACKEND/SERVER
 
 ca:                               # a file with more certificate authorities; default: none
@@ -106,7 +106,7 @@ gates:                            # checks that must succeed before a run contin
   - {name: database, tcp: "db.internal:5432"}
   - {name: backup, at: [campaign], command: "test -e /var/backups/today"}
   - {name: driver, at: [nodes], command: "nvidia-smi", via: $NODE}                # over SSH, on the node itself
-  - {name: promise, objective: shop/web, below: 14.4, over: 1h}                   # closed if its error budget burns too fast
+  - {name: promise, objective: shop/web, below: 14.4, over: 1h}                   # closed if its error budget burns too fast, or without data
   - {name: control plane, controlPlane: true}
   - {name: pods, at: [campaign, end], workloads: true}                            # every workload has all of its pods Ready
   - {name: change approved, at: [campaign], approval: /etc/evenkeel/approved, timeout: 12h}
@@ -165,7 +165,7 @@ maintenance:                      # for `evenkeel maintain`
     name: patches                 # default: the name of the file
     inputs: {}                    # values for the playbook's inputs
     selector: pool=web            # default: all nodes
-    windows: ["Sat 01:00-05:00"]  # default: the windows above
+    windows: ["Sat 01:00-05:00 Asia/Seoul"]               # default: the windows above
     maxOut: 2                     # default: policy.maxOut
     onObstacle: skip              # skip | halt
     paused: false

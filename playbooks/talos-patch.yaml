@@ -14,7 +14,7 @@ requires:
   distributions: [talos]
   programs: [talosctl]
 
-include: [library/talos.sh, library/talos-system.sh]
+include: [library/etcd.sh, library/talos.sh, library/talos-system.sh]
 
 inputs:
   IMAGE:
@@ -49,7 +49,7 @@ once:
   - name: take an etcd snapshot
     when: beforeFirstNode
     on: operator
-    run: take_talos_snapshot
+    run: take_talos_snapshot; keep_last_talos_snapshots
     timeout: 20m
     retries: 2
 

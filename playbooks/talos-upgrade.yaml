@@ -17,7 +17,7 @@ requires:
   distributions: [talos]
   programs: [talosctl]
 
-include: [library/talos.sh, library/talos-kubernetes.sh]
+include: [library/etcd.sh, library/talos.sh, library/talos-kubernetes.sh]
 
 inputs:
   TALOS_CONFIG:
@@ -48,7 +48,7 @@ once:
     when: beforeFirstNode
     minors: each
     on: operator
-    run: take_talos_snapshot
+    run: take_talos_snapshot; keep_last_talos_snapshots
     timeout: 20m
     retries: 2
   - name: upgrade kube-proxy and the other manifests

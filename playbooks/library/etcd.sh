@@ -425,6 +425,24 @@ etcd_download() {
       { print substr($0, 1, 300) >"/dev/stderr" }' | base64 -d >"$file"
 }
 
+# keep_last_snapshots PATH [CLUSTER]: records the new snapshot, and deletes all but the last five and those of this run.
+# Several clusters may share a directory, so each machine has a list there, and deletes only what it has written.
+keep_last_snapshots() (
+  cd "${1%/*}" || return
+  list=.evenkeel-$({ cat /etc/machine-id 2>/dev/null || :; uname -n; echo "${2:-}"; } | sha256sum | cut -c 1-12)
+  grep -q -s -x -F "${1##*/}" "$list" || echo "${1##*/}" >>"$list"
+  count=$(wc -l <"$list")
+  while read -r name; do
+    count=$((count - 1))
+    case $name in
+    '' | .* | */*) ;;
+    *-"$RUN_ID"[-.]*) echo "$name" ;;
+    *) if [ "$count" -lt 5 ]; then echo "$name"; else rm -rf "./$name"; fi ;;
+    esac
+  done <"$list" >"$list.part"
+  mv "$list.part" "$list"
+)
+
 # A repeated step keeps the first snapshot, because the cluster may be half upgraded by then.
 take_etcd_snapshot() (
   if [ "$SNAPSHOT_DIR" = none ]; then
@@ -445,4 +463,5 @@ take_etcd_snapshot() (
     sync "$snapshot.part/db" && mv "$snapshot.part/db" "$snapshot" || return
   fi
   echo "evenkeel-notice: the etcd snapshot is $snapshot"
+  keep_last_snapshots "$snapshot"
 )

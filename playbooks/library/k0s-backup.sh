@@ -80,4 +80,5 @@ back_up_k0s() (
     mv "$1" "$backup"
   fi
   echo "evenkeel-notice: the backup of k0s is $backup"
+  keep_last_snapshots "$backup"
 )

@@ -75,4 +75,5 @@ copy_sqlite() (
     mv "$copy.part" "$copy"
   fi
   echo "evenkeel-notice: the copy of the SQLite database is $copy"
+  keep_last_snapshots "$copy"
 )

@@ -110,6 +110,8 @@ check_talos_etcd() (
 
 talos_snapshot_folder() { echo "${SNAPSHOT_DIR:-$HOME/evenkeel-snapshots}"; }
 
+talos_snapshot_file() { echo "$(talos_snapshot_folder)/etcd-$RUN_ID${TARGET_VERSION:+-before-v${TARGET_VERSION#v}}.db"; }
+
 check_talos_snapshot() (
   if ! talos_server >/dev/null 2>&1; then
     report_problem talos-no-server "no node or endpoint in the configuration of talosctl is a control-plane node" \
@@ -131,11 +133,20 @@ take_talos_snapshot() (
     exit 0
   fi
   umask 077
-  snapshot=$(talos_snapshot_folder)/etcd-$RUN_ID${TARGET_VERSION:+-before-v${TARGET_VERSION#v}}.db
+  snapshot=$(talos_snapshot_file)
   if [ ! -f "$snapshot" ]; then
     server=$(talos_server)
     mkdir -p "${snapshot%/*}"
     talos etcd snapshot "$snapshot" --nodes "$server" || { rm -f "$snapshot"; exit 1; }
   fi
   echo "evenkeel-notice: the etcd snapshot is $snapshot on the computer that ran Evenkeel"
+)
+
+# Needs etcd.sh. This computer may have the snapshots of several clusters, so nothing is deleted without the cluster's ID
+# (pkg/machinery/resources/cluster/info.go).
+keep_last_talos_snapshots() (
+  [ "$SNAPSHOT_DIR" != none ] || exit 0
+  cluster=$(talos_value "$(talos_server)" clusterId info 2>/dev/null) && [ -n "$cluster" ] || exit 0
+  umask 077
+  keep_last_snapshots "$(talos_snapshot_file)" "$cluster"
 )

@@ -99,10 +99,11 @@ package struct Evenkeel: AsyncParsableCommand {
         }
         do {
             var command = try await asyncParseAsRoot(typed.arguments)
-            for note in typed.notes { Console.printNote("evenkeel: \(note)") }
-            for warning in [typed.arguments, arguments.log].flatMap(RepeatedOptions.warnings) {
-                Console.printNote("evenkeel: warning: \(warning)")
+            if let conflict = [typed.arguments, arguments.log].flatMap(RepeatedOptions.conflicts).first {
+                Console.printNote("evenkeel: \(conflict)")
+                throw ExitCode(ExitStatus.usage.rawValue)
             }
+            for note in typed.notes { Console.printNote("evenkeel: \(note)") }
             if !arguments.log.isEmpty {
                 let options = try DebugLogOptions.parse(arguments.log)
                 try await CommandErrorHandler.reporting {

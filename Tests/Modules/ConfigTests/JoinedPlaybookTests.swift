@@ -9,6 +9,12 @@ struct JoinedPlaybookTests {
         "always.yaml": "steps: [{name: always, run: x}]",
         "servers.yaml": "stages: [{roles: [firstControlPlane, controlPlane], steps: [{name: servers, run: x}]}]",
         "question.yaml": "{needed: ask-all, stages: [{roles: [worker], preflight: [{name: q, run: x}]}]}",
+        "left.yaml": "{nodes: [w-1, w-2], requires: {systems: [debian, rhel]}, steps: [{name: l, run: x}]}",
+        "right.yaml": "{nodes: [w-2, w-3], requires: {systems: [rhel, suse]}, steps: [{name: r, run: x}]}",
+        "far.yaml": "{nodes: [w-9], steps: [{name: f, run: x}]}",
+        "talos.yaml": "{requires: {systems: talos}, steps: [{name: t, run: x}]}",
+        "one.yaml": "{inputs: {A: {default: one}}, steps: [{name: one, run: x}]}",
+        "two.yaml": "{inputs: {A: {default: two}}, steps: [{name: two, run: x}]}",
         "a-and-b.yaml": "include: [a.yaml, b.yaml]",
     ]
 
@@ -53,6 +59,30 @@ struct JoinedPlaybookTests {
         #expect(try playbook("include: [a.yaml]").needed.scripts(for: .worker, isUpgrade: true) == ["ask-a"])
     }
 
+    @Test func `the limits of all parts apply, and each of their names is checked`() throws {
+        let joined = try playbook("include: [left.yaml, right.yaml]")
+        #expect(joined.nodes?.map(\.name) == ["w-2"] && joined.requires.systems == [.rhel])
+        #expect(joined.unknownNodes(in: ["w-2", "w-3"]).count == 1)
+        #expect(try playbook("include: [left.yaml]\nnodes: [w-2, w-3]").nodes?.map(\.name) == ["w-2"])
+    }
+
+    @Test(arguments: [
+        ("[left.yaml, far.yaml]", "`nodes`"), ("[left.yaml, talos.yaml]", "requires.systems"),
+        ("[one.yaml, two.yaml]", "inputs.A"),
+    ])
+    func `parts that contradict each other are refused, but open in a stored plan`(parts: String, key: String) throws {
+        let error = #expect(throws: YAMLValidationError.self) { try playbook("include: \(parts)") }
+        #expect(error?.description.contains(key) == true)
+        let files = Self.files.map { "\n--- # included file: \($0.key)\n\($0.value)" }.joined()
+        _ = try Playbook.load(file: "p.yaml", text: "name: p\ninclude: \(parts)" + files)
+    }
+
+    @Test func `the including file decides between two defaults`() throws {
+        #expect(
+            try playbook("include: [one.yaml, two.yaml]\ninputs: {A: {default: own}}").inputs.map(\.default) == ["own"]
+        )
+    }
+
     @Test func `the longest time for a reboot counts`() throws {
         #expect(try playbook("include: [a.yaml, b.yaml]").rebootTimeout == .seconds(1800))
     }
@@ -62,7 +92,7 @@ struct JoinedPlaybookTests {
         parts: String
     ) throws {
         let joined = try playbook("include: \(parts)")
-        #expect(joined.requires.purposes.contains(.upgrade))
+        #expect(joined.requires.purposes == [.upgrade])
         #expect(!joined.needed.canSkipNodes)
         #expect(joined.needed.scripts(for: .etcd, isUpgrade: true).count == 1)
     }

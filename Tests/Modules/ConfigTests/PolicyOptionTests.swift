@@ -29,9 +29,11 @@ struct PolicyOptionTests {
         #expect(try policy("", typed: sample.typed, for: key) == written)
     }
 
-    @Test func `a pool flag replaces the pool with the same labels and keeps the others`() throws {
+    @Test func `a pool flag is added to the pools of the settings, also with the same labels`() throws {
         let pools = "pools: [{label: a=1, maxOut: 1}, {label: b=1, maxOut: 2}]"
-        #expect(try policy(pools, typed: ["a=1=3"], for: "pools").pools.map(\.maxOut) == [.count(2), .count(3)])
+        #expect(
+            try policy(pools, typed: ["a=1=3"], for: "pools").pools.map(\.maxOut) == [.count(1), .count(2), .count(3)]
+        )
     }
 
     @Test func `a flag can disable the canary of the settings`() throws {

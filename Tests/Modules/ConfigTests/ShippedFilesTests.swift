@@ -108,7 +108,8 @@ extension Playbook {
         }
         #expect(
             empty.sorted() == [
-                "ca", "cluster", "compose.hosts", "ecs.cluster", "ecs.endpoint", "ecs.profile", "ecs.region",
+                "balancer.haproxy", "ca", "cluster", "compose.hosts", "ecs.cluster", "ecs.endpoint", "ecs.profile",
+                "ecs.region",
                 "kubernetes.context", "kubernetes.kubeconfig", "kubernetes.nodeConditions", "nodeCommands.afterReturn",
                 "nodeCommands.beforeDrain", "orders.allowedFiles",
                 "orders.from", "orders.key",

@@ -55,7 +55,7 @@ import Testing
 
     @Test(arguments: try InvalidFile.all(in: "settings.txt"))
     func `invalid settings are rejected with the location and a fix`(bad: InvalidFile) {
-        bad.expectErrors(by: Settings.load)
+        bad.expectErrors(by: { file, text throws(YAMLValidationError) in try Settings.load(file: file, text: text) })
     }
 
     @Test func `problems come in the order of the lines`() {

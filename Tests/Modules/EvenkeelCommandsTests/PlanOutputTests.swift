@@ -58,14 +58,14 @@ struct PlanOutputTests {
         ("zone=a", "topology.kubernetes.io/zone"),
         ("topology.kubernetes.io/zone=a,kubernetes.io/hostname=worker-3", "no node matches all"),
     ])
-    func `a selector that matches no node gives an empty plan, and suggests existing labels`(
+    func `a selector that matches no node is refused, and suggests existing labels`(
         selector: String,
         clue: String
     ) async throws {
         let result = try await SmallShopSnapshot.with {
-            try await $0.run("\(plan) shop.json --selector \(selector) --output json")
+            try await $0.run("\(plan) shop.json --selector \(selector) --output json", exits: 64)
         }
-        #expect(result.prints("\"waves\" : [").says(clue).errorLines.count == 1)
+        result.complains("matches no node", clue).prints(exactly: "")
     }
 
     @Test func `an intermediate version that no node needs is reported`() async throws {

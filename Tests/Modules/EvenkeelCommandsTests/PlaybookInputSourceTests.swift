@@ -52,11 +52,18 @@ struct PlaybookInputSourceTests {
         }
     }
 
-    @Test func `an input file provides secrets and overrides other inputs`() async throws {
+    @Test func `an input file provides secrets and overrides the inputs of the plan`() async throws {
         let text = "# for the registry\n\nTOKEN='a=b # c'\nMIRROR=http://file\n"
-        let work = try await work(file: text, "--input MIRROR=http://line")
+        let work = try await work(file: text)
         #expect(work.inputs == ["TOKEN": "a=b # c", "MIRROR": "http://file"])
         #expect(work.secrets == ["a=b # c"])
+    }
+
+    @Test(arguments: [("TOKEN=one\nTOKEN=two\n", ""), ("TOKEN=x\nMIRROR=one\n", "--input MIRROR=two")])
+    func `two values for one input are refused, and are not shown`(text: String, option: String) async {
+        let error = await #expect(throws: UserError.self) { try await work(file: text, option) }
+        #expect(error?.description.contains("another value") == true)
+        #expect(error?.description.contains("two") == false)
     }
 
     @Test func `quotes around a whole value are no part of it`() async throws {

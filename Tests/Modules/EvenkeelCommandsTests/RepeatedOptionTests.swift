@@ -18,11 +18,11 @@ struct RepeatedOptionTests {
         }
     }
 
-    private func warnings(_ arguments: [String]) -> [String] {
-        RepeatedOptions.warnings(in: NormalizedArguments(arguments).arguments)
+    private func conflicts(_ arguments: [String]) -> [String] {
+        RepeatedOptions.conflicts(in: NormalizedArguments(arguments).arguments)
     }
 
-    @Test(arguments: paths()) func `a repeated option keeps all its values, or gives a warning`(path: [String]) throws {
+    @Test(arguments: paths()) func `a repeated option keeps all its values, or is refused`(path: [String]) throws {
         let declared = TypedCommand(path).declaredArguments
         #expect(
             Set(TypedCommand(path).options().filter { $0.hasPrefix("--") }).subtracting(declared.compactMap(\.name))
@@ -32,10 +32,10 @@ struct RepeatedOptionTests {
         func twice(_ name: String, _ words: [String] = ["alpha", "omega"]) -> [String] {
             [name, Self.value(words[0], of: name), "\(name)=\(Self.value(words[1], of: name))"]
         }
-        let warned = warnings(path + options.compactMap(\.name).flatMap { twice($0) }).map {
+        let refused = conflicts(path + options.compactMap(\.name).flatMap { twice($0) }).map {
             String($0.prefix { $0 != " " })
         }
-        for name in options.compactMap(\.name) where !warned.contains(name) {
+        for name in options.compactMap(\.name) where !refused.contains(name) {
             var arguments =
                 path
                 + declared.filter { $0.kind == "positional" && (!$0.isOptional || path == ["run"]) }.map { _ in "x" }
@@ -65,10 +65,21 @@ struct RepeatedOptionTests {
         ("run p --input A=1 --input B=1 --input A=2", "--input sets A several times"),
         ("history note x --excluded --no-excluded", "--excluded and --no-excluded are both given"),
     ])
-    func `a value is also missed under another spelling`(line: String, warning: String) {
-        #expect(warnings(line.unwrapped).map { $0.prefix { $0 != ":" } } == [warning[...]])
+    func `a value is also missed under another spelling`(line: String, conflict: String) {
+        #expect(conflicts(line.unwrapped).map { $0.prefix { $0 != ":" } } == [conflict[...]])
     }
 
     @Test(arguments: ["status -o json -o json", "run --quiet p --quiet", "exec --port 1 -- nc --port 2"])
-    func `there is no warning if nothing is lost`(line: String) { #expect(warnings(line.unwrapped) == []) }
+    func `nothing is refused if no value is lost`(line: String) { #expect(conflicts(line.unwrapped) == []) }
+
+    @Test func `a second value ends the command before it does anything`() async throws {
+        try await SmallShopSnapshot.with { scratch in
+            try await scratch.run(
+                "plan maintenance --snapshot shop.json --max-out 1 --max-out 3 --save p.json",
+                exits: 64
+            )
+            .complains("--max-out is given 2 times")
+            #expect(!scratch.has("p.json"))
+        }
+    }
 }

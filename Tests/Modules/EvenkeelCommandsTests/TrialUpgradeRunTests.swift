@@ -21,7 +21,9 @@ extension EndToEndTests {
                 }
                 await site.setServerVersion(Self.old)
                 try site.configure("policy: {skip: [\(SSHClusterFixture.bystander)]}")
-                try await site.run("plan upgrade --to 1.36.2 --trial --playbook count.yaml --save plan.json")
+                try await site.run(
+                    "plan upgrade --to 1.36.2 --trial --playbook count.yaml --input SNAPSHOT_DIR=none --save plan.json"
+                )
                 try await body(site)
             }
         }
@@ -73,7 +75,9 @@ extension EndToEndTests {
         {
             try await withTrial { site in
                 try site.scratch.replace("- name: count\n", with: "- name: count\n    on: operator\n", in: "count.yaml")
-                try await site.run("plan upgrade --to 1.36.2 --trial --playbook count.yaml --save plan.json")
+                try await site.run(
+                    "plan upgrade --to 1.36.2 --trial --playbook count.yaml --input SNAPSHOT_DIR=none --save plan.json"
+                )
                 try await site.run("run plan.json --state-dir a")
                 try await endTrial(site)
                 try await site.shell(

@@ -36,7 +36,7 @@ extension PlanningSubcommand {
         operation.source = try snapshot.source()
         (operation.usesSSH, operation.onlyNeeded) = (options.ssh, need.onlyNeeded)
         (operation.explainedNode, operation.stateFolder) = (options.explain, options.state)
-        operation.runOptions = runOptions
+        (operation.runOptions, operation.refusesEmptySelection) = (runOptions, true)
         let access = CommandLineClusterAccess(options: clusterOptions, sudo: sudo)
         let (document, cluster) = try await operation.run(on: access, in: context)
         try show(document, on: cluster)

@@ -41,7 +41,9 @@ extension RunExecutionOptions {
     func executionSettings(over settings: Settings, from now: Instant) throws -> RunExecutionSettings {
         let policy = try policy(over: settings.policy)
         let optionWindows = try windows.map { text in
-            do throws(MaintenanceWindowSettings.Problem) { return try MaintenanceWindowSettings(parsing: text) } catch {
+            do throws(MaintenanceWindowSettings.Problem) {
+                return try MaintenanceWindowSettings(parsing: text, in: .ofThisComputer)
+            } catch {
                 throw CommandError("--window \"\(text)\": \(error.fix)", code: .usage)
             }
         }

@@ -77,7 +77,7 @@ struct ClusterOptions: ParsableArguments {
             guard config == nil else { throw CommandError("\(path): there is no such settings file") }
             return Settings.default.resolvingPaths(folder: here, home: home)
         }
-        let settings = try Settings.load(file: path, text: text)
+        let settings = try Settings.load(file: path, text: text, localZone: .ofThisComputer)
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
         let resolved = settings.resolvingPaths(folder: folder, home: home)
         if let authorities = resolved.caFile, !FileManager.default.isReadableFile(atPath: authorities) {

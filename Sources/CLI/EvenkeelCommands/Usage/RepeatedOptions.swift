@@ -4,29 +4,29 @@ enum RepeatedOptions {
     private static let optionsWithNames = ["--input", "--fault"]
 
     /// - Parameter arguments: a command line that is normalized, and that the parser has accepted.
-    static func warnings(in arguments: [String]) -> [String] {
+    static func conflicts(in arguments: [String]) -> [String] {
         let words = Array(arguments.prefix { $0 != "--" })
         var values: [String: [String]] = [:]
         for (word, next) in zip(words, words.dropFirst() + [""]) {
             if let option = TypedOption(word) { values[option.name, default: []].append(option.value ?? next) }
         }
         let opposed = values.keys.sorted().filter { values["--no-\($0.dropFirst(2))"] != nil }
-        var warnings = opposed.map { "\($0) and --no-\($0.dropFirst(2)) are both given: only the last one counts" }
+        var conflicts = opposed.map { "\($0) and --no-\($0.dropFirst(2)) are both given: remove one of them" }
         let repeated = values.filter { Set($0.value).count > 1 }.sorted { $0.key < $1.key }
-        if repeated.isEmpty { return warnings }
+        if repeated.isEmpty { return conflicts }
         let options = TypedCommand(words).declaredArguments.filter { $0.kind == "option" && !$0.isRepeating }
         let singleOptions = options.compactMap(\.name) + ["--log-file"]
         // The values are not shown, because they can contain secrets.
         for (option, given) in repeated {
             if singleOptions.contains(option) {
-                warnings.append("\(option) is given \(given.count) times: only the last value counts")
+                conflicts.append("\(option) is given \(given.count) times: give it once")
             } else if optionsWithNames.contains(option) {
                 let byName = Dictionary(grouping: Set(given)) { $0.prefix { $0 != "=" } }
-                warnings += byName.filter { $0.value.count > 1 }.keys.sorted().map {
-                    "\(option) sets \($0) several times: only the last value counts"
+                conflicts += byName.filter { $0.value.count > 1 }.keys.sorted().map {
+                    "\(option) sets \($0) several times: give one value"
                 }
             }
         }
-        return warnings
+        return conflicts
     }
 }

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 
 extension PlanViolation: CustomStringConvertible {
     package var description: String { "wave \(waveNumber): \(text)" }
@@ -185,7 +185,7 @@ extension PlanViolation.TopologyDomain: CustomStringConvertible {
 
 extension LabelSelector {
     /// The selector in the syntax of `kubectl --selector`.
-    var text: String {
+    package var text: String {
         let labels = matchLabels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
         return (labels + matchExpressions.map(\.text)).joined(separator: ",")
     }

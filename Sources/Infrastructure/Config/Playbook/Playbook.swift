@@ -8,8 +8,8 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var stages: [RoleSpecificPlaybookSteps]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
-    /// The only nodes that the playbook may run on. Nil allows all nodes.
-    package var nodes: [NodeNameMentionedInPlaybook]?
+    /// The lists under `nodes`, one for each file of the playbook that has this key.
+    var nodeLists: [[NodeNameMentionedInPlaybook]]
     /// True if the playbook needs target versions with a patch number: `1.36.2`, not `1.36`. This also applies to the
     /// intermediate versions of an upgrade.
     package var needsPatch: Bool
@@ -39,9 +39,14 @@ package struct Playbook: Codable, Hashable, Sendable {
         self.needed = NeededScripts(needed)
         self.stages = stages
         self.rebootTimeout = rebootTimeout
-        self.nodes = nodes
+        nodeLists = nodes.map { [$0] } ?? []
         self.needsPatch = needsPatch
         self.file = file
+    }
+
+    /// The only nodes that the playbook may run on: those that all its lists name. Nil allows all nodes.
+    package var nodes: [NodeNameMentionedInPlaybook]? {
+        nodeLists.last?.filter { node in nodeLists.allSatisfy { $0.contains { $0.name == node.name } } }
     }
 
     /// The steps for a node of this role, in order. Empty if there are none.
@@ -72,9 +77,9 @@ package struct Playbook: Codable, Hashable, Sendable {
     /// Returns a diagnostic for each node that the playbook lists under `nodes`, but that is not in the cluster.
     package func unknownNodes(in names: some Sequence<String>) -> [YAMLDiagnostic] {
         let known = Set(names)
-        let named = nodes ?? []
-        let candidates = known.subtracting(named.map(\.name)).sorted()
-        return named.enumerated().filter { !known.contains($1.name) }.map { index, node in
+        let named = nodeLists.flatMap { $0.enumerated() }
+        let candidates = known.subtracting(named.map(\.element.name)).sorted()
+        return named.filter { !known.contains($0.element.name) }.map { index, node in
             YAMLDiagnostic(
                 file: file,
                 line: node.line,

@@ -62,10 +62,11 @@ extension Playbook {
     /// Returns the value of each declared input: the given value, else the default, else an empty string.
     package func resolveInputs(provided: [String: String]) throws(PlaybookInputError) -> [String: String] {
         let known = inputs.map(\.name)
-        var problems = provided.keys.sorted().filter { !known.contains($0) }.map { name in
+        let accepted = known + [EtcdSnapshot.inputName]
+        var problems = provided.keys.sorted().filter { !accepted.contains($0) }.map { name in
             PlaybookInputProblem.unknown(name: name, nearest: SpellingSuggestion.nearest(to: name, in: known))
         }
-        var values: [String: String] = [:]
+        var values = provided.filter { $0.key == EtcdSnapshot.inputName }
         for input in inputs {
             if input.required, provided[input.name] == nil {
                 problems.append(.missing(name: input.name, description: input.description))

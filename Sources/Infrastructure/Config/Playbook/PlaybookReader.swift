@@ -50,10 +50,17 @@ struct PlaybookReader {
         var playbook = Playbook(name: name ?? "", stages: [], file: file)
         var stages: [LocatedStepsForRoles] = []
         var needsSteps = true
+        let ownInputs = document["inputs"].flatMap(Self.inputs) ?? []
         for node in document["include"]?.oneOrMore ?? [] {
             switch includes.content(node) {
             case .functions(let functions): playbook.add(functions: [functions])
             case .playbook(let other):
+                for key in playbook.conflicts(with: other, ownInputs: ownInputs.map(\.name)) where !includes.isStored {
+                    node.reportProblem(
+                        "its `\(key)` contradicts that of an earlier file",
+                        fix: "make them agree, or plan the two apart"
+                    )
+                }
                 playbook.include(other)
                 stages += other.stages.map { ($0, ($0.prepare + $0.steps).map { _ in node }) }
                 needsSteps = false
@@ -61,6 +68,13 @@ struct PlaybookReader {
             }
         }
         Self.readSettings(document, into: &playbook)
+        playbook.add(inputs: ownInputs)
+        if playbook.nodes?.isEmpty == true, !includes.isStored {
+            document["include"]?.reportProblem(
+                "no node is in all lists of `nodes`",
+                fix: "correct or remove one of them"
+            )
+        }
         let reader = PlaybookStepReader(inputs: playbook.inputs, includes: includes)
         let ownNeeded = document["needed"].flatMap(reader.script)
         playbook.onceSteps += document["once"].flatMap { reader.onceSteps($0, after: playbook.onceSteps) } ?? []
@@ -79,13 +93,12 @@ struct PlaybookReader {
     }
 
     /// Reads the playbook's top-level settings. A key that the playbook sets overrides the value from an included
-    /// playbook.
+    /// playbook, except for `nodes`.
     private static func readSettings(_ document: YAMLMapping, into playbook: inout Playbook) {
         playbook.rebootTimeout = document["rebootTimeout"]?.duration() ?? playbook.rebootTimeout
         playbook.description = document["description"]?.text() ?? playbook.description
-        playbook.nodes = document["nodes"].flatMap(nodeNames) ?? playbook.nodes
+        if let names = document["nodes"].flatMap(nodeNames) { playbook.nodeLists.append(names) }
         playbook.needsPatch = document["needsPatch"]?.boolean() ?? playbook.needsPatch
-        playbook.add(inputs: document["inputs"].flatMap(inputs) ?? [])
         if let node = document["requires"] { playbook.requires.read(node) }
     }
 

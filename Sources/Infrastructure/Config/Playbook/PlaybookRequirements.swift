@@ -50,12 +50,37 @@ extension PlaybookRequirements {
         if let node = keys["programs"] { programs = node.oneOrMore.compactMap(Self.alternatives) }
     }
 
-    /// Adds the requirements of an included playbook.
+    /// Adds the requirements of an included playbook, so that only what both allow is left.
     mutating func include(_ other: PlaybookRequirements) {
-        if !other.purposes.isEmpty { purposes = other.purposes }
-        if !other.distributions.isEmpty { distributions = other.distributions }
-        if !other.systems.isEmpty { systems = other.systems }
+        // Only a stored playbook can have lists with nothing in common. It was planned by the last one.
+        purposes = sharedPurposes(with: other) ?? other.purposes
+        distributions = Self.shared(distributions, other.distributions) ?? other.distributions
+        systems = Self.shared(systems, other.systems) ?? other.systems
         programs += other.programs.filter { !programs.contains($0) }
+    }
+
+    /// The keys whose lists have nothing in common.
+    func conflicts(with other: PlaybookRequirements) -> [String] {
+        [
+            sharedPurposes(with: other) == nil ? "purpose" : nil,
+            Self.shared(distributions, other.distributions) == nil ? "distributions" : nil,
+            Self.shared(systems, other.systems) == nil ? "systems" : nil,
+        ].compactMap(\.self)
+    }
+
+    /// Maintenance can be a part of an upgrade or of a replacement.
+    private func sharedPurposes(with other: PlaybookRequirements) -> [SupportedNodeOperation]? {
+        func widened(_ own: [SupportedNodeOperation], by more: [SupportedNodeOperation]) -> [SupportedNodeOperation] {
+            own.contains(.maintenance) ? own + more.filter { $0 != .maintenance && !own.contains($0) } : own
+        }
+        return Self.shared(widened(purposes, by: other.purposes), widened(other.purposes, by: purposes))
+    }
+
+    /// Nil if two lists that both restrict have nothing in common.
+    private static func shared<Value: Equatable>(_ own: [Value], _ other: [Value]) -> [Value]? {
+        if own.isEmpty || other.isEmpty { return own + other }
+        let both = own.filter(other.contains)
+        return both.isEmpty ? nil : both
     }
 
     private static func alternatives(_ node: YAMLValueWithLocation) -> [String]? {

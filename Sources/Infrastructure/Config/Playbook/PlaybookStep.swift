@@ -64,6 +64,12 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
         return all.compactMap { kind, text in text.map { (kind, $0) } }
     }
 
+    /// The words of each command in `run`, without comments and quoted text.
+    package var commands: [[Substring]] {
+        ShellCommentAndQuoteStripper.lines(of: run ?? "").flatMap { $0.split { ";&|()".contains($0) } }
+            .map { $0.split(whereSeparator: \.isWhitespace) }
+    }
+
     package enum ScriptKind: String, Codable, Hashable, Sendable {
         case check
         case run

@@ -45,15 +45,12 @@ extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
 }
 
 extension PolicyValueParser<[PolicySettings.PoolMaxUnavailableSetting]> {
-    /// Parses the limits on out-of-service nodes for each node pool. For the same label selector, the command line
-    /// overrides the settings file.
+    /// Parses the limits on out-of-service nodes for each node pool. Those of the command line apply in addition
+    /// to those of the settings file, also for the same label selector.
     static let pools = Self(
         form: .values,
         read: { $0.items(of: "pools with `label` and `maxOut`")?.compactMap(pool(at:)) },
-        parse: { texts, current in
-            let typed = try texts.map(pool(typed:))
-            return (current ?? []).filter { pool in !typed.contains { $0.selector == pool.selector } } + typed
-        }
+        parse: { texts, current in try (current ?? []) + texts.map(pool(typed:)) }
     )
 
     private static func pool(at node: YAMLValueWithLocation) -> PolicySettings.PoolMaxUnavailableSetting? {
@@ -130,6 +127,7 @@ extension PolicyValueParser<PolicySettings.JobPodDrainPolicy> {
 extension PolicyValueParser<[String]> {
     static let nodeNames = Self(read: {
         $0.items(of: "names of nodes")?.compactMap { $0.singleLine("the node's name") }
+            .map { String($0.trimmingPrefix("node/")) }
     })
 }
 

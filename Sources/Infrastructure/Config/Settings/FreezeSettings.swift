@@ -12,14 +12,16 @@ package struct FreezeSettings: Hashable, Sendable {
 }
 
 extension FreezeSettings {
-    /// - Parameter defaultZone: the zone of a freeze that names none.
-    static func all(_ node: YAMLValueWithLocation, defaultZone: String) -> [FreezeSettings] {
+    /// - Parameter defaultZone: the zone of a freeze that names none. Nil if each must name its own.
+    static func all(_ node: YAMLValueWithLocation, defaultZone: String?) -> [FreezeSettings] {
         (node.items(of: "freezes with `from`, `to` and `reason`") ?? []).compactMap { item in
             guard let keys = item.mapping(keys: SettingsSection.freeze.keys) else { return nil }
             let from = keys.required("from").flatMap { localTime($0, isEnd: false) }
             let until = keys.required("to").flatMap { localTime($0, isEnd: true) }
             let reason = keys.required("reason")?.singleLine("the reason")
-            let zone = keys["timeZone"]?.singleLine("a time zone") ?? defaultZone
+            guard let zone = keys["timeZone"]?.singleLine("a time zone") ?? defaultZone else {
+                return item.reportProblem("`timeZone` is missing", fix: TimeZoneParser.formatHint)
+            }
             if TimeZoneParser.zone(zone) == nil {
                 keys["timeZone"]?.reportProblem("is not a time zone", fix: TimeZoneParser.formatHint)
             }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A maintenance window as it is written: `Sat 01:00-05:00 Asia/Seoul`, `2nd Sat 22:00-04:00`, `2027-03-13 01:00-03:00 UTC`.
+/// A maintenance window as it is written: `Sat 01:00-05:00 Asia/Seoul`, `2027-03-13 01:00-03:00 UTC`.
 package struct MaintenanceWindowSettings: Hashable, Sendable {
     /// Why a text is no window, and what to write instead.
     package struct Problem: Error {
@@ -19,6 +19,9 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
     package var end: Int
     /// A name of the IANA time zone database.
     package var zone: String
+    /// True if the window needs no time zone because it is always open, and UTC is not the local one.
+    /// Nothing else may then take its zone from this window.
+    let lacksZone: Bool
 
     package static let formatHint =
         "write it as `Sat 01:00-05:00 Asia/Seoul`, with `Mon-Fri`, `Sat,Sun`, `daily`, `2nd Sat` or `2027-03-13` for the days"
@@ -29,14 +32,14 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
         -1: ["last"],
     ]
 
-    /// Nil if the text is invalid.
+    /// Reads a stored window. Nil if the text is invalid.
     package init?(_ text: some StringProtocol) {
         guard case .success(let window) = Result(catching: { try Self(parsing: String(text)) }) else { return nil }
         self = window
     }
 
-    /// The default time zone is UTC.
-    package init(parsing text: String) throws(Problem) {
+    /// Refuses a window without a time zone, if it would open at other times in `localZone` than in UTC.
+    package init(parsing text: String, in localZone: LocalTimeZone = .utc) throws(Problem) {
         let words = Self.words(of: text)
         guard let place = words.firstIndex(where: { $0.contains(":") }), place > 0, words.count - place <= 2 else {
             throw Problem(fix: Self.formatHint)
@@ -52,8 +55,14 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
             )
         }
         (self.start, self.end, zone) = (start, end, words.dropFirst(place + 1).first.map(String.init) ?? "UTC")
+        lacksZone = words.count - place == 1 && !localZone.isUTC
         try readDays(words[..<place].map { $0.lowercased() })
+        if lacksZone, !isAlwaysOpen {
+            throw Problem(fix: "add its time zone, as in `\(text) \(localZone.name)` or `\(text) UTC`")
+        }
     }
+
+    private var isAlwaysOpen: Bool { days.count == 7 && start == end % 1440 }
 
     private mutating func readDays(_ words: [String]) throws(Problem) {
         if words.count == 1, words[0].first?.isNumber == true, words[0].last?.isNumber == true {

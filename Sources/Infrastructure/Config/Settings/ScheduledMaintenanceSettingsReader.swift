@@ -1,8 +1,12 @@
 import ClusterModel
 
 /// Parses the entries of `maintenance`.
-enum ScheduledMaintenanceSettingsReader {
-    static func all(_ node: YAMLValueWithLocation) -> [ScheduledMaintenanceSettings] {
+struct ScheduledMaintenanceSettingsReader {
+    /// The windows of an entry that has none of its own.
+    let siteWindows: [MaintenanceWindowSettings]
+    let localZone: LocalTimeZone
+
+    func all(_ node: YAMLValueWithLocation) -> [ScheduledMaintenanceSettings] {
         var names: Set<String> = []
         return (node.items(of: "entries with `playbook`") ?? []).compactMap { node in
             guard let entry = entry(node) else { return nil }
@@ -19,7 +23,7 @@ enum ScheduledMaintenanceSettingsReader {
         }
     }
 
-    private static func entry(_ node: YAMLValueWithLocation) -> ScheduledMaintenanceSettings? {
+    private func entry(_ node: YAMLValueWithLocation) -> ScheduledMaintenanceSettings? {
         guard let keys = node.mapping(keys: SettingsSection.maintenance.keys),
             let playbook = keys.required("playbook")?.filePath()
         else { return nil }
@@ -32,17 +36,24 @@ enum ScheduledMaintenanceSettingsReader {
         entry.inputs = keys["inputs"]?.playbookInputs() ?? [:]
         // Parse the label selector only to report a syntax error early. Then store the selector as the user wrote it.
         entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
-        entry.windows = keys["windows"]?.windows() ?? []
+        entry.windows = keys["windows"]?.windows(in: localZone) ?? []
         entry.maxOut = keys["maxOut"].flatMap { $0.countOrPercent(zeroMeans: "no node could ever leave service") }
         if let choice = keys["onObstacle"]?.choice(ScheduledMaintenanceSettings.BlockedNodeAction.self) {
             entry.onObstacle = choice
         }
         if let isPaused = keys["paused"]?.boolean() { entry.isPaused = isPaused }
         entry.skippedDays = Set(keys["skip"]?.items(of: "days")?.compactMap(day) ?? [])
+        let firstWindow = entry.windows.first ?? siteWindows.first
+        if !entry.skippedDays.isEmpty, firstWindow?.lacksZone == true {
+            keys["skip"]?.reportProblem(
+                "its days have no time zone",
+                fix: "add one to the window, such as `\(localZone.name)`"
+            )
+        }
         return entry
     }
 
-    private static func day(_ node: YAMLValueWithLocation) -> String? {
+    private func day(_ node: YAMLValueWithLocation) -> String? {
         guard let text = node.singleLine("a day") else { return nil }
         guard text.wholeMatch(of: /\d{4}-\d{2}-\d{2}/) != nil, Instant(deadline: text) != nil else {
             return node.reportProblem("is not a day", fix: "write it as 2027-01-02")

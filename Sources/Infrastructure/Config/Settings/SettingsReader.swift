@@ -5,17 +5,23 @@ extension Settings {
     /// Parses the settings, and reports all their problems at once. An empty file or a key without a value means the
     /// default.
     ///
-    /// - Parameter file: The file name for error messages.
-    package static func load(file: String, text: String) throws(YAMLValidationError) -> Settings {
+    /// - Parameters:
+    ///   - file: The file name for error messages.
+    ///   - localZone: Unless it is UTC, windows and freezes must name their time zone.
+    package static func load(
+        file: String,
+        text: String,
+        localZone: LocalTimeZone = .utc
+    ) throws(YAMLValidationError) -> Settings {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .absent)
         let root = YAMLValueWithLocation.root(of: text, report: report)
-        return try report.finish(root.map(SettingsReader.settings) ?? .default)
+        return try report.finish(root.map { SettingsReader.settings($0, localZone) } ?? .default)
     }
 }
 
 /// Parses the YAML document of the settings. Missing values keep their defaults.
 private enum SettingsReader {
-    static func settings(_ root: YAMLValueWithLocation) -> Settings {
+    static func settings(_ root: YAMLValueWithLocation, _ localZone: LocalTimeZone) -> Settings {
         guard let document = root.mapping(keys: SettingsSection.document.keys) else { return .default }
         let objectiveEntries = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
         let objectives = objectiveEntries.compactMap(SLOSettingsReader.entry)
@@ -44,7 +50,7 @@ private enum SettingsReader {
             ssh: section(document, .ssh).map(ssh) ?? SSHSettings(),
             nodes: document["nodes"]?.items(of: "entries with `match`")?.compactMap(NodeSettingsReader.entry) ?? [],
             policy: section(document, .policy).map { PolicySettings($0, orchestrators: others) } ?? PolicySettings(),
-            windows: document["windows"]?.windows() ?? [],
+            windows: document["windows"]?.windows(in: localZone) ?? [],
             gates: gates(document, objectives: names),
             hooks: document["hooks"]?.items(of: "hooks")?.compactMap(HookSettingsReader.hook) ?? [],
             switchOver: switchOver(document),
@@ -54,9 +60,9 @@ private enum SettingsReader {
             probes: probes(document),
             remoteAgent: section(document, .orders).map(orders) ?? RemoteAgentSettings()
         )
-        settings.maintenance = document["maintenance"].map(ScheduledMaintenanceSettingsReader.all) ?? []
-        let windows = settings.windows + settings.maintenance.flatMap(\.windows)
-        let siteZone = windows.first?.zone ?? settings.remoteAgent.timeZone?.identifier ?? "UTC"
+        let scheduled = ScheduledMaintenanceSettingsReader(siteWindows: settings.windows, localZone: localZone)
+        settings.maintenance = document["maintenance"].map(scheduled.all) ?? []
+        let siteZone = timeZone(of: settings, localZone)
         settings.freezes = document["freezes"].map { FreezeSettings.all($0, defaultZone: siteZone) } ?? []
         settings.nodeCommands = NodeCommandSettings(document)
         settings.allowOperatorSteps = document["allowOperatorSteps"]?.boolean() ?? false
@@ -69,6 +75,16 @@ private enum SettingsReader {
             document["deadMachines"]?.reportProblem("has no effect here: it is for Kubernetes only", fix: "remove it")
         }
         return settings
+    }
+
+    /// The time zone of a freeze that names none. Nil if the settings leave it open, or use several.
+    private static func timeZone(of settings: Settings, _ localZone: LocalTimeZone) -> String? {
+        let windows = settings.windows + settings.maintenance.flatMap(\.windows)
+        guard let first = windows.first else {
+            return settings.remoteAgent.timeZone?.identifier ?? (localZone.isUTC ? "UTC" : nil)
+        }
+        let isShared = windows.allSatisfy { $0.zone.lowercased() == first.zone.lowercased() }
+        return isShared && !windows.allSatisfy(\.lacksZone) ? first.zone : nil
     }
 
     private static func swarm(_ document: YAMLMapping, kubernetes: KubernetesSettings) -> SwarmSettings {
@@ -162,6 +178,9 @@ private enum SettingsReader {
         guard let keys = section(document, .balancer) else { return nil }
         let via = keys["via"]?.oneOrMore(of: "machines") { $0.server() } ?? []
         if let haproxy = keys["haproxy"] {
+            for command in ["out", "idle", "in"] {
+                keys[command]?.reportProblem("`haproxy` takes the place of this command", fix: "keep one of them")
+            }
             guard let socket = haproxy.filePath(),
                 let servers = keys["servers"]?.oneOrMore(
                     of: "servers",
@@ -284,10 +303,10 @@ private enum SettingsReader {
 }
 
 extension YAMLValueWithLocation {
-    func window() -> MaintenanceWindowSettings? {
+    func window(in localZone: LocalTimeZone) -> MaintenanceWindowSettings? {
         guard let text = singleLine("the window") else { return nil }
         let window: MaintenanceWindowSettings
-        do { window = try MaintenanceWindowSettings(parsing: text) } catch {
+        do { window = try MaintenanceWindowSettings(parsing: text, in: localZone) } catch {
             return reportProblem("`\(text)` is not a maintenance window", fix: error.fix)
         }
         guard TimeZoneParser.zone(window.zone) != nil else {

@@ -110,8 +110,8 @@ extension YAMLValueWithLocation {
     }
 
     /// Reads a list of maintenance windows.
-    func windows() -> [MaintenanceWindowSettings]? {
-        items(of: "windows", mayHaveSpaces: true)?.compactMap { $0.window() }
+    func windows(in localZone: LocalTimeZone) -> [MaintenanceWindowSettings]? {
+        items(of: "windows", mayHaveSpaces: true)?.compactMap { $0.window(in: localZone) }
     }
 
     func playbookInputs() -> [String: String] {

@@ -67,6 +67,9 @@ package struct PlaybookStepsByNode: Sendable {
             byNode[name] = makeJob(on: target(node), as: role, from: node.kubeletVersion)
             if name != offNode { byNode[name]?.addSteps(of: playbook, for: role, isUpgrade: isUpgrade) }
         }
+        if plan.hasEtcdSnapshot, playbook.mainLocation == .node, let first {
+            byNode[first]?.preflight.append(EtcdSnapshot.preflight)
+        }
         let startVersion = plan.tasks.first?.fromVersion ?? cluster.nodes.compactMap(\.kubeletVersion).min()
         for machine in plan.request.machines {
             guard let target = machineTargets[machine.name] else { continue }

@@ -12,6 +12,8 @@ struct SSHPreflightChecks: Sendable {
     private let asksNeeded: Bool
     /// The versions that earlier sites have tested. The machines prefer them to newer ones.
     var testedChanges: ChangesByKind?
+    /// False if the user has not asked for SSH, so that only the checks on this computer run.
+    var checksEtcdSnapshot = true
 
     /// - Parameter asksNeeded: true to first run the playbook's `needed` script, which finds nodes that need no
     ///   maintenance.
@@ -39,6 +41,7 @@ struct SSHPreflightChecks: Sendable {
         )
         let work = playbook?.work ?? PlaybookWithInputs(playbook: login, inputs: [:])
         try everything.addTasks(of: work.playbook, in: cluster)
+        if !checksEtcdSnapshot || playbook == nil { everything.tasks.removeAll { $0.name == EtcdSnapshot.taskName } }
         var machines = try await SSHAccessForPlan(
             everything,
             work,

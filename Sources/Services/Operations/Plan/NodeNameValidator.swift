@@ -20,11 +20,17 @@ package enum NodeNameValidator {
     @discardableResult
     package static func check(_ name: String, option: String, in cluster: Cluster) throws -> Node {
         if let node = cluster.node(name) { return node }
+        throw UserError("\(option) \(name): \(advice(in: cluster))", isUsageError: true)
+    }
+
+    /// Nil if the cluster has a node with this name.
+    static func problem(of name: String, in cluster: Cluster) -> String? {
+        cluster.node(name) == nil ? advice(in: cluster) : nil
+    }
+
+    private static func advice(in cluster: Cluster) -> String {
         let known = cluster.nodes.prefix(8).map(\.name).joined(separator: ", ")
-        throw UserError(
-            "\(option) \(name): the cluster has no such node: correct the name "
-                + "(there are \(known)\(cluster.nodes.count > 8 ? ", …" : ""))",
-            isUsageError: true
-        )
+        return
+            "the cluster has no such node: correct the name (there are \(known)\(cluster.nodes.count > 8 ? ", …" : ""))"
     }
 }

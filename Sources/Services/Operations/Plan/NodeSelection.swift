@@ -9,7 +9,8 @@ package struct NodeSelection: Sendable {
     private let skip: [String]
 
     package init(nodes: [String] = [], selector: String? = nil, skip: [String] = []) {
-        (self.nodes, self.selector, self.skip) = (NodeNameValidator.names(in: nodes), selector, skip)
+        (self.nodes, self.selector) = (NodeNameValidator.names(in: nodes), selector)
+        self.skip = NodeNameValidator.names(in: skip)
     }
 
     /// The node names that the user has typed, each with its option.
@@ -46,11 +47,16 @@ package struct NodeSelection: Sendable {
         return parsed
     }
 
-    /// Tells the user if no node matches the selector.
-    package func check(against cluster: Cluster, in context: OperationContext) throws {
-        guard let selector else { return }
-        let check = UnmatchedNodeSelectorExplainer(text: selector, selector: try labelSelector(), cluster: cluster)
-        if let note = check.note { context.note(note) }
+    /// Says why the selector leaves no node, by itself or together with the `nodes` of the playbook. Nil if it leaves one.
+    func selectorProblem(of request: PlanRequest, in cluster: Cluster) -> String? {
+        guard let selector else { return nil }
+        if let problem = UnmatchedNodeSelectorExplainer(request.selector, in: cluster).problem {
+            return "--selector \(selector): \(problem)"
+        }
+        guard let allowed = request.nodeNames,
+            !allowed.compactMap(cluster.node).contains(where: { request.selector.matches($0.labels) })
+        else { return nil }
+        return "--selector \(selector): matches none of the `nodes` of the playbook: correct one of the two"
     }
 
     /// Creates the plan request for the selected nodes.

@@ -19,6 +19,8 @@ package struct PlanOperation: Sendable {
     package var usesSSH = false
     /// True to skip the nodes on which the playbook's `needed` script finds nothing to do.
     package var onlyNeeded = false
+    /// True to refuse a selector without nodes. `maintain` and the agent record it as a failure themselves.
+    package var refusesEmptySelection = false
     /// The versions that earlier sites have tested. With `usesSSH`, the plan prefers them to newer ones.
     package var testedChanges: ChangesByKind?
     /// The node that the user asks about. A wrong name is refused before the search.
@@ -43,6 +45,7 @@ package struct PlanOperation: Sendable {
         let checksMachines = usesSSH || source == .live && playbook?.playbook.needsSSH == false
         if checksMachines || onlyNeeded { try playbook?.readSecrets(from: settings.secretsFile, in: context) }
         var request = try goal.request(settings)
+        try playbook?.checkSnapshotInput(for: goal)
         var (cluster, name, gap) = try await readCluster(for: &request, access, context)
         let password = usesSSH || onlyNeeded ? try access.sudoPassword(settings) : nil
         if usesSSH, request.targetVersion != nil, playbook?.playbook.needsSSH != false {
@@ -72,6 +75,7 @@ package struct PlanOperation: Sendable {
                 asksNeeded: !onlyNeeded
             )
             builder.preflight?.testedChanges = testedChanges
+            builder.preflight?.checksEtcdSnapshot = usesSSH
         }
         var document = try await builder.document(of: request, policy, at: now, runOptions: runOptions, in: context)
         if let name {
@@ -105,6 +109,10 @@ package struct PlanOperation: Sendable {
             PlaybookRequirementCheck.assumeDistribution(of: playbook, in: &cluster)
         }
         try settings.checkNodes(against: cluster, file: access.settingsPath)
+        let limits = NodeLimitValidator(settings, file: access.settingsPath, in: cluster)
+        try limits.check(policy)
+        if case .replacement(let node, _, _) = goal { try limits.refuseSkipped(among: [node]) }
+        if settings.compose.isConfigured, let playbook { try ComposePruneCheck.check(playbook.playbook, in: cluster) }
         settings.notesOnObjectives(in: cluster, file: access.settingsPath).forEach(context.note)
         try selectNodes(of: &request, in: cluster, context)
         try PackageVersionCheck.check(request, on: cluster)
@@ -120,7 +128,10 @@ package struct PlanOperation: Sendable {
         request.nodeNames = try playbook?.allowedNodes(in: cluster, machines: settings.machines)
         try goal.selection.limit(&request, in: cluster)
         try request.selectMachines(for: playbook?.playbook, in: cluster)
-        if request.machines.isEmpty { try goal.selection.check(against: cluster, in: context) }
+        if request.machines.isEmpty, let problem = goal.selection.selectorProblem(of: request, in: cluster) {
+            if refusesEmptySelection { throw CommandError(problem, code: .usage) }
+            context.note(problem)
+        }
         try goal.adjust(&request, to: cluster, in: context)
     }
 

@@ -3,24 +3,18 @@ import Config
 
 /// Explains why a label selector matches no node. The selector might be misspelt, or its node pool might be empty.
 struct UnmatchedNodeSelectorExplainer {
-    private let text: String
     private let selector: LabelSelector
     private let cluster: Cluster
 
     /// The maximum number of labels or values that are suggested when a selector matches no node.
     private static let maxSuggestions = 6
 
-    /// Creates the check for one label selector.
-    ///
-    /// - Parameter text: the selector as the user typed it.
-    init(text: String, selector: LabelSelector, cluster: Cluster) {
-        (self.text, self.selector, self.cluster) = (text, selector, cluster)
-    }
+    init(_ selector: LabelSelector, in cluster: Cluster) { (self.selector, self.cluster) = (selector, cluster) }
 
     /// A message that suggests existing labels. Nil if the selector matches a node.
-    var note: String? {
+    var problem: String? {
         if cluster.nodes.isEmpty || cluster.nodes.contains(where: { selector.matches($0.labels) }) { return nil }
-        return "--selector \(text): matches no node, so the plan is empty: \(hint)"
+        return "matches no node: \(hint)"
     }
 
     private var hint: String {

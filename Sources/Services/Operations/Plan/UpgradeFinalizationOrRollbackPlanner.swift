@@ -51,6 +51,9 @@ package struct UpgradeFinalizationOrRollbackPlanner {
         let cluster = try await backend.snapshot()
         var old = history.plan
         old.policy.waivers += waivers.filter { !history.plan.policy.waivers.contains($0) }
+        if kind == .confirm {
+            old.request.skippedNodes = Set(old.request.skippedNodes + settings.policy.skippedNodes).sorted()
+        }
         let plan = try plan(after: trial, old, on: cluster)
         return try ParsedPlanWithRawJSON(text: plan.text(), named: "the plan for \(option)")
     }

@@ -84,6 +84,17 @@ package struct ChosenPlaybook: Sendable {
         )
     }
 
+    /// Refuses the input for etcd snapshots where neither the playbook nor the plan would use it.
+    func checkSnapshotInput(for goal: PlanGoal) throws {
+        let name = EtcdSnapshot.inputName
+        guard inputs[name] != nil, !playbook.inputs.contains(where: { $0.name == name }) else { return }
+        switch goal {
+        case .upgrade, .trial: break
+        case .maintenance, .replacement:
+            throw UserError("--input \(name): only an upgrade takes an etcd snapshot: remove it", isUsageError: true)
+        }
+    }
+
     /// Returns the nodes and machines on which the playbook may run. Nil means all.
     func allowedNodes(in cluster: Cluster, machines: [NonNodeControlPlaneMachine] = []) throws -> [String]? {
         if let unknown = playbook.unknownNodes(in: cluster.nodes.map(\.name) + machines.map(\.name)).first {

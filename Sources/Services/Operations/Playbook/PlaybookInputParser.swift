@@ -18,14 +18,14 @@ enum PlaybookInputParser {
         let text = try OwnerOnlyFileReader.text(of: file, what: "lines of NAME=VALUE")
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         return try lines.enumerated().reduce(into: [:]) { values, line in
-            do {
-                if let assignment = try DotEnvLine.parse(line.element) {
-                    if let warning = assignment.warning { warn("warning: \(file):\(line.offset + 1): \(warning)") }
-                    values[assignment.name] = assignment.value
-                }
-            } catch {
-                // Do not show the line itself, because it might contain a secret.
-                throw UserError("\(file):\(line.offset + 1): \(error)")
+            let place = "\(file):\(line.offset + 1)"
+            let parsed: DotEnvLine?
+            // Do not show the line itself, because it might contain a secret.
+            do { parsed = try DotEnvLine.parse(line.element) } catch { throw UserError("\(place): \(error)") }
+            guard let parsed else { return }
+            if let warning = parsed.warning { warn("warning: \(place): \(warning)") }
+            if let earlier = values.updateValue(parsed.value, forKey: parsed.name), earlier != parsed.value {
+                throw UserError("\(place): \(parsed.name) has another value in an earlier line: remove one of them")
             }
         }
     }

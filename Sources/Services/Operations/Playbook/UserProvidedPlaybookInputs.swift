@@ -42,7 +42,14 @@ extension PlaybookWithInputs {
         try playbook.refuseSecrets(in: provided)
         var values = (plan.playbook?.inputs ?? [:]).merging(provided) { $1 }
         if let file = inputs.file {
-            values.merge(playbook.resolvingPaths(in: try Self.read(file, in: context), relativeTo: folder)) { $1 }
+            let read = playbook.resolvingPaths(in: try Self.read(file, in: context), relativeTo: folder)
+            if let name = provided.keys.sorted().first(where: { read[$0] != nil && read[$0] != provided[$0] }) {
+                throw UserError(
+                    "--input \(name): \(file) gives it another value: remove one of them",
+                    isUsageError: true
+                )
+            }
+            values.merge(read) { $1 }
         }
         let missing = playbook.inputs.filter { $0.secret && values[$0.name] == nil }
         if abortsRun, !playbook.distinctSteps.contains(where: { $0.undo != nil }) {

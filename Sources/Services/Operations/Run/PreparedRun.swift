@@ -45,6 +45,10 @@ package struct PreparedRun {
             abortsRun: request.action.abortsRuns,
             in: request.context
         )
+        if choice.isNew { try plan.requireEtcdSnapshot(with: work, in: environment.cluster) }
+        if choice.isNew, plan.hasEtcdSnapshot, !work.playbook.needsSSH {
+            request.context.note("the etcd snapshot needs SSH to a control-plane node; \(EtcdSnapshot.adviceToDecline)")
+        }
         let events = try await environment.journal.events(of: choice.record.id)
         var rules = try await Self.executionSettings(of: request, for: choice, at: environment)
         if !hasGates { rules.gates = HealthGatesByTrigger() }

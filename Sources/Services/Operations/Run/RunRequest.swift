@@ -46,6 +46,9 @@ package struct RunRequest: Sendable {
         at environment: inout RunBackendAndJournal,
         abortCommand: String
     ) async throws -> PreparedRun {
+        if choice.isNew {
+            try NodeLimitValidator(settings, file: settingsPath, in: environment.cluster).check(newRunOf: choice.plan)
+        }
         try await environment.followStartFirst(of: choice, over: settings)
         try announceOperatorSteps(of: choice)
         let abortCommand = choice.isNew || action.abortsRuns ? nil : abortCommand

@@ -90,6 +90,8 @@ package enum KoreanHTMLTranslations {
         "What runs on the operator's computer": "운영자 컴퓨터에서 실행하는 작업",
         "This playbook runs code on the operator's computer, with the operator's keys: ….":
             "이 플레이북은 운영자 컴퓨터에서 운영자의 키로 코드를 실행합니다: $1.",
+        "The playbook's checks ran on this computer. The etcd snapshot needs SSH.":
+            "플레이북의 검사를 이 컴퓨터에서 실행했습니다. etcd 스냅샷에는 SSH가 필요합니다.",
         "The playbook's checks ran on this computer. It needs no SSH.": "플레이북의 검사를 이 컴퓨터에서 실행했습니다. SSH는 필요하지 않습니다.",
         "machine … (…)": "머신 $1 ($2)", "once: … (on the operator's computer)": "한 번 실행: $1 (운영자 컴퓨터에서)",
         "once: … (on the first control-plane node)": "한 번 실행: $1 (첫 번째 컨트롤 플레인 노드에서)",

@@ -34,6 +34,8 @@ extension DemoTemporaryDirectory {
         return """
             name: upgrade
             description: What an upgrade would do, on machines that only pretend.
+            inputs:
+              SNAPSHOT_DIR: {default: none, description: the simulated cluster has no etcd to back up}
             steps:
               - name: install kubelet
                 check: grep -qx "$TARGET_VERSION" "\(machines)/$NODE"

@@ -1,5 +1,6 @@
 import ClusterModel
 import Config
+import Execution
 import Operations
 import Planning
 import Reporting
@@ -76,6 +77,8 @@ struct PlanSummaryRenderer {
         var topics = unchecked.map(\.text)
         switch (areMachinesChecked, plan.playbook != nil) {
         case (_, false) where !plan.request.returnsNodes: break
+        case (true, true) where plan.hasEtcdSnapshot && plan.playbook?.parsed?.needsSSH == false:
+            sentences = ["The playbook's checks ran on this computer. The etcd snapshot needs SSH."]
         case (true, true) where plan.request.machines.isEmpty && plan.playbook?.parsed?.needsSSH == false:
             sentences = ["The playbook's checks ran on this computer. It needs no SSH."]
         case (true, true): sentences = ["The machines were checked over SSH."]

@@ -3,14 +3,15 @@ extension Playbook {
     /// Adds an included playbook, whose steps follow the present ones.
     ///
     /// A file without steps only sets keys, and so replaces them. A file with steps is one more part of the work, and
-    /// must take nothing away from the earlier parts.
+    /// must take nothing away from the earlier parts. The limits of every file apply.
     mutating func include(_ other: Playbook) {
         if rolesWithSteps.isEmpty || other.rolesWithSteps.isEmpty {
             replaceKeys(with: other)
         } else {
             joinKeys(of: other)
         }
-        nodes = other.nodes ?? nodes
+        nodeLists += other.nodeLists
+        requires.include(other.requires)
         needsPatch = needsPatch || other.needsPatch
         add(inputs: other.inputs)
         add(functions: other.functions)
@@ -24,7 +25,6 @@ extension Playbook {
         let isJoined = needed.isJoined || other.needed.isJoined
         if !other.needed.all.isEmpty { needed = other.needed }
         needed.isJoined = isJoined
-        requires.include(other.requires)
     }
 
     private mutating func joinKeys(of other: Playbook) {
@@ -32,10 +32,21 @@ extension Playbook {
         rebootTimeout =
             [rebootTimeout, other.rebootTimeout].filter { $0 != Self.defaultRebootTimeout }.max() ?? rebootTimeout
         needed.join(other.needed, ownRoles: rolesWithSteps, otherRoles: other.rolesWithSteps)
-        // Maintenance can be a part of an upgrade.
-        let isUpgrade = requires.purposes.contains(.upgrade)
-        requires.include(other.requires)
-        if isUpgrade, !requires.purposes.contains(.upgrade) { requires.purposes.insert(.upgrade, at: 0) }
+    }
+
+    /// Returns the keys in which `other` contradicts this playbook, so that one of the two values would be lost.
+    ///
+    /// - Parameter ownInputs: the inputs that the including file declares, and so decides.
+    func conflicts(with other: Playbook, ownInputs: [String]) -> [String] {
+        // A file without steps is there to set the inputs of another.
+        let areParts = !rolesWithSteps.isEmpty && !other.rolesWithSteps.isEmpty
+        let redeclared = inputs.filter { input in
+            guard let new = other.inputs.first(where: { $0.name == input.name }), !ownInputs.contains(input.name)
+            else { return false }
+            return input.secret && !new.secret || areParts && input.default != new.default
+        }
+        return requires.conflicts(with: other.requires).map { "requires.\($0)" }
+            + redeclared.map { "inputs.\($0.name)" }
     }
 
     /// Adds inputs. A new input replaces an existing input with the same name.

@@ -9,6 +9,8 @@ final class PlaybookIncludeResolver {
     }
 
     private(set) var resolved: PlaybookTextWithIncludes
+    /// True for the text from a plan or an order, which must open even if a new playbook like it is refused.
+    let isStored: Bool
     /// The playbook's folder as the user wrote it, with a trailing slash. Empty for the working folder.
     private let folder: String
     private let read: Playbook.ReadFile
@@ -22,7 +24,8 @@ final class PlaybookIncludeResolver {
     private static let formerFiles: Set = ["library/settings.sh"]
 
     init(file: String, text: String, read: @escaping Playbook.ReadFile) {
-        resolved = PlaybookTextWithIncludes(text)
+        let parts = PlaybookTextWithIncludes(text)
+        (resolved, isStored) = (parts, !parts.included.isEmpty)
         folder = Self.folder(of: file)
         self.read = read
     }

@@ -154,6 +154,8 @@ session() {
         text=$(cat)
         case $text in
         *"find_local_etcd || { status="*) answer answer_as_etcd ;;
+        *"/evenkeel}; check_etcd_snapshot"*) answer : ;;
+        *"/evenkeel}; take_etcd_snapshot"*) answer echo "evenkeel-notice: the practice cluster only pretends the etcd snapshot" ;;
         true?") </dev/null; "*) answer : ;;
         # A practice machine has no kubelet, and this computer's is not its business.
         *"show \"\${config:-/var/lib/kubelet/config.yaml}\""*) answer : ;;

@@ -11,5 +11,6 @@ runs:
       tonight'
     says: ["for ledger meets no obstacle", "pay/ledger`"]
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --selector pool=gpu
-    says: ["EMPTY  Nothing to do: no node matches the selector."]
+    exit: 64
+    says: ["--selector pool=gpu: matches no node"]
     neverSays: ["OK"]
