@@ -129,7 +129,7 @@ manager_dead() {
 # Another machine takes over a killed run, using only the state in the swarm. A later `docker service rollback` must not
 # restore any of Evenkeel's temporary changes.
 taken_over() {
-    local before after
+    local before after digest
     create api --replicas 4 lab/app
     wait_until 60 api runs api 4/4
     before=$(engine m1 service inspect api --format '{{json .Spec}}')
@@ -138,7 +138,8 @@ taken_over() {
     sleep 2
     kill -KILL "$run"
     wait "$run" 2>/dev/null || true
-    wait_until 90 "the takeover" "$program" resume --from-cluster --state-dir elsewhere
+    digest=$("$program" plan show plan.json --scripts | sed -n 's/^Digest.*: //p')
+    wait_until 90 "the takeover" "$program" resume --from-cluster --playbook-digest "$digest" --state-dir elsewhere
     engine m1 service rollback --detach api >/dev/null
     after=$(engine m1 service inspect api --format '{{json .Spec}}')
     [ "$before" = "$after" ] || fail "$fault: a rollback makes $after of $before"

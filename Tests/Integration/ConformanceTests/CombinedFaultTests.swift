@@ -29,7 +29,7 @@ extension Conformance {
                     try await lab.until("the first machine stands still") { _ in
                         paused.withLock { $0 == nil ? ["its process"] : [] }
                     }
-                    async let second = run.resume(["--from-cluster"], state: "b", with: Self.user)
+                    async let second = run.resume(run.fromCluster(), state: "b", with: Self.user)
                     try await uncordonFirstNode(on: lab)
                     let server = try LabProcess.named("kube-apiserver")
                     server.signal(SIGKILL)

@@ -87,6 +87,14 @@ struct KillableRun {
         return try await evenkeel.command(["resume"] + flags + options).run(killing: pause, after: moment)
     }
 
+    /// The flags with which a script takes the run over.
+    func fromCluster() async throws -> [String] {
+        let shown = try await evenkeel.run("plan", "show", plan, "--scripts").output
+        return [
+            "--from-cluster", "--playbook-digest", String(try #require(shown.firstMatch(of: /Digest.*: (\w{64})/)).1),
+        ]
+    }
+
     private func options(_ state: String, with kubeconfig: String) -> [String] {
         [
             "--verbose", "--kubeconfig", lab.kubeconfig(kubeconfig), "--config", settings, "--state-dir",

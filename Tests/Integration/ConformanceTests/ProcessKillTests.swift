@@ -87,7 +87,7 @@ extension Conformance {
                 try run.loseState("a")
                 // The second machine waits until the Lease of the first has expired, and is then killed during its
                 // work.
-                let second = try await run.resume(["--from-cluster"], state: "b") { $0.contains(": verified") }
+                let second = try await run.resume(run.fromCluster(), state: "b") { $0.contains(": verified") }
                 try #require(second.wasKilled, "\(second.errors)")
                 #expect(second.errors.contains("takes over run-"), "\(second.errors)")
                 try run.copyState("copy", to: "a")

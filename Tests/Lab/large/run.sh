@@ -40,7 +40,7 @@ maintain_with_evenkeel() {
   if [ "$case" = interrupted ]; then
     run_until $((nodes / 3)) "${last[@]}"
     run_until $((nodes * 2 / 3)) resume --state-dir first
-    last=(resume --from-cluster --state-dir second)
+    last=(resume --from-cluster --playbook-digest "$(sha256sum wait.yaml | cut -d' ' -f1)" --state-dir second)
   fi
   timed "$EVENKEEL_PROGRAM" "${last[@]}" || fail "the run has not finished"
 }

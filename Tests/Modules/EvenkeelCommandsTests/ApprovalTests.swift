@@ -9,7 +9,7 @@ extension RunFeatureTests {
                     "run plan.json --until-wave 1 --ticket CHG-1 --approved-by Kim --approved-by Lee",
                     exits: nil
                 )
-                try await site.finish("resume --from-cluster --state-dir other").prints(
+                try await site.finish("resume \(site.fromCluster()) --state-dir other").prints(
                     "ticket CHG-1; approved by Kim, Lee"
                 )
                 let evidence = try await site.run("report --state-dir other --last 1h --evidence -o json").json.at(

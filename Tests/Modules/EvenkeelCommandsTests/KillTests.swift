@@ -163,7 +163,7 @@ extension EndToEndTests {
                 let killed = try await earlier.run("run plan.json --verbose --state a".unwrapped) { $0.contains(text) }
                 killed.ends(.signaled(9))
                 await site.releaseLease()
-                try await site.finish("resume \(from)")
+                try await site.finish("resume \(from.replacing("--from-cluster", with: site.fromCluster()))")
             }
         }
     }

@@ -35,7 +35,7 @@ extension SSHClusterFixture {
 
     fileprivate func finishFromCluster() async throws {
         await releaseLease()
-        try await finish("resume --from-cluster --state-dir anew")
+        try await finish("resume \(fromCluster()) --state-dir anew")
     }
 }
 
@@ -193,7 +193,7 @@ extension EndToEndTests {
         @Test func `Your computer is gone for good`() async throws {
             try await SSHClusterFixture.killed { site in
                 await site.releaseLease()
-                try await site.kill("resume --from-cluster --state-dir taken-over", at: "uncordoned")
+                try await site.kill("resume \(site.fromCluster()) --state-dir taken-over", at: "uncordoned")
                 try await site.run("resume", exits: 1).says("was taken over by")
                 // Take the run over again from the cluster.
                 try await site.finishFromCluster()

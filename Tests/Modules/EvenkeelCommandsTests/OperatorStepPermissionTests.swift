@@ -55,7 +55,8 @@ extension RunFeatureTests {
                 #expect(await site.writes() == writes)
                 try site.configure(SSHClusterFixture.key)
                 try site.scratch.write("", to: "go")
-                try await site.finish("resume --from-cluster --state-dir b").says("with the operator's keys")
+                try await site.run("resume --from-cluster --state-dir b", exits: 1).says("with the operator's keys")
+                try await site.finish("resume \(site.fromCluster()) --state-dir b")
             }
         }
 
@@ -66,7 +67,9 @@ extension RunFeatureTests {
                 try site.configure(SSHClusterFixture.key)
                 try await site.killAmidOperatorStep(state: "a", timeout: "1h")
                 for command in ["resume", "abort"] {
-                    let result = try await site.colleague.run([command, "--from-cluster", "--state-dir", "b"])
+                    let result = try await site.colleague.run(
+                        "\(command) \(site.fromCluster()) --state-dir b".unwrapped
+                    )
                     result.ends(.exited(1)).says("may still be running at ops@", "nothing was taken over")
                     let time = try #require(result.errors.firstMatch(of: /try again from (\S{19})/))
                     let end = try Date(String(time.1) + "Z", strategy: .iso8601)
@@ -113,7 +116,7 @@ extension RunFeatureTests {
                 try site.scratch.write("", to: "go")
                 try await site.plan("--max-out 1")
                 try await site.run("run plan.json --until-wave 1 --state-dir a")
-                try await site.colleague.run(["resume", "--from-cluster", "--state-dir", "b"]).ends(.exited(0))
+                try await site.colleague.run("resume \(site.fromCluster()) --state-dir b".unwrapped).ends(.exited(0))
                 await site.expectMaintained()
             }
         }

@@ -49,7 +49,7 @@ extension RunFeatureTests {
                 cron.variables["XDG_STATE_HOME"] = site.scratch.path("other-home")
                 try await cron.run(["run", "plan.json"]) { $0.contains("| started") }.ends(.signaled(9))
                 await site.releaseLease()
-                try await site.intervene(with: "resume --from-cluster", at: "is still at work there") { _ in
+                try await site.intervene(with: "resume \(site.fromCluster())", at: "is still at work there") { _ in
                     try gate.open()
                 }
                 #expect(site.scratch.lines("begun").sorted() == SSHClusterFixture.workers)

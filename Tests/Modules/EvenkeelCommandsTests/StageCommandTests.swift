@@ -96,7 +96,8 @@ extension RunFeatureTests {
                 let elsewhere = try site.scratch.makeFolder("elsewhere")
                 if location == .colleague { try await site.shell("mv count.yaml bundle elsewhere") }
                 if location != .sameMachine { await site.releaseLease() }
-                let stateOptions = location == .sameMachine ? "--state-dir ../a" : "--from-cluster --state-dir b"
+                let takeover = try await site.fromCluster()
+                let stateOptions = location == .sameMachine ? "--state-dir ../a" : "\(takeover) --state-dir b"
                 try await elsewhere.run("resume --config ../evenkeel.yaml \(stateOptions)")
                 await site.expectMaintained()
             }

@@ -11,7 +11,9 @@ extension EndToEndTests {
                 try await site.kill("run plan.json --verbose --state-dir a", at: "drained")
                 await site.releaseLease()
                 try await site.run("run plan.json --state-dir c", exits: 1).says("has not come to its end and keeps")
-                try await site.kill("resume --from-cluster --state-dir b", at: "uncordoned").says("takes over run-")
+                try await site.kill("resume \(site.fromCluster()) --state-dir b", at: "uncordoned").says(
+                    "takes over run-"
+                )
                 try await site.run("resume --state-dir a", exits: 1).says("was taken over by ops@")
                 try await site.finish("resume --state-dir b")
                 try await site.finish("run plan.json --state-dir a")

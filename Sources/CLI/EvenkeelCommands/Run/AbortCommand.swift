@@ -20,6 +20,8 @@ struct AbortCommand: StartResumeOrAbortCommand {
     @Flag(help: "Abort a run whose machine or pod is gone, using the copy of the run in the cluster.")
     var fromCluster = false
 
+    @OptionGroup var digest: PlaybookDigestOption
+
     /// The name of the scheduled maintenance that started the run. `evenkeel maintain` and `evenkeel agent` pass this
     /// option. They abort a waiting run when the settings of its maintenance change.
     @Option(help: .hidden)
@@ -35,10 +37,12 @@ struct AbortCommand: StartResumeOrAbortCommand {
 
     @OptionGroup var verbosity: VerbosityOptions
 
+    func validate() throws { try digest.check(fromCluster: fromCluster) }
+
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let rules = try RunExecutionOptions.parse(maintenance.map { ["--maintenance=\($0)"] } ?? [])
-            try await launch(fromCluster ? .abortFromCluster(UserApprovalOfStoredPlaybook(digest: nil)) : .abort, rules)
+            try await launch(fromCluster ? .abortFromCluster(digest.approval(with: inputs)) : .abort, rules)
         }
     }
 }

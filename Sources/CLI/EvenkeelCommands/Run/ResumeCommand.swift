@@ -15,7 +15,7 @@ struct ResumeCommand: StartResumeOrAbortCommand {
             If the machine that began the run is gone, another one can continue from the copy in the cluster, the \
             ConfigMap kube-system/evenkeel-campaign. If the first machine comes back, it stops before it changes \
             anything. Anyone who can edit that ConfigMap controls what runs on the nodes, so you must confirm its \
-            playbook first.
+            playbook first: on a terminal, or with --playbook-digest.
 
               evenkeel resume --from-cluster --state-dir ~/taken-over
 
@@ -26,13 +26,7 @@ struct ResumeCommand: StartResumeOrAbortCommand {
     @Flag(help: "Take over the run of a machine that is gone, from its copy in the cluster.")
     var fromCluster = false
 
-    @Option(
-        help: ArgumentHelp(
-            "With --from-cluster: continue only if the playbook has this digest, without a prompt. `evenkeel plan show --scripts` prints it.",
-            valueName: "sha256"
-        )
-    )
-    var playbookDigest: String?
+    @OptionGroup var digest: PlaybookDigestOption
 
     @OptionGroup(title: "Follow the run") var serving: RunMonitoringOptions
 
@@ -50,14 +44,16 @@ struct ResumeCommand: StartResumeOrAbortCommand {
 
     @OptionGroup var verbosity: VerbosityOptions
 
-    func validate() throws {
-        if playbookDigest != nil, !fromCluster { throw ValidationError("--playbook-digest: needs --from-cluster") }
-    }
+    func validate() throws { try digest.check(fromCluster: fromCluster) }
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let takeOver = RunLaunchMode.takeOver(UserApprovalOfStoredPlaybook(digest: playbookDigest))
-            try await launch(fromCluster ? takeOver : .resume, rules, off: off, serving: serving)
+            try await launch(
+                fromCluster ? .takeOver(digest.approval(with: inputs)) : .resume,
+                rules,
+                off: off,
+                serving: serving
+            )
         }
     }
 }

@@ -5,7 +5,10 @@ import Support
 /// The run that a command executes: a new one, or the last one in the journal.
 package struct NewOrResumedRun: Sendable {
     package var record: RunMetadata
+    /// For a resumed run, its playbook has the inputs of the last session.
     package var plan: Plan
+    /// The playbook with only the inputs of the plan file, so that its digest is the one that `plan show` prints.
+    private var plannedPlaybook: PlaybookStoredInPlan?
     /// True if no process has started the run before.
     package var isNew = false
     /// True if the run has already ended.
@@ -13,6 +16,14 @@ package struct NewOrResumedRun: Sendable {
 
     private init(_ record: RunMetadata, _ plan: Plan, isNew: Bool = false, isOver: Bool = false) {
         (self.record, self.plan, self.isNew, self.isOver) = (record, plan, isNew, isOver)
+        plannedPlaybook = plan.playbook
+    }
+
+    /// The plan for the copy in the cluster. The inputs of each session are in the run's events.
+    package var planWithPlannedInputs: Plan {
+        var planned = plan
+        planned.playbook = plannedPlaybook
+        return planned
     }
 
     /// Selects the last run, to resume or abort it.
@@ -30,10 +41,9 @@ package struct NewOrResumedRun: Sendable {
             let end = last.isAborted ? "was aborted" : "has come to its end"
             throw UserError("\(last.record.id) \(end): there is nothing to resume or to abort")
         }
-        var plan = try ParsedPlanWithRawJSON(of: last.record).plan
+        self.init(last.record, try ParsedPlanWithRawJSON(of: last.record).plan)
         plan.playbook?.inputs.merge(last.inputs) { _, used in used }
         note("\(aborts ? "aborts" : "continues") \(last.record.id), which began at \(last.record.startedAt)")
-        self.init(last.record, plan)
     }
 
     /// Selects the last run if it has the same plan, and otherwise creates a new run.

@@ -101,7 +101,8 @@ package struct RunBackendAndJournal {
                     allowsOperatorSteps,
                     from: "the run in the cluster"
                 )
-                try approval.require(playbook, in: context)
+                let used = LatestLocalRunRecord(record: state.run, events: state.replayEvents.map(\.event)).inputs
+                try approval.require(playbook, usedInputs: used, in: context)
                 try await ScriptOverlapCheck(plan: plan, state: state)
                     .requireEndBeforeTakeover(on: backend, in: context)
             }

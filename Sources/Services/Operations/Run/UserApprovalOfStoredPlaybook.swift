@@ -8,29 +8,68 @@ import Support
 /// An attacker with write access to the cluster could have changed the playbook's scripts.
 package struct UserApprovalOfStoredPlaybook: Sendable {
     private let digest: String?
+    private let givenInputs: UserProvidedPlaybookInputs
 
-    /// - Parameter digest: the SHA-256 of the approved playbook. If nil, the user is asked on the terminal.
-    package init(digest: String?) { self.digest = digest }
+    /// - Parameters:
+    ///   - digest: the SHA-256 of the approved playbook. If nil, the user is asked on the terminal.
+    ///   - givenInputs: the inputs of this command, which replace those in the cluster.
+    package init(digest: String?, givenInputs: UserProvidedPlaybookInputs) {
+        (self.digest, self.givenInputs) = (digest, givenInputs)
+    }
 
     /// Throws unless the user approves this playbook, by its digest or at the prompt.
-    func require(_ playbook: PlaybookStoredInPlan, in context: OperationContext) throws {
-        if let digest {
-            if digest.lowercased() == playbook.digest { return }
+    ///
+    /// - Parameter usedInputs: the inputs of the run's last session, with which the run would continue.
+    func require(_ playbook: PlaybookStoredInPlan, usedInputs: [String: String], in context: OperationContext) throws {
+        if let digest, digest.lowercased() != playbook.digest {
             throw UserError(
                 "the playbook in the cluster has the digest \(playbook.digest), and not the one of --playbook-digest: "
                     + "nothing was taken over"
             )
         }
         let content = try Playbook.load(file: playbook.file, text: playbook.text)
-        let inputs = playbook.inputs.sorted { $0.key < $1.key }.map { "  \($0.key)=\($0.value)" }
+        let unplanned = usedInputs.filter { name, value in
+            value != playbook.inputs[name] ?? content.inputs.first { $0.name == name }?.default ?? ""
+        }
+        if digest != nil { return try requireGiven(unplanned) }
+        let inputs = playbook.inputs.merging(unplanned) { $1 }.sorted { $0.key < $1.key }.map {
+            "  \($0.key)=\($0.value)" + (unplanned[$0.key] == nil ? "" : " (not from the plan, so not in the digest)")
+        }
         let overview = PlaybookSummary(content, roles: content.roles).text(withScripts: false)
         context.notify(.text("\nThe cluster's copy has this playbook:\n\n\(overview)"))
         if !inputs.isEmpty { context.notify(.text("\nwith the inputs\n\(inputs.joined(separator: "\n"))")) }
         if let steps = try LocallyExecutedPlaybookSteps(of: playbook) { context.notify(.text("\n\(steps.warning)")) }
         context.notify(.text("\nDigest: \(playbook.digest)\n"))
-        if let prompts = context.prompts, !prompts.confirm("Anyone who can edit this copy controls what runs. Run it?")
-        {
+        guard let prompts = context.prompts else {
+            throw UserError(
+                "there is no terminal to confirm this playbook, so nothing was taken over: give --playbook-digest, "
+                    + "with the digest that `evenkeel plan show PLAN --scripts` prints"
+            )
+        }
+        guard prompts.confirm("Anyone who can edit this copy controls what runs. Run it?") else {
             throw CommandError("nothing was taken over", code: .interrupted)
         }
+    }
+
+    /// The digest covers only the inputs of the plan. Anyone who can edit the cluster's copy could have set the others.
+    private func requireGiven(_ unplanned: [String: String]) throws {
+        if unplanned.isEmpty { return }
+        let given = try givenInputs.names()
+        let options = unplanned.filter { !given.contains($0.key) }.sorted { $0.key < $1.key }.map {
+            "--input \(ShellCommandFormatter.quoted("\($0.key)=\($0.value)"))"
+        }
+        if options.isEmpty { return }
+        throw UserError(
+            "the run in the cluster has inputs that its plan and the digest do not have, so nothing was taken over: "
+                + "check them, and add \(options.joined(separator: " "))"
+        )
+    }
+}
+
+extension UserProvidedPlaybookInputs {
+    fileprivate func names() throws -> Set<String> {
+        // The run reads the file again, and warns then.
+        let inFile = try file.map { try PlaybookInputParser.read(file: $0) { _ in } } ?? [:]
+        return Set(try PlaybookInputParser.read(pairs).keys).union(inFile.keys)
     }
 }
